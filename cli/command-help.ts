@@ -8,6 +8,11 @@ MEMBER is leader, follower or a name such as member-1.
   kill MEMBER...        End the member's process, as in a crash.
   pause MEMBER...       Suspend the member's process.
   cut-off MEMBER...     Drop the messages between the member and its peers.
+  cut-off-at-write MEMBER
+                        Do so just before the next write enters the log.
+  cut-link A B          Drop the messages between two members. heal-link A B undoes it.
+  partition MEMBER...   Cut the links between these members and the others.
+  time-out MEMBER...    Make these members, or all "followers", start an election together.
   slow-disk MEMBER...   Add 400 ms to each of the member's log writes.
   heal [MEMBER...]      Undo these faults, by default for all members.
   hold STAGE            Hold the next write before admission, transaction, disk or followers.

@@ -2,10 +2,10 @@
 // since the challenge was set up.
 import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
 import type { Clock } from '../runtime/clock.js';
-import { encodeUtf8 } from '../runtime/utf8.js';
+import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError } from '../store/index.js';
 import { ConsoleRequestError } from './control-commands.js';
-import type { ConsoleEvent, EventOfType, Time } from './events.js';
+import { peersIn, type ConsoleEvent, type EventOfType, type Time } from './events.js';
 import {
   incrementIntervalMs,
   type Challenge,
@@ -19,6 +19,7 @@ import { parseObject, readHistory, type ConsoleStore } from './stored-value.js';
 export interface ChallengeAttemptDeps {
   readonly store: ConsoleStore;
   readonly keyRoot: string;
+  readonly links: readonly { readonly name: string }[];
   readonly clock: Clock;
 }
 
@@ -40,6 +41,11 @@ export class ChallengeAttempt {
   /** The watches by request ID. */
   readonly #watches = new Map<string, Watch>();
   readonly #restartedMembers = new Set<string>();
+  /** The member that led when the first link was cut. */
+  #formerLeader: string | undefined;
+  /** A write is reported a little late, so it is looked up here by its time. */
+  readonly #linkChanges: { readonly at: Time; readonly isLeaderInMinority: boolean }[] = [];
+  readonly #keysWrittenBesideMinority = new Set<string>();
 
   /** @param start The end of the setup, and the revision of its last `create` or `patch`. */
   constructor(
@@ -64,10 +70,24 @@ export class ChallengeAttempt {
       this.#watches.set(event.id, { ...event, revision });
       const [oldest = ''] = this.#watches.keys();
       if (this.#watches.size > maxWatches) this.#watches.delete(oldest);
+    } else if (event.type === 'written') {
+      const links = this.#linkChanges.findLast(({ at }) => at <= event.at);
+      if (links?.isLeaderInMinority === true) this.#keysWrittenBesideMinority.add(event.key);
     } else if (event.type === 'response') {
       const watch = this.#watches.get(event.id);
       if (watch) watch.code = event.code;
     }
+  }
+
+  onLinksChanged({ cut, at }: EventOfType<'links'>, leader: string | undefined): void {
+    this.#formerLeader = cut.length === 0 ? undefined : (this.#formerLeader ?? leader);
+    const members = this.#deps.links.map(({ name }) => name);
+    const sideOf = (member: string): string[] =>
+      members.filter((other) => !peersIn(cut, member).includes(other));
+    const side = sideOf(this.#formerLeader ?? '');
+    const isLeaderInMinority =
+      side.length === 2 && side.every((member) => sideOf(member).length === 2);
+    this.#linkChanges.push({ at, isLeaderInMinority });
   }
 
   async check(): Promise<ChallengeResult> {
@@ -102,6 +122,8 @@ export class ChallengeAttempt {
         return this.#isCounterRunning(requirement.counter);
       case 'watched':
         return this.#wasWatched(requirement.plural, requirement.namespace);
+      case 'written-beside-minority':
+        return this.#keysWrittenBesideMinority.has(decodeUtf8(this.#keyOf(requirement.object)));
       case 'not-restarted':
         return !this.#restartedMembers.has(requirement.member);
     }

@@ -4,7 +4,8 @@
 import { basename } from 'node:path';
 import type { ShellName } from '../runtime/shell/shells.js';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import type { Clock } from '../runtime/clock.js';
+import { sleep, type Clock } from '../runtime/clock.js';
+import { encodeUtf8 } from '../runtime/utf8.js';
 import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
 import type { RouteDeps } from './routes.js';
 import { ChallengeAttempt, confirmSolved } from './challenge-attempt.js';
@@ -69,6 +70,7 @@ export interface ConsoleBackendOptions {
 const pastRevisions = 1000;
 const maxDiscardedChanges = 2;
 const retryDelayMs = 500;
+const maxRecoveryMs = 30_000;
 
 export class ConsoleBackend {
   /** The dependencies of this console's routes. */
@@ -94,6 +96,7 @@ export class ConsoleBackend {
       options.links,
       options.processes,
       (event) => {
+        if (event.type === 'links') this.#attempt?.onLinksChanged(event, this.#commands.leader);
         this.#eventBuffer.publish([event]);
       },
       () => clock.now(),
@@ -163,7 +166,8 @@ export class ConsoleBackend {
     if (command.type === 'compact') return this.#compact(command.revision);
     if (command.type === 'restore') return this.#restore(command.file);
     if (command.type === 'read') return this.#commands.readCopies(command.key);
-    if (command.type === 'prepare-challenge') return this.#prepareChallenge();
+    if (command.type === 'prepare-challenge') return this.#prepareChallenge(command.number);
+    if (command.type === 'await-recovery') return this.#awaitRecovery();
     if (command.type === 'challenge') return this.#beginChallenge(command.number, command.revision);
     if (command.type === 'check') return confirmSolved(await this.#checkChallenge());
     const { hasSimulation, processes } = this.#options;
@@ -174,9 +178,29 @@ export class ConsoleBackend {
     return this.#commands.execute(command);
   }
 
-  #prepareChallenge(): string {
-    if (this.#options.links.length !== 3)
-      throw new ConsoleRequestError('the challenges need a cluster of three members');
+  /** A linearizable read returns once its member has applied all committed entries. */
+  async #awaitRecovery(): Promise<string> {
+    const { processes, clock, keyRoot } = this.#options;
+    const deadlineMs = clock.monotonic() + maxRecoveryMs;
+    for (;;) {
+      const reads = this.#commands.runningMembers.map(async (member) =>
+        processes?.range(member, { key: encodeUtf8(keyRoot) }),
+      );
+      const results = await Promise.allSettled(reads);
+      if (results.every(({ status }) => status === 'fulfilled'))
+        return 'The members have caught up.';
+      if (clock.monotonic() > deadlineMs)
+        throw new ConsoleRequestError('a member has not caught up yet');
+      await sleep(clock, retryDelayMs);
+    }
+  }
+
+  #prepareChallenge(number = 1): string {
+    const { members = 3 } = challenges[number - 1] ?? {};
+    if (this.#options.links.length !== members)
+      throw new ConsoleRequestError(
+        `this challenge needs a cluster of ${members === 3 ? 'three' : 'five'} members`,
+      );
     this.#attempt = undefined;
     return this.#commands.execute({ type: 'heal', member: 'all' });
   }

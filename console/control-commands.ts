@@ -6,6 +6,7 @@ import { printable } from '../runtime/sanitize.js';
 import { encodeUtf8 } from '../runtime/utf8.js';
 import { parseStoredObject } from './stored-value.js';
 import { summarizeObject } from './value-summary.js';
+import { CutLinks } from './cut-links.js';
 import type { MemberLink, MemberProcesses } from './member-link.js';
 import {
   breakpointNames,
@@ -20,11 +21,23 @@ export class ConsoleRequestError extends Error {}
 
 type MemberCommand = Exclude<
   ControlCommand,
-  { type: 'compact' | 'restore' | 'link' | 'read' | 'prepare-challenge' | 'challenge' | 'check' }
+  {
+    type:
+      | 'compact'
+      | 'restore'
+      | 'link'
+      | 'read'
+      | 'prepare-challenge'
+      | 'challenge'
+      | 'check'
+      | 'await-recovery';
+  }
 >;
 
 const slowDiskMs = 400;
 const watchLagMs = 4000;
+/** Longer than a command takes to reach a busy member, and shorter than an election timeout. */
+const simultaneousVoteDelayMs = 600;
 
 const faultConfirmations: Readonly<Record<Fault, string>> = {
   kill: 'Killed',
@@ -41,6 +54,7 @@ export class ControlCommands {
   /** Maps each armed breakpoint to the client whose next write it pauses. */
   readonly #armed = new Map<Breakpoint, string>();
   #leader: string | undefined;
+  readonly #roles = new Map<string, string>();
   #isLagging = false;
   /** The paused requests by ID, with their member and breakpoint. */
   readonly #held = new Map<string, { readonly member: string; readonly breakpoint: Breakpoint }>();
@@ -56,6 +70,9 @@ export class ControlCommands {
    */
   readonly #lastFaultTargets = new Map<string, string>();
   readonly #states = new Map<string, MemberState>();
+  readonly #cutLinks: CutLinks;
+  /** The member to cut off when a write reaches the `disk` breakpoint. */
+  #cutOffAtWrite: string | undefined;
 
   constructor(
     links: readonly MemberLink[],
@@ -67,6 +84,19 @@ export class ControlCommands {
     this.#processes = processes;
     this.#onEvent = onEvent;
     this.#now = now;
+    this.#cutLinks = new CutLinks(links, (cut) => {
+      onEvent({ type: 'links', at: now(), member: '', cut });
+    });
+  }
+
+  /** The member that last reported that it leads. */
+  get leader(): string | undefined {
+    return this.#leader;
+  }
+
+  /** The members whose processes are running. */
+  get runningMembers(): readonly string[] {
+    return [...this.#links.keys()].filter((member) => !this.#isStopped(member));
   }
 
   get armed(): readonly Breakpoint[] {
@@ -78,12 +108,14 @@ export class ControlCommands {
     return this.#held.size > 0 || this.#parked !== undefined;
   }
 
-  /** State events for the unhealthy members, for viewers that connect later. */
+  /** Events for the unhealthy members and the cut links, for viewers that connect later. */
   get unhealthyStates(): readonly ConsoleEvent[] {
     const at = this.#now();
-    return [...this.#states]
+    const cut = this.#cutLinks.all;
+    const states = [...this.#states]
       .filter(([, state]) => state !== 'running')
-      .map(([member, state]) => ({ type: 'state', at, member, state }));
+      .map(([member, state]): ConsoleEvent => ({ type: 'state', at, member, state }));
+    return cut.length === 0 ? states : [...states, { type: 'links', at, member: '', cut }];
   }
 
   /** Describes the key in each member's own copy of the data, with one line for each member. */
@@ -112,12 +144,19 @@ export class ControlCommands {
   handleEvent(event: ConsoleEvent): void {
     switch (event.type) {
       case 'status':
+        this.#roles.set(event.member, event.role);
         if (event.role === 'leader') this.#leader = event.member;
         return;
-      case 'held':
+      case 'held': {
+        const target = event.breakpoint === 'disk' ? this.#cutOffAtWrite : undefined;
         this.#disarm(event.breakpoint);
         this.#onWritePaused(event.id, event.member, event.breakpoint);
+        if (target === undefined) return;
+        // A member gets its commands in order, so the write enters the log right after the cut.
+        this.execute({ type: 'fault', member: target, fault: 'cut off' });
+        this.#release(event.id);
         return;
+      }
       case 'state':
         this.#onMemberState(event.member, event.state);
         return;
@@ -164,25 +203,72 @@ export class ControlCommands {
         this.#lastFaultTargets.set(command.member, member);
         return `${faultConfirmations[command.fault]} ${name}.`;
       }
-      case 'heal': {
-        // After a fault, "leader" still means the member that was hit.
-        const target =
-          this.#lastFaultTargets.get(command.member) ?? this.#resolveMember(command.member);
-        const members = command.member === 'all' ? [...this.#links.keys()] : [target];
-        const unhealthy = members.filter(
-          (member) => (this.#states.get(member) ?? 'running') !== 'running',
-        );
-        for (const member of members) this.#heal(member);
-        if (this.#isLagging && command.member === 'all') {
-          this.#isLagging = false;
-          this.#broadcast({ type: 'lag', ms: 0 });
-          unhealthy.push('the watches');
-        }
-        if (unhealthy.length === 0 && command.member !== 'all')
-          return `Nothing to heal. ${target} has no fault.`;
-        return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
+      case 'cut-off-at-write': {
+        const { name } = this.#getLink(this.#resolveMember(command.member));
+        this.execute({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
+        this.#cutOffAtWrite = command.member;
+        return `${command.member === 'leader' ? 'The leader' : name} will be cut off at the next write.`;
       }
+      case 'time-out':
+        return this.#timeOut(command.members);
+      case 'cut-link':
+      case 'heal-link':
+        return this.#setLink(command.members, command.type === 'cut-link');
+      case 'partition':
+        return this.#partition(command.members);
+      case 'heal':
+        return this.#healMembers(command.member);
     }
+  }
+
+  #healMembers(name: string): string {
+    // After a fault, "leader" still means the member that was hit.
+    const target = this.#lastFaultTargets.get(name) ?? this.#resolveMember(name);
+    const members = name === 'all' ? [...this.#links.keys()] : [target];
+    const unhealthy = members.filter(
+      (member) => (this.#states.get(member) ?? 'running') !== 'running',
+    );
+    for (const member of members) this.#heal(member);
+    if (this.#cutLinks.set(members, [...this.#links.keys()], false)) unhealthy.push('the links');
+    if (name === 'all' && this.#cutOffAtWrite !== undefined) this.#disarm('disk');
+    if (this.#isLagging && name === 'all') {
+      this.#isLagging = false;
+      this.#broadcast({ type: 'lag', ms: 0 });
+      unhealthy.push('the watches');
+    }
+    if (unhealthy.length === 0 && name !== 'all') return `Nothing to heal. ${target} has no fault.`;
+    return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
+  }
+
+  #setLink(names: readonly string[], isCut: boolean): string {
+    const [one, other, extra] = this.#resolveMembers(names);
+    if (one === undefined || other === undefined || extra !== undefined)
+      throw new ConsoleRequestError('a link joins two different members');
+    this.#cutLinks.set([one], [other], isCut);
+    return `${isCut ? 'Cut' : 'Healed'} the link between ${one} and ${other}.`;
+  }
+
+  #partition(names: readonly string[]): string {
+    const side = this.#resolveMembers(names);
+    const others = [...this.#links.keys()].filter((member) => !side.includes(member));
+    if (side.length === 0 || others.length === 0)
+      throw new ConsoleRequestError('a partition needs a member on each side');
+    this.#cutLinks.set(side, others, true);
+    return `Separated ${side.join(', ')} from ${others.join(', ')}.`;
+  }
+
+  #timeOut(names: readonly string[]): string {
+    const members = this.#resolveMembers(names);
+    if (members.length === 0) throw new ConsoleRequestError('no follower is running');
+    for (const member of members) {
+      if (this.#isStopped(member)) throw new ConsoleRequestError(`${member} is not running`);
+      if (this.#roles.get(member) === 'leader')
+        throw new ConsoleRequestError(`${member} is the leader, which has no election timeout`);
+    }
+    const voteDelayMs = members.length > 1 ? simultaneousVoteDelayMs : 0;
+    for (const member of members)
+      this.#getLink(member).sendCommand({ type: 'time-out', voteDelayMs });
+    return `Timed out ${members.join(', ')}.`;
   }
 
   #broadcast(command: Parameters<MemberLink['sendCommand']>[0]): void {
@@ -191,6 +277,7 @@ export class ControlCommands {
 
   #disarm(breakpoint: Breakpoint): void {
     this.#armed.delete(breakpoint);
+    if (breakpoint === 'disk') this.#cutOffAtWrite = undefined;
     this.#broadcast({ type: 'disarm', breakpoint });
     this.#publishBreakpoints();
   }
@@ -274,12 +361,24 @@ export class ControlCommands {
   }
 
   /** Resolves "leader" or "follower" to a member name. Other names are returned unchanged. */
-  #resolveMember(member: string): string {
+  #resolveMember(member: string, taken: readonly string[] = []): string {
     if (member === 'leader' && this.#leader !== undefined) return this.#leader;
     if (member !== 'follower') return member;
     const isRunningFollower = (name: string): boolean =>
       name !== this.#leader && (this.#states.get(name) ?? 'running') === 'running';
-    return [...this.#links.keys()].reverse().find(isRunningFollower) ?? member;
+    const free = [...this.#links.keys()].filter((name) => !taken.includes(name));
+    return free.findLast(isRunningFollower) ?? member;
+  }
+
+  /** Each "follower" stands for another member, and "followers" for all running ones. */
+  #resolveMembers(names: readonly string[]): string[] {
+    const members: string[] = [];
+    for (const name of names) {
+      if (name === 'followers')
+        members.push(...this.runningMembers.filter((each) => this.#roles.get(each) !== 'leader'));
+      else members.push(this.#getLink(this.#resolveMember(name, [...names, ...members])).name);
+    }
+    return [...new Set(members)];
   }
 
   #injectFault(member: string, fault: Fault): void {

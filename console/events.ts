@@ -1,5 +1,9 @@
 // The console's events and control commands, shared by the server, the member processes and the UI.
 // The UI renders each frame as a pure function of the events and a point in time.
+import type { MessageFields, RaftState, TermRun, Verdict } from '../store/consensus/raft/report.js';
+
+export type { MessageFields, TermRun };
+export type MemberRaftState = RaftState<string>;
 
 /** Fractional Unix milliseconds, comparable between processes on one machine. */
 export type Time = number;
@@ -67,20 +71,35 @@ export interface SourcedLine {
   readonly source: FieldSource;
 }
 
-/** A message from the event's member to another. SentMessage in the store describes the fields. */
-export interface RaftMessage {
-  readonly kind:
-    | 'forward'
-    | 'append'
-    | 'append-reply'
-    | 'commit'
-    | 'heartbeat'
-    | `${'pre-vote' | 'vote'}${'' | '-reply'}`;
-  readonly to: string;
-  readonly term: number;
-  readonly index: number;
-  readonly isRefusal: boolean;
-}
+/** What a member did with a message. An injected fault can drop or hold it before Raft sees it. */
+export type MessageOutcome = Verdict | 'dropped' | 'held';
+
+/** A member's part in Raft. RaftObserver in the store says which heartbeats are reported. */
+export type RaftEvent =
+  | {
+      readonly type: 'message';
+      readonly to: string;
+      readonly message: MessageFields;
+      /** True if an injected fault kept the message from leaving. */
+      readonly isDropped: boolean;
+    }
+  /** A message arrived. This orders the member's later events after those of the sender. */
+  | {
+      readonly type: 'received';
+      readonly from: string;
+      readonly message: MessageFields;
+      readonly outcome: MessageOutcome;
+    }
+  | { readonly type: 'raft'; readonly state: MemberRaftState };
+
+/** The names of two members. */
+export type Link = readonly [string, string];
+
+/** Returns the members that these links join to the member. */
+export const peersIn = (links: readonly Link[], member: string): string[] =>
+  links
+    .filter((link) => link.includes(member))
+    .flatMap((link) => link.filter((it) => it !== member));
 
 export type ConsoleEvent = EventBase &
   (
@@ -126,9 +145,9 @@ export type ConsoleEvent = EventBase &
         readonly changes: readonly FieldChange[];
         readonly lines: readonly SourcedLine[];
       }
-    | ({ readonly type: 'message' } & RaftMessage)
-    /** A message arrived. This orders the member's later events after those of the sender. */
-    | ({ readonly type: 'received'; readonly from: string } & Omit<RaftMessage, 'to'>)
+    | RaftEvent
+    /** The links that are cut from now on. */
+    | { readonly type: 'links'; readonly cut: readonly Link[] }
     /**
      * The request submits its store transaction. `expected` is the required mod revision, or 0 if
      * the key must not exist.
@@ -279,6 +298,16 @@ export type ControlCommand =
   | { readonly type: 'release'; readonly id: string }
   /** `member` is a member name, `leader`, or `follower` for any running follower. */
   | { readonly type: 'fault'; readonly member: string; readonly fault: Fault }
+  /** Cuts a member off at the moment at which kubectl's next write is about to enter the log. */
+  | { readonly type: 'cut-off-at-write'; readonly member: string }
+  /** Makes these members start an election together. `followers` stands for all of them. */
+  | { readonly type: 'time-out'; readonly members: readonly string[] }
+  /** Cuts or repairs the link between two members. */
+  | { readonly type: 'cut-link' | 'heal-link'; readonly members: readonly string[] }
+  /** Cuts each link between these members and the others. */
+  | { readonly type: 'partition'; readonly members: readonly string[] }
+  /** Waits until each running member has all committed entries. */
+  | { readonly type: 'await-recovery' }
   /** `member` is a member name or `all`. */
   | { readonly type: 'heal'; readonly member: string }
   /** Revision 0 means the current revision. */
@@ -292,7 +321,7 @@ export type ControlCommand =
   /** Makes a serializable read of the key on each member. */
   | { readonly type: 'read'; readonly key: string }
   /** Precedes a challenge's setup. It ends the current attempt, and heals all members. */
-  | { readonly type: 'prepare-challenge' }
+  | { readonly type: 'prepare-challenge'; readonly number?: number }
   /** Starts an attempt at a challenge, whose setup last wrote at `revision`. */
   | { readonly type: 'challenge'; readonly number: number; readonly revision: number }
   /** Fails unless the challenge that was set up last is solved. */
@@ -309,7 +338,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
   const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
   // `gate` and `mend` are aliases of `breakpoint` and `heal`.
   const { gate, breakpoint = gate, client, id, member, fault, revision, file, isRunning } = fields;
-  const { key, number } = fields;
+  const { key, number, members } = fields;
   const type = fields['type'] === 'mend' ? 'heal' : fields['type'];
   const isShortString = (text: unknown): text is string =>
     typeof text === 'string' && text.length <= 1024;
@@ -325,7 +354,13 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
     case 'fault':
       return isShortString(member) && isOneOf(faults, fault) ? { type, member, fault } : undefined;
     case 'heal':
+    case 'cut-off-at-write':
       return isShortString(member) ? { type, member } : undefined;
+    case 'time-out':
+    case 'cut-link':
+    case 'heal-link':
+    case 'partition':
+      return Array.isArray(members) && members.every(isShortString) ? { type, members } : undefined;
     case 'compact':
       return Number.isSafeInteger(revision) ? { type, revision: Number(revision) } : undefined;
     case 'controllers':
@@ -339,6 +374,8 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
         ? { type, number, revision: Number(revision) }
         : undefined;
     case 'prepare-challenge':
+      return typeof number === 'number' ? { type, number } : { type };
+    case 'await-recovery':
     case 'check':
     case 'lag':
     case 'link':

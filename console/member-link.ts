@@ -14,10 +14,22 @@ export type MemberControlCommand =
   /** Suspends request deadlines while a write is paused on any member. */
   | { readonly type: 'wait'; readonly suspendsDeadlines: boolean }
   | { readonly type: 'cut'; readonly isPartitioned: boolean }
+  /** Names all peers to which the member's link is cut. */
+  | { readonly type: 'cut-links'; readonly peers: readonly string[] }
+  | { readonly type: 'time-out'; readonly voteDelayMs: number }
   | { readonly type: 'slow'; readonly syncDelayMs: number }
   | { readonly type: 'controllers'; readonly isRunning: boolean }
   | { readonly type: 'lag'; readonly ms: number }
   | { readonly type: 'compacted'; readonly revision: number };
+
+/** The supervisor sends the last command of each of these types again to a restarted member. */
+export const lastingCommands: readonly MemberControlCommand['type'][] = [
+  'cut',
+  'cut-links',
+  'slow',
+  'controllers',
+  'lag',
+];
 
 /** The operations of a member's API server that the console can use. */
 export interface MemberControls {
@@ -59,11 +71,11 @@ export class LocalMemberLink implements MemberLink {
   }
 
   sendCommand(command: MemberControlCommand): void {
-    const { faultInjector } = this.#source;
+    const { faultInjector, nameOf } = this.#source;
     if (command.type === 'controllers') this.#controls?.setControllersEnabled(command.isRunning);
     else if (command.type === 'compacted') this.#controls?.dropWatchHistory(command.revision);
     else if (command.type === 'lag') this.#controls?.setWatchLag(command.ms);
-    else if (faultInjector) applyFaultCommand(faultInjector, command);
+    else if (faultInjector) applyFaultCommand(faultInjector, command, nameOf);
   }
 }
 
@@ -74,6 +86,7 @@ const isClient = (agent: string, client: string): boolean =>
 function applyFaultCommand(
   faultInjector: FaultInjector,
   command: Exclude<MemberControlCommand, { type: 'controllers' | 'compacted' | 'lag' }>,
+  nameOf: RecorderSource['nameOf'],
 ): void {
   switch (command.type) {
     case 'arm':
@@ -93,6 +106,12 @@ function applyFaultCommand(
       return;
     case 'cut':
       faultInjector.isPartitioned = command.isPartitioned;
+      return;
+    case 'cut-links':
+      faultInjector.isLinkCut = (peer) => command.peers.includes(nameOf(peer));
+      return;
+    case 'time-out':
+      faultInjector.timeOut(command.voteDelayMs);
       return;
     case 'slow':
       faultInjector.syncDelayMs = command.syncDelayMs;

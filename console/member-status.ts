@@ -12,11 +12,15 @@ const pollIntervalMs = 100;
  */
 const lateHeartbeats = 3;
 
-/** Starts polling. `pollNow` reports a change at once, without waiting for the next interval. */
+/**
+ * Starts polling. `pollNow` reports a change at once, without waiting for the next interval.
+ * @param onInterval Called in each interval, also if nothing has changed.
+ */
 export function pollMemberStatus(
   node: MemberApi,
   clock: Clock,
   onStatus: (raftStatus: MemberStatusEvent) => void,
+  onInterval: () => void,
 ): { readonly pollNow: () => void; readonly stop: () => void } {
   let last = '';
   const pollNow = (): void => {
@@ -27,6 +31,7 @@ export function pollMemberStatus(
   };
   const poll = (): void => {
     pollNow();
+    onInterval();
     cancel = clock.after(pollIntervalMs, poll);
   };
   let cancel = clock.after(0, poll);

@@ -3,17 +3,11 @@
 import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
 import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
 import type { Clock } from '../runtime/clock.js';
-import type {
-  FaultInjector,
-  MemberApi,
-  ReceivedMessage,
-  Trace,
-  TraceMark,
-} from '../store/index.js';
+import type { FaultInjector, MemberApi, Trace, TraceMark } from '../store/index.js';
 import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';
 import { RequestSampler } from './request-sampler.js';
-import { MessageSampler } from './message-sampler.js';
+import { RaftRecorder } from './raft-recorder.js';
 import { pollMemberStatus } from './member-status.js';
 import {
   defaultedFields,
@@ -63,8 +57,8 @@ interface RecordedRequest extends Pick<ReceivedMark, 'method' | 'parent'> {
  */
 const tracingGroups: readonly string[] = [mastersGroup, 'system:monitoring'];
 
-/** How long a member that is starting may take part in an election before it is ready. */
-const electionWindowMs = 30_000;
+/** How long a member that is starting may take part in Raft before it is ready. */
+const startWindowMs = 30_000;
 /** A larger difference means that the system's time was set, which events do not follow. */
 const maxEpochErrorMs = 250;
 
@@ -77,8 +71,6 @@ export class Recorder {
   readonly #requests = new Map<string, RecordedRequest>();
   /** Undefined when recording for the UI. */
   readonly #filter: ((received: ReceivedMark) => boolean) | undefined;
-  readonly #messages = new MessageSampler();
-  readonly #receivedMessages = new MessageSampler();
   readonly #sampler = new RequestSampler((rate, atMs) => {
     this.#emit({ type: 'rate', ...rate }, atMs);
   });
@@ -99,17 +91,7 @@ export class Recorder {
     const { clock, trace, faultInjector, node } = source;
     this.#epochMs = clock.now() - clock.monotonic();
     this.#stops.push(trace.listen((traceMark) => this.#onMark(traceMark)));
-    const status =
-      node && filter === undefined
-        ? pollMemberStatus(node, clock, (raftStatus) => {
-            this.#emit(raftStatus);
-          })
-        : undefined;
-    if (status) {
-      this.#stops.push(status.stop);
-      for (const vote of faultInjector?.recentVotes ?? [])
-        if (clock.monotonic() - vote.atMs < electionWindowMs) this.#onMessageReceived(vote);
-    }
+    if (node && filter === undefined) this.#recordRaft(node);
     if (faultInjector)
       this.#stops.push(
         faultInjector.listen({
@@ -119,19 +101,34 @@ export class Recorder {
           released: ({ id, breakpoint }) => {
             this.#emit({ type: 'released', id, breakpoint });
           },
-          received: (message) => {
-            if (status) this.#onMessageReceived(message);
-          },
-          sent: (sent) => {
-            if (status === undefined) return;
-            const message = this.#messages.sample(sent, source.nameOf(sent.to), clock.now());
-            if (message === undefined) return;
-            // The role and the term that explain a message must be reported before it.
-            status.pollNow();
-            this.#emit({ type: 'message', ...message });
-          },
         }),
       );
+  }
+
+  #recordRaft(node: MemberApi): void {
+    const { clock, faultInjector, nameOf } = this.#source;
+    // A status must not come between the earlier reports, which the observer replays first.
+    let isLive = false;
+    const raft = new RaftRecorder(nameOf, (event, atMs) => {
+      this.#emit(event, atMs);
+      // The role and the term that explain a message must be reported before it.
+      if (event.type === 'raft' && isLive) status.pollNow();
+    });
+    const status = pollMemberStatus(
+      node,
+      clock,
+      (raftStatus) => {
+        this.#emit(raftStatus);
+      },
+      () => {
+        faultInjector?.observer.checkState();
+        raft.flush(clock.monotonic());
+      },
+    );
+    this.#stops.push(status.stop);
+    if (faultInjector)
+      this.#stops.push(faultInjector.observer.listen(raft.onReport, startWindowMs));
+    isLive = true;
   }
 
   /** Stops recording and flushes the pending events. */
@@ -164,14 +161,6 @@ export class Recorder {
     if (errorMs > 0 && errorMs <= maxEpochErrorMs) this.#epochMs += errorMs;
   }
 
-  #onMessageReceived(received: ReceivedMessage): void {
-    const { type: kind, term, index, isRefusal, atMs } = received;
-    if (kind === 'heartbeat') return;
-    const from = this.#source.nameOf(received.from);
-    if (this.#receivedMessages.sample(received, from, atMs) !== undefined)
-      this.#emit({ type: 'received', from, kind, term, index, isRefusal }, atMs);
-  }
-
   /** Returns false for a new request that is not recorded. */
   #onMark(traceMark: TraceMark): boolean {
     if (traceMark.mark === 'received') return this.#onReceived(traceMark);
@@ -193,6 +182,7 @@ export class Recorder {
         const { index, term, bytes } = traceMark;
         const ids = traceMark.ids.filter((id) => this.#requests.has(id));
         this.#emit({ type: 'entry', index, term, bytes, ids }, atMs);
+        this.#source.faultInjector?.observer.checkState();
         return;
       }
       case 'entrySynced': {
@@ -202,6 +192,7 @@ export class Recorder {
       }
       case 'committed':
         this.#emit({ type: 'committed', index: traceMark.index }, atMs);
+        this.#source.faultInjector?.observer.checkState();
         return;
       case 'entryApplied':
         this.#emit({ type: 'applied', index: traceMark.index, revision: traceMark.revision }, atMs);

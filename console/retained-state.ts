@@ -12,7 +12,7 @@ type RequestEvent = Extract<ConsoleEvent, { id: string; type: 'request' | Reques
 type RequestEventType = 'user' | 'passed' | 'txn' | 'held' | 'released' | 'response';
 
 export class RetainedState {
-  /** The latest status and state event of each member. */
+  /** The latest event of each type that describes a member or the links. */
   readonly #members = new Map<string, ConsoleEvent>();
   /** The events of each open request, in arrival order. */
   readonly #requests = new Map<string, RequestEvent[]>();
@@ -36,7 +36,9 @@ export class RetainedState {
   #retainEvent(event: ConsoleEvent): void {
     switch (event.type) {
       case 'status':
-        this.#members.set(`status ${event.member}`, event);
+      case 'raft':
+      case 'links':
+        this.#members.set(`${event.type} ${event.member}`, event);
         return;
       case 'state':
         this.#members.set(`state ${event.member}`, event);

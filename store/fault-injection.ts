@@ -1,8 +1,9 @@
-// Fault injection for a member: breakpoints that hold a write, a slow disk and a network partition.
-// It is optional. While a write is held, `requestClock` stops, so that requests do not time out
-// during a demonstration. Leases and heartbeats continue.
+// Fault injection for a member: breakpoints that hold a write, a slow disk, network partitions and
+// forced elections. It is optional. While a write is held, `requestClock` stops, so that requests do
+// not time out during a demonstration. Leases and heartbeats continue.
 import type { Clock } from '../runtime/clock.js';
 import { StoreError } from './errors.js';
+import { RaftObserver } from './raft-observer.js';
 
 /**
  * The stages at which a write can be held:
@@ -19,36 +20,9 @@ export interface HeldWrite {
   readonly breakpoint: Breakpoint;
 }
 
-export interface SentMessage {
-  /** `commit` is an append without entries, and `forward` passes writes on to the leader. */
-  readonly type:
-    | 'forward'
-    | 'append'
-    | 'append-reply'
-    | 'commit'
-    | 'heartbeat'
-    | `${'pre-vote' | 'vote'}${'' | '-reply'}`;
-  readonly to: bigint;
-  readonly term: number;
-  /** The last entry that is sent, acknowledged or committed, or else 0. */
-  readonly index: number;
-  readonly isRefusal: boolean;
-}
-
-/** A message that arrived from a peer. */
-export interface ReceivedMessage extends Omit<SentMessage, 'to'> {
-  readonly from: bigint;
-  /** On the monotonic clock. */
-  readonly atMs: number;
-}
-
-/** Enough for the pre-votes and votes of one election among seven members. */
-const maxRecentVotes = 24;
-
 export interface FaultListener {
-  /** Called for each message to a peer, also if a partition drops it. */
-  sent?(message: SentMessage): void;
-  received?(message: ReceivedMessage): void;
+  /** Called when the member must start an election. */
+  timedOut?(): void;
   held?(write: HeldWrite): void;
   /** Called when a write is released explicitly, by a client disconnect or by the hold timeout. */
   released?(write: HeldWrite): void;
@@ -138,17 +112,22 @@ export class FaultInjector {
   readonly #listeners = new Set<FaultListener>();
   /** Armed breakpoints, each with a User-Agent predicate that selects the next write to hold. */
   readonly #armed = new Map<Breakpoint, (userAgent: string) => boolean>();
-  readonly #recentVotes: ReceivedMessage[] = [];
   readonly #writes = new Map<string, TrackedWrite>();
   #isPartitioned = false;
+  /** The monotonic time before which no vote request leaves. */
+  #votesDelayedUntilMs = -Infinity;
   readonly #replyHold: ExpiringSwitch;
   readonly #deadlineSuspension: ExpiringSwitch;
   /** The delay added to each WAL sync. */
   syncDelayMs = 0;
+  /** Selects the peers whose links to this member are cut, in both directions. */
+  isLinkCut: (peer: bigint) => boolean = () => false;
+  readonly observer: RaftObserver;
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.#requestClock = new PausableClock(clock);
+    this.observer = new RaftObserver(clock);
     const onChange = (): void => {
       this.#changed();
     };
@@ -166,20 +145,25 @@ export class FaultInjector {
     return () => this.#listeners.delete(listener);
   }
 
-  reportSent(message: SentMessage): void {
-    this.#notify((listener) => listener.sent?.(message));
+  /**
+   * Makes the member start an election now. Its vote requests take `voteDelayMs` longer, so that
+   * members that are told to time out together all do so before they hear from each other.
+   */
+  timeOut(voteDelayMs: number): void {
+    this.#votesDelayedUntilMs = this.#clock.monotonic() + voteDelayMs;
+    this.#notify((listener) => listener.timedOut?.());
   }
 
-  reportReceived(message: Omit<ReceivedMessage, 'atMs'>): void {
-    const received = { ...message, atMs: this.#clock.monotonic() };
-    if (message.type.includes('vote') && this.#recentVotes.push(received) > maxRecentVotes)
-      this.#recentVotes.shift();
-    this.#notify((listener) => listener.received?.(received));
+  /** Calls `send` once vote requests may leave, which is usually at once. */
+  afterVoteDelay(send: () => void): void {
+    const delayMs = this.#votesDelayedUntilMs - this.#clock.monotonic();
+    if (delayMs > 0) this.#clock.after(delayMs, send);
+    else send();
   }
 
-  /** The last messages of elections. A member can be elected before a listener is attached. */
-  get recentVotes(): readonly ReceivedMessage[] {
-    return this.#recentVotes;
+  /** Whether traffic with this peer is dropped. An unknown peer has no link that could be cut. */
+  blocks(peer: bigint | undefined): boolean {
+    return this.#isPartitioned || (peer !== undefined && this.isLinkCut(peer));
   }
 
   /** True if this member is partitioned from its peers in both directions. */

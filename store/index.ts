@@ -3,6 +3,7 @@ export * from './errors.js';
 export * from './kv.js';
 export type * from './member-api.js';
 export * from './fault-injection.js';
+export type { RaftReport } from './raft-observer.js';
 export * from './trace.js';
 export { DataDirError, ensureDirectory } from './data-dir.js';
 export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';

@@ -17,7 +17,7 @@ function holdCommand(word: string): ControlCommand {
 
 interface Subcommand {
   /** The kind of arguments. The command is sent once per argument, or once if it takes none. */
-  readonly argumentType: 'members' | 'file' | 'key' | 'breakpoint' | 'nothing';
+  readonly argumentType: 'members' | 'member' | 'file' | 'key' | 'breakpoint' | 'nothing';
   readonly command: (word: string) => ControlCommand;
 }
 
@@ -25,6 +25,10 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
   kill: { argumentType: 'members', command: faultCommand('kill') },
   pause: { argumentType: 'members', command: faultCommand('pause') },
   'cut-off': { argumentType: 'members', command: faultCommand('cut off') },
+  'cut-off-at-write': {
+    argumentType: 'member',
+    command: (member) => ({ type: 'cut-off-at-write', member }),
+  },
   'slow-disk': { argumentType: 'members', command: faultCommand('slow disk') },
   heal: { argumentType: 'members', command: (member) => ({ type: 'heal', member }) },
   hold: { argumentType: 'breakpoint', command: holdCommand },
@@ -45,9 +49,13 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
   check: { argumentType: 'nothing', command: () => ({ type: 'check' }) },
 };
 
-const usage = `expected one of ${Object.keys(subcommands).join(', ')}, challenge`;
+/** These subcommands send one command for all their members. */
+const groupCommands = ['time-out', 'cut-link', 'heal-link', 'partition'] as const;
+
+const usage = `expected one of ${[...Object.keys(subcommands), ...groupCommands].join(', ')}, challenge`;
 const argumentErrors = {
   members: 'specify a member: leader, follower, member-1, …',
+  member: 'specify one member: leader, follower, member-1, …',
   file: 'specify one snapshot file',
   key: 'specify one key, such as /registry/namespaces/default',
   breakpoint: `specify where to hold the next write: ${breakpoints.join(', ')}`,
@@ -59,6 +67,12 @@ export async function runControlCommand(
   deps: LearnDeps,
 ): Promise<number> {
   if (first === 'challenge') return runChallenge(words, host, deps);
+  const type = groupCommands.find((each) => each === first);
+  if (type !== undefined) {
+    if (words.length === 0) throw new UsageError(argumentErrors.members);
+    host.stdout(`${await deps.send({ type, members: words })}\n`);
+    return 0;
+  }
   // `mend` is an alias of `heal`.
   const name = first === 'mend' ? 'heal' : first;
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
@@ -74,7 +88,10 @@ export async function runControlCommand(
     throw new UsageError(argumentErrors[argumentType]);
   const commands = (argumentType === 'nothing' ? [''] : args).map(command);
   for (const each of commands) host.stdout(`${await deps.send(each)}\n`);
-  if (name === 'heal' && args.includes('all')) await waitForLeader(host);
+  if (name === 'heal' && args.includes('all')) {
+    await waitForLeader(host);
+    await deps.send({ type: 'await-recovery' });
+  }
   return 0;
 }
 
@@ -94,7 +111,7 @@ async function runChallenge(
     throw new Error(
       `the current context points to ${config.cluster.server}, but frontdesk learn runs at ${serverUrl}`,
     );
-  await deps.send({ type: 'prepare-challenge' });
+  await deps.send({ type: 'prepare-challenge', number });
   await waitForLeader(host);
   const client = await createClient(host, config, {});
   try {

@@ -2,7 +2,11 @@
 // reports its events over the IPC channel.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { MemberControlCommand, MemberLink } from '../../console/member-link.js';
+import {
+  lastingCommands,
+  type MemberControlCommand,
+  type MemberLink,
+} from '../../console/member-link.js';
 import type { ConsoleEvent, MemberState } from '../../console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
 import { frontdeskCommand } from '../process/own-command.js';
@@ -134,8 +138,7 @@ export class MemberProcess implements MemberLink {
   }
 
   sendCommand(command: MemberControlCommand): void {
-    if (['cut', 'slow', 'controllers', 'lag'].includes(command.type))
-      this.#activeFaults.set(command.type, command);
+    if (lastingCommands.includes(command.type)) this.#activeFaults.set(command.type, command);
     this.#send({ type: 'command', command });
   }
 

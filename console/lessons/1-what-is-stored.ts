@@ -43,6 +43,12 @@ export const whatIsStored: Lesson = {
       completesOn: { type: 'delete', plural: 'configmaps' },
       explanation:
         'The key is deleted, but the store keeps its history. Drag the console’s timeline to the right to see the key at an earlier revision.',
+      etcdctl: {
+        purpose:
+          'The store also deletes a key when its lease expires, which is how Kubernetes removes old Events. To see that:',
+        command:
+          "etcdctl put brief hi --lease=$(etcdctl lease grant 3 | cut -d' ' -f2) && sleep 6 && etcdctl get brief -w fields",
+      },
     },
   ],
   recap:

@@ -19,8 +19,8 @@ export const partitionedLeader: Lesson = {
     },
     {
       instruction:
-        'Cut the leader off from its followers, and send it a write at once. The error takes several seconds. If the write succeeds, it came after the election: run `frontdesk learn heal`, delete `lost`, and try again.',
-      command: 'frontdesk learn cut-off leader && kubectl create configmap lost',
+        'Send the leader a write, and cut it off from its followers just as that write reaches its log. The error takes several seconds.',
+      command: 'frontdesk learn cut-off-at-write leader && kubectl create configmap lost',
       completesOn: [
         { type: 'member', state: 'cut off' },
         { type: 'response', verb: 'create', code: { atLeast: 500 } },
@@ -49,10 +49,10 @@ export const partitionedLeader: Lesson = {
     {
       instruction:
         'Wait until the old leader has stopped retrying your write. Then repair the network, and read each copy again. Watch the red entry.',
-      command: `sleep 6 && frontdesk learn heal && sleep 2 && ${readEachCopy}`,
+      command: `sleep 6 && frontdesk learn heal && ${readEachCopy}`,
       completesOn: [{ type: 'member', state: 'running', unhealthy: 0 }, { type: 'copies-read' }],
       explanation:
-        'The old leader learned of the newer term. As a follower, it replaced its conflicting entry with the new leader’s, and received the entries that it had missed.',
+        'The old leader learned of the newer term. The new leader checked up to which entry both logs agree (`empty append`), and sent all entries after it. These replaced the conflicting entry.',
     },
     {
       instruction: 'Look for the ConfigMap that you sent to the old leader.',

@@ -16,7 +16,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'hold', breakpoint: 'followers', client: 'kubectl' },
       completesOn: { type: 'armed' },
       explanation:
-        'Nothing is held yet. The console shows the three members, and the heartbeats that the leader sends to the followers.',
+        'Nothing is held yet. The console has a column for each member, headed by its role and its log. Messages appear below, with time running down.',
     },
     {
       instruction: 'In a second terminal, create a ConfigMap. The command will wait.',
@@ -32,7 +32,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'release', id: '' },
       completesOn: { type: 'put', plural: 'configmaps' },
       explanation:
-        'The acknowledgments told the leader that a quorum has the entry. It committed and applied it, told the followers (`commit`), and responded to `kubectl`. The log index differs from the revision because some entries change no key.',
+        'The acknowledgments told the leader that a quorum has the entry. It committed and applied it, told the followers (`commit`, in an empty `append`), and responded to `kubectl`. The log index differs from the revision because some entries change no key.',
       etcdctl: {
         purpose: 'To list the members with etcdctl:',
         command: 'etcdctl member list -w table',
@@ -85,7 +85,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'heal', member: 'all' },
       completesOn: { type: 'member', state: 'running', unhealthy: 0 },
       explanation:
-        'As soon as a second member answers (`yes`), there is a quorum. The members elect a leader again (`elected`), and it replicates the entries that a member missed.',
+        'As soon as a second member answers (`granted`), there is a quorum. The members elect a leader again (`elected`), and it replicates the entries that a member missed.',
     },
     {
       instruction:

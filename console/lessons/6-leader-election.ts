@@ -7,7 +7,7 @@ export const leaderElection: Lesson = {
   focus: 'raft',
   goal: 'See how the cluster replaces a failed leader without losing committed writes.',
   introduction:
-    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. A follower that gets a write forwards it to the leader. The console shows each member’s role and its term, a numbered period with at most one leader. The ring around a follower is its election timer, which each heartbeat resets.',
+    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. A follower that gets a write forwards it to the leader. The console shows each member’s role and its term, a numbered period with at most one leader. Each heartbeat resets a follower’s election timer, which appears as a bar when they stop.',
   needs: 'members',
   steps: [
     {
@@ -21,14 +21,15 @@ export const leaderElection: Lesson = {
       },
     },
     {
-      instruction: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}).`,
-      command: 'frontdesk learn kill leader && kubectl create configmap after',
+      instruction: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}). If that takes too long, the write is repeated.`,
+      command:
+        'frontdesk learn kill leader && kubectl create configmap after || kubectl create configmap after',
       completesOn: [
         { type: 'member', state: 'down', wasLeader: true },
         { type: 'put', plural: 'configmaps' },
       ],
       explanation:
-        'Read the messages from left to right. After the `crash`, one follower reached its `timeout`. It first asked whether it could win (`pre-vote?`). After a `yes`, it raised its term and asked for the real vote (`vote?`). With its own vote and one more, it became the leader, and started its term with an empty entry. Your write waited for the election, and then got `201 Created`, the HTTP status for a new object. If there is no leader for three seconds, as when the quorum is lost, a write fails with 503.',
+        'Scroll up to the crash. After it, one follower reached its `election timeout`. It first asked whether it could win (`pre-vote?`). Then it raised its term and asked for the real vote (`vote?`). With its own vote and one more, it became the leader, and started its term with an empty entry. A write waits three seconds for a leader, and then fails with 503. Yours got `201 Created` after the election.',
     },
     {
       instruction: 'Restart the old leader.',
@@ -41,7 +42,7 @@ export const leaderElection: Lesson = {
       control: { type: 'heal', member: 'all' },
       completesOn: { type: 'member', state: 'running', unhealthy: 0 },
       explanation:
-        'It learns of the newer term, follows that term’s leader, and receives the entries that it missed. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
+        'It learns of the newer term, follows that term’s leader, and receives the entries that it missed. Click an `append` to see why it was accepted or refused. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
     },
   ],
   recap:

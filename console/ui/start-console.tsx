@@ -139,9 +139,7 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   });
   effect(() => {
     const focus = app.focus.value;
-    // The Raft view does not fit on a phone.
-    const hasView = focus === 'controllers' || (focus === 'raft' && !app.layout.peek().isNarrow);
-    app.view.value = hasView ? focus : 'timeline';
+    app.view.value = focus === 'controllers' || focus === 'raft' ? focus : 'timeline';
   });
   requestedLesson.subscribe((number) => {
     if (number === undefined) return;

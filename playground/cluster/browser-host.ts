@@ -5,7 +5,8 @@ import { EventEmitter } from 'node:events';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { mastersGroup } from '../../apiserver/apimachinery/user-info.js';
 import { StaticTokenAuthenticator } from '../../apiserver/auth/authentication/bearer-token.js';
-import { RequestContext } from '../../apiserver/http/request-context.js';
+import { statusReply } from '../../apiserver/http/filters/error-to-status.js';
+import { RequestContext, type Reply } from '../../apiserver/http/request-context.js';
 import { writeReply } from '../../apiserver/http/response/write-response.js';
 import type { HttpRequest, HttpResponse } from '../../apiserver/http/transport/types.js';
 import { adminName } from '../../apiserver/pki/pki.js';
@@ -44,6 +45,15 @@ const emptyCaBundle: CaBundle = {
   renewed: () => undefined,
 };
 
+const isMetricsPath = (path: string): boolean => /^\/metrics\/?(?:\?|$)/.test(path);
+
+/** prom-client needs Node.js, and the page does not include it. */
+function rejectMetrics(context: RequestContext): Promise<Reply> {
+  const message =
+    'the playground has no metrics; a local cluster from `frontdesk learn` serves them';
+  return Promise.resolve(statusReply(context, new ApiError(404, 'NotFound', message)));
+}
+
 export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps): ServerHost => ({
   storage,
   openTransport: () => Promise.resolve(transport),
@@ -54,7 +64,7 @@ export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps
       // Safe because the filter chain calls only the methods that SinkResponse has.
       const httpResponse = response as unknown as HttpResponse;
       const context = new RequestContext(toHttpRequest(request, response), httpResponse, clock);
-      handler(context)
+      (isMetricsPath(request.path) ? rejectMetrics(context) : handler(context))
         .then((reply) => writeReply(context, reply, limits))
         .catch((error: unknown) => {
           if (!response.destroyed) logFailure('response failed', error, context);

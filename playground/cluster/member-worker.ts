@@ -1,7 +1,11 @@
 // The supervisor's handle on one member: a Web Worker that can be killed, paused and restarted, and
 // the disk that outlives it.
 import type { ConsoleEvent, MemberState } from '../../console/events.js';
-import type { MemberControlCommand, MemberLink } from '../../console/member-link.js';
+import {
+  lastingCommands,
+  type MemberControlCommand,
+  type MemberLink,
+} from '../../console/member-link.js';
 import { StoreError } from '../../store/errors.js';
 import { Channel, type ChannelMessage } from './channel.js';
 import { applyChange, emptyDisk } from './disk-image.js';
@@ -15,13 +19,6 @@ export interface MemberWorkerDeps extends Omit<MemberStart, 'disk'> {
   /** Called when `isReachable` or `ledAt` may have changed. */
   readonly onChange: () => void;
 }
-
-const lastingFaults: readonly MemberControlCommand['type'][] = [
-  'cut',
-  'slow',
-  'controllers',
-  'lag',
-];
 
 export class MemberWorker implements MemberLink {
   readonly name: string;
@@ -109,7 +106,7 @@ export class MemberWorker implements MemberLink {
   }
 
   sendCommand(command: MemberControlCommand): void {
-    if (lastingFaults.includes(command.type)) this.#activeFaults.set(command.type, command);
+    if (lastingCommands.includes(command.type)) this.#activeFaults.set(command.type, command);
     this.channel?.notify('command', command);
   }
 

@@ -1,4 +1,4 @@
-// The three members of the playground, set up like those of `frontdesk learn`. This class connects
+// The members of the playground, set up like those of `frontdesk learn`. This class connects
 // them to each other, and chooses the one that serves clients.
 import { ConsoleRequestError } from '../../console/control-commands.js';
 import type { MemberState } from '../../console/events.js';
@@ -6,18 +6,12 @@ import type { ConsoleStore } from '../../console/stored-value.js';
 import { iterate, type Channel } from './channel.js';
 import { defaultEndpoint } from './etcd-protocol.js';
 import { MemberWorker } from './member-worker.js';
-import type { Assets, MemberApi } from './protocol.js';
+import type { Assets, MemberApi, MemberCount } from './protocol.js';
 
-const addresses = [1, 2, 3].map((n) => ({
-  name: `member-${n}`,
-  peerUrl: `http://127.0.0.1:${2380 + n}`,
-}));
-
-/** The tab holds six copies of the data: one in each member, and one on each disk. */
+/** The tab holds two copies of the data for each member: one in its worker, and one on its disk. */
 const quotaBytes = 32 * 2 ** 20;
 
 const sharedFlags = [
-  `--initial-cluster=${addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join()}`,
   `--quota-backend-bytes=${quotaBytes}`,
   // The console browses the history, so only the user compacts it.
   '--etcd-compaction-interval=0',
@@ -35,8 +29,17 @@ export class Members {
   #preference = new AbortController();
   #reachableUrls = '';
 
-  constructor(assets: Assets, onStateChange: (member: string, state: MemberState) => void) {
+  constructor(
+    assets: Assets,
+    count: MemberCount,
+    onStateChange: (member: string, state: MemberState) => void,
+  ) {
     const scriptUrl = URL.createObjectURL(assets.workerScript);
+    const addresses = Array.from({ length: count }, (_, n) => ({
+      name: `member-${n + 1}`,
+      peerUrl: `http://127.0.0.1:${2381 + n}`,
+    }));
+    const initialCluster = addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
     this.all = addresses.map(
       ({ name, peerUrl }) =>
         new MemberWorker(name, peerUrl, {
@@ -46,6 +49,7 @@ export class Members {
             `--name=${name}`,
             `--listen-peer-urls=${peerUrl}`,
             `--advertise-client-urls=http://${name}:2379`,
+            `--initial-cluster=${initialCluster}`,
             ...sharedFlags,
           ],
           findPeer: (url) =>

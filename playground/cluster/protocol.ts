@@ -26,6 +26,9 @@ export interface Assets {
   readonly packageFiles: ReadonlyMap<string, string>;
 }
 
+export const memberCounts = [3, 5] as const;
+export type MemberCount = (typeof memberCounts)[number];
+
 export interface PlainRequest {
   readonly method: string;
   /** Includes the query. */
@@ -45,7 +48,7 @@ export type ResponsePart = ResponseHead | Uint8Array;
 /** The page calls these in the supervisor. */
 export interface ClusterApi {
   /** Resolves when all members serve requests. */
-  readonly start: (assets: Assets) => Promise<void>;
+  readonly start: (assets: Assets, memberCount: MemberCount) => Promise<void>;
   readonly apiRequest: (sink: Sink<ResponsePart>, request: PlainRequest) => Promise<void>;
   readonly consoleRequest: (sink: Sink<ResponsePart>, request: PlainRequest) => Promise<void>;
   readonly control: (command: ControlCommand) => Promise<string>;

@@ -14,9 +14,9 @@ function started(): Promise<Supervisor> {
 }
 
 const api: ClusterApi = {
-  async start(assets) {
+  async start(assets, memberCount) {
     providePackageFiles(assets.packageFiles);
-    const supervisor = new Supervisor(assets);
+    const supervisor = new Supervisor(assets, memberCount);
     starting = supervisor.start().then(() => supervisor);
     await starting;
   },

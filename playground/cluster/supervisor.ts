@@ -16,7 +16,7 @@ import { openBytes } from '../../store/backup/byte-source.js';
 import type { Sink } from './channel.js';
 import type { MemberWorker } from './member-worker.js';
 import { Members } from './members.js';
-import type { Assets, PlainRequest, ResponsePart } from './protocol.js';
+import type { Assets, MemberCount, PlainRequest, ResponsePart } from './protocol.js';
 import { restoreMembers } from './restore.js';
 import { SinkResponse } from './sink-response.js';
 
@@ -31,8 +31,8 @@ export class Supervisor {
   #restoring: Uint8Array | undefined;
   #hasStarted = false;
 
-  constructor(assets: Assets) {
-    this.members = new Members(assets, (member, state) => {
+  constructor(assets: Assets, memberCount: MemberCount) {
+    this.members = new Members(assets, memberCount, (member, state) => {
       if (this.#hasStarted)
         this.#console.publish({ type: 'state', at: systemClock.now(), member, state });
     });

@@ -6,6 +6,7 @@ import {
   supervisorName,
   type Assets,
   type ClusterApi,
+  type MemberCount,
   type ResponsePart,
 } from '../cluster/protocol.js';
 import type { HttpRequest, HttpResponse, ShellHost } from '../shell/types.js';
@@ -13,11 +14,13 @@ import type { HttpRequest, HttpResponse, ShellHost } from '../shell/types.js';
 export class ClusterConnection implements ShellHost {
   /** Resolves when all members serve requests. Earlier requests wait for that. */
   readonly ready: Promise<void>;
+  readonly memberCount: MemberCount;
   readonly #scriptUrl: string;
   readonly #worker: Worker;
   readonly #supervisor: Channel<ClusterApi>;
 
-  constructor(assets: Assets) {
+  constructor(assets: Assets, memberCount: MemberCount) {
+    this.memberCount = memberCount;
     this.#scriptUrl = URL.createObjectURL(assets.workerScript);
     this.#worker = new Worker(this.#scriptUrl, { name: supervisorName });
     this.#supervisor = new Channel<ClusterApi>((message) => {
@@ -31,7 +34,7 @@ export class ClusterConnection implements ShellHost {
         reject(new Error(message || 'the browser did not start a Web Worker'));
       };
     });
-    this.ready = Promise.race([this.#supervisor.call('start', assets), failed]);
+    this.ready = Promise.race([this.#supervisor.call('start', assets, memberCount), failed]);
   }
 
   request(request: HttpRequest): Promise<HttpResponse> {

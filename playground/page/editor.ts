@@ -38,7 +38,7 @@ export class Editor {
       }),
       syntaxHighlighting(colors),
       keymap.of([{ key: 'Mod-Enter', run: apply }, ...defaultKeymap, ...historyKeymap]),
-      EditorView.contentAttributes.of({ 'aria-label': 'Manifest' }),
+      EditorView.contentAttributes.of({ 'aria-label': 'Manifest', tabindex: '0' }),
     ];
     this.#view = new EditorView({ doc: text, extensions: this.#extensions });
   }

@@ -1,8 +1,9 @@
-// The URL fragment, which opens a lesson or a challenge, or fills the editor.
-// A link never runs anything.
+// The URL fragment, which opens a lesson or a challenge, or fills the editor. It can also
+// ask for five members. A link never runs anything.
 import type { Challenge } from '../../console/lessons/challenges/challenge.js';
 import { challenges } from '../../console/lessons/challenges/challenges.js';
 import { lessons } from '../../console/lessons/lessons.js';
+import type { MemberCount } from '../cluster/protocol.js';
 
 export type Link =
   | { readonly type: 'none' }
@@ -28,6 +29,13 @@ export function parseLink(fragment: string): Link {
   return lessons[lesson - 1] === undefined
     ? { type: 'invalid', reason: `The link names no lesson: there are 1 to ${lessons.length}.` }
     : { type: 'lesson', lesson };
+}
+
+/** Returns the size of the cluster with which the page starts. */
+export function parseMemberCount(fragment: string): MemberCount {
+  const link = parseLink(fragment);
+  if (link.type === 'challenge') return link.challenge.members ?? 3;
+  return new URLSearchParams(fragment.replace(/^#/, '')).get('members') === '5' ? 5 : 3;
 }
 
 export const lessonFragment = (lesson: number): string => `#lesson=${lesson}`;

@@ -2,6 +2,7 @@
 // the page loads.
 import { providePackageFiles } from '../../apiserver/paths.js';
 import { ClusterConnection } from './cluster-connection.js';
+import { parseMemberCount } from './link.js';
 
 interface EmbeddedAssets {
   readonly workerScript: string;
@@ -14,7 +15,7 @@ const assets = {
   workerScript: new Blob([embedded.workerScript], { type: 'text/javascript' }),
   packageFiles: new Map(Object.entries(embedded.packageFiles)),
 };
-const cluster = new ClusterConnection(assets);
+const cluster = new ClusterConnection(assets, parseMemberCount(location.hash));
 // The client in the terminal reads the schemas too.
 providePackageFiles(assets.packageFiles);
 

@@ -1,11 +1,11 @@
 // The state of the page, and what its buttons do.
-import { signal, type Signal } from '@preact/signals';
+import { effect, signal, type Signal } from '@preact/signals';
 import { lessons as allLessons } from '../../console/lessons/lessons.js';
 import { startConsole, type ConsoleState } from '../../console/ui/start-console.js';
 import { embedder, requestedLesson } from '../../console/ui/state/embedder.js';
 import { setServerConnection } from '../../console/ui/state/server-connection.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import type { Assets } from '../cluster/protocol.js';
+import type { Assets, MemberCount } from '../cluster/protocol.js';
 import { Shell } from '../shell/shell.js';
 import type { ApplyResult } from '../shell/types.js';
 import { ClusterConnection } from './cluster-connection.js';
@@ -68,6 +68,9 @@ export class PlaygroundState {
       interrupt: (terminal) => {
         this.terminals.value[terminal].session.interrupt();
       },
+      restartWith: (memberCount) => {
+        this.reset(memberCount);
+      },
     };
     // The URL belongs to the playground, so the console has no permalinks here.
     this.console = startConsole({ readLink: () => '' });
@@ -80,8 +83,15 @@ export class PlaygroundState {
     app.isDark.subscribe(() => {
       for (const tab of this.terminals.peek().tabs.peek()) tab.updateTheme();
     });
+    effect(() => {
+      for (const tab of this.terminals.value.tabs.value) tab.setLargeText(app.isProjector.value);
+    });
     this.followLink();
     void this.#waitForCluster(cluster);
+  }
+
+  get memberCount(): MemberCount {
+    return this.#cluster.value.memberCount;
   }
 
   async apply(): Promise<void> {
@@ -103,9 +113,9 @@ export class PlaygroundState {
   }
 
   /** Replaces the cluster, the terminals and their files. The editor keeps its text. */
-  reset(): void {
+  reset(memberCount = this.memberCount): void {
     const [oldCluster, oldTerminals] = [this.#cluster.value, this.terminals.value];
-    const cluster = new ClusterConnection(this.#assets);
+    const cluster = new ClusterConnection(this.#assets, memberCount);
     this.#cluster.value = cluster;
     this.terminals.value = this.#createTerminals(cluster);
     oldTerminals.close();
@@ -160,7 +170,8 @@ export class PlaygroundState {
       return { subject: 'this lesson', fragment: lessonFragment(allLessons.indexOf(lesson) + 1) };
     if (isOpen.value && challenge.value)
       return { subject: 'this challenge', fragment: challengeFragment(challenge.value) };
-    return { subject: 'this manifest', fragment: manifestFragment(this.editor.text) };
+    const members = this.memberCount === 3 ? '' : `&members=${this.memberCount}`;
+    return { subject: 'this manifest', fragment: manifestFragment(this.editor.text) + members };
   }
 
   #createTerminals(cluster: ClusterConnection): Terminals {

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { Page } from '../../console/ui/start-console.js';
 import { server } from '../../console/ui/state/server-connection.js';
+import { memberCounts } from '../cluster/protocol.js';
 import { downloadFile } from './download-file.js';
 import { TerminalPanel, WorkPanel, type StateProps } from './panels.js';
 import { Splitter } from './splitter.js';
@@ -19,9 +20,8 @@ export function Playground({ state }: StateProps) {
   const leftPercent = useSignal(44.3);
   const topPercent = useSignal(54);
   return (
-    <div id="playground">
+    <div id="playground" class={state.console.app.isProjector.value ? 'large-text' : ''}>
       <Header state={state} />
-      <SmallScreenNotice />
       <div
         id="panes"
         style={{ '--left': `${leftPercent.value}%`, '--top': `${topPercent.value}%` }}
@@ -46,9 +46,28 @@ function Header({ state }: StateProps) {
       <strong>
         frontdesk <span>playground</span>
       </strong>
-      <p>A real Kubernetes API server and its three-member Raft store, running in this tab.</p>
+      <p>A real Kubernetes API server and its Raft store.</p>
       <small>Reloading the page resets the cluster.</small>
-      <button type="button" title="Start a new cluster" onClick={state.reset.bind(state)}>
+      <div role="group" aria-label="Size of the cluster">
+        {memberCounts.map((count) => (
+          <button
+            key={count}
+            type="button"
+            title={`Start a new cluster of ${count} members`}
+            aria-pressed={count === state.memberCount}
+            onClick={() => {
+              if (count !== state.memberCount) state.reset(count);
+            }}
+          >
+            {count} members
+          </button>
+        ))}
+      </div>
+      <button
+        type="button"
+        title="Start a new cluster"
+        onClick={state.reset.bind(state, undefined)}
+      >
         Reset
       </button>
       <button
@@ -69,19 +88,6 @@ function Header({ state }: StateProps) {
   );
 }
 
-/** The style sheet decides when it is shown. */
-function SmallScreenNotice() {
-  const isDismissed = useSignal(false);
-  return (
-    <p id="small-screen" role="note" hidden={isDismissed.value}>
-      The playground is made for a screen of at least 1280 × 720. On this one, you have to scroll.
-      <button type="button" onClick={() => (isDismissed.value = true)}>
-        Dismiss
-      </button>
-    </p>
-  );
-}
-
 function Notice({ state: { notice } }: StateProps) {
   useEffect(() => {
     const timer = window.setTimeout(() => (notice.value = ''), noticeMs);
@@ -96,8 +102,10 @@ function Notice({ state: { notice } }: StateProps) {
   );
 }
 
-/** Below this width, the console would switch to its layout for phones. */
+/** Below this width, the console switches to its layout for phones. */
 const minConsoleWidth = 760;
+/** The style sheet has the same condition. */
+const oneColumn = matchMedia('(max-width: 999px)');
 
 function ConsolePane({ state }: StateProps) {
   const pane = useRef<HTMLElement>(null);
@@ -106,10 +114,10 @@ function ConsolePane({ state }: StateProps) {
     const observer = new ResizeObserver(([entry]) => {
       if (entry === undefined) return;
       const { width, height } = entry.contentRect;
-      // A narrower pane shows the same layout at a smaller scale.
-      const zoom = Math.min(1, width / minConsoleWidth);
+      // Beside the editor, a narrower pane shows the same layout at a smaller scale.
+      const zoom = oneColumn.matches ? 1 : Math.min(1, width / minConsoleWidth);
       pane.current?.style.setProperty('--zoom', String(zoom));
-      app.window.value = { width: Math.max(width, minConsoleWidth), height: height / zoom };
+      app.window.value = { width: Math.round(width / zoom), height: height / zoom };
     });
     if (pane.current) observer.observe(pane.current);
     return () => {
@@ -120,7 +128,9 @@ function ConsolePane({ state }: StateProps) {
   return (
     <section id="console" aria-label="Console" ref={pane} onClick={downloadFromWorker}>
       <Page {...state.console} />
-      {status.type === 'starting' && <p id="cluster-status">Starting three members…</p>}
+      {status.type === 'starting' && (
+        <p id="cluster-status">Starting {state.memberCount} members…</p>
+      )}
       {status.type === 'failed' && (
         <p id="cluster-status" role="alert">
           The cluster did not start: {status.reason}. Press Reset, or try a current version of

@@ -11,6 +11,11 @@ const resumeDelayMs = 100;
 const maxTranscriptChunks = 200;
 const maxTranscriptChunkLength = 20_000;
 
+function fontSizeFor(isLarge: boolean): number {
+  if (innerWidth < 1600) return isLarge ? 16 : 12;
+  return isLarge ? 20 : 14;
+}
+
 /** Reads the colors of the current theme, because the emulator cannot use CSS variables. */
 function readTheme(): ITheme {
   const style = getComputedStyle(document.documentElement);
@@ -41,6 +46,7 @@ export class TerminalTab {
    */
   readonly transcript = document.createElement('div');
   readonly #emulator: Terminal;
+  readonly #fit = new FitAddon();
   readonly #resizes: ResizeObserver;
 
   constructor(number: number, shell: Shell) {
@@ -48,13 +54,12 @@ export class TerminalTab {
       // The usual size is a better guess than none until the tab is shown.
       cols: 60,
       fontFamily: getComputedStyle(document.documentElement).getPropertyValue('--mono'),
-      fontSize: innerWidth < 1600 ? 12 : 14,
+      fontSize: fontSizeFor(false),
       lineHeight: 1.1,
       scrollback: 5000,
       theme: readTheme(),
     });
-    const fit = new FitAddon();
-    emulator.loadAddon(fit);
+    emulator.loadAddon(this.#fit);
     // The browser handles paste, Ctrl+C while text is selected, and a Tab that completes nothing.
     emulator.attachCustomKeyEventHandler(({ key, ctrlKey, shiftKey }) =>
       key === 'Tab'
@@ -66,13 +71,13 @@ export class TerminalTab {
       if (emulator.element !== undefined) {
         // If it is resized before it draws again, the emulator leaves its prompt out of view.
         window.setTimeout(() => {
-          if (this.element.clientHeight > 0) fit.fit();
+          if (this.element.clientHeight > 0) this.#fit.fit();
         }, resumeDelayMs);
         return;
       }
       emulator.open(this.element);
       emulator.textarea?.setAttribute('aria-label', `Terminal ${number}`);
-      fit.fit();
+      this.#fit.fit();
     });
     this.#resizes.observe(this.element);
     this.transcript.className = 'transcript';
@@ -106,6 +111,11 @@ export class TerminalTab {
 
   scrollToBottom(): void {
     this.#emulator.scrollToBottom();
+  }
+
+  setLargeText(isLarge: boolean): void {
+    this.#emulator.options.fontSize = fontSizeFor(isLarge);
+    if (this.#emulator.element !== undefined && this.element.clientHeight > 0) this.#fit.fit();
   }
 
   updateTheme(): void {

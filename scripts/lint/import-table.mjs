@@ -11,6 +11,7 @@ const storeBase = [
   'store/recovery-advice',
   'store/trace',
   'store/fault-injection',
+  'store/raft-observer',
 ];
 const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'apiserver/releases', 'runtime'];
 
@@ -109,7 +110,8 @@ export const mayImport = {
   'store/recovery-advice': [],
   'store/errors': ['runtime/error-message'],
   'store/trace': ['runtime', 'store/kv'],
-  'store/fault-injection': ['runtime', 'store/errors'],
+  'store/fault-injection': ['runtime', 'store/errors', 'store/raft-observer'],
+  'store/raft-observer': ['runtime', 'store/consensus/raft'],
   'store/member-api': storeBase,
   'store/consensus/raft': [],
   'store/consensus/wal': [...storeBase, 'store/consensus/raft'],
@@ -333,6 +335,7 @@ export const mayImport = {
     'apiserver/auth',
     'apiserver/http',
     'store/index',
+    'store/consensus/raft/report',
   ],
   cluster: [
     'cluster',

@@ -1,4 +1,5 @@
 // Creates and wires together the components of a Replica.
+import type { FaultInjector } from '../fault-injection.js';
 import type { StateMachine } from '../state/state-machine.js';
 import { Applier } from './applier.js';
 import { ConfChanges } from './conf-changes.js';
@@ -67,11 +68,7 @@ export function createReplicaComponents(
       faultInjector,
     },
   );
-  faultInjector?.listen({
-    changed: () => {
-      driver().wake();
-    },
-  });
+  if (faultInjector) connectFaults(faultInjector, raft, driver);
   const confChanges = new ConfChanges(timeoutMs);
   const applier = new Applier(
     {
@@ -102,4 +99,22 @@ export function createReplicaComponents(
     }),
     entryTracer: new EntryTracer(trace, log.identity.memberId, proposals),
   };
+}
+
+function connectFaults(
+  faults: FaultInjector,
+  raft: Raft,
+  driver: ReplicaCallbacks['driver'],
+): void {
+  faults.observer.raft = raft;
+  faults.listen({
+    changed: () => {
+      driver().wake();
+    },
+    timedOut: () => {
+      driver().withRaft(() => {
+        raft.forceElection();
+      });
+    },
+  });
 }

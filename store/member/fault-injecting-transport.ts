@@ -1,74 +1,73 @@
-// A Transport decorator for fault injection. A partition drops all traffic in both directions.
-// Followers' append acknowledgements can also be held back and released later.
+// A Transport decorator for fault injection, which also reports each message to the console. A
+// partition or a cut link drops all traffic in both directions. Followers' append acknowledgements
+// can also be held back and released later.
+import { fieldsOf } from '../consensus/raft/inspect.js';
 import type { MemberId, Message } from '../consensus/raft/message.js';
 import type { Transport, TransportHandlers } from '../consensus/transport.js';
 import { StoreError } from '../errors.js';
-import type { FaultInjector, SentMessage } from '../fault-injection.js';
+import type { FaultInjector } from '../fault-injection.js';
 
 export function faultInjectingTransport(transport: Transport, faults: FaultInjector): Transport {
-  const unlessPartitioned = <T>(call: () => Promise<T>): Promise<T> =>
-    faults.isPartitioned ? Promise.reject(new StoreError('timeout')) : call();
-  let unreachable: (member: MemberId) => void = () => undefined;
+  const { observer } = faults;
+  const unlessBlocked = <T>(peer: MemberId | undefined, call: () => Promise<T>): Promise<T> =>
+    faults.blocks(peer) ? Promise.reject(new StoreError('timeout')) : call();
+  /** Undefined before the start and after the stop. */
+  let ownHandlers: TransportHandlers | undefined;
+  const reportSent = (message: Message): void => {
+    const fields = fieldsOf(message);
+    if (fields) observer.onSent(message.to, fields, faults.blocks(message.to));
+  };
+  const sendNow = (messages: readonly Message[]): void => {
+    for (const message of messages) reportSent(message);
+    transport.send(messages.filter(({ to }) => !faults.blocks(to)));
+    for (const to of new Set(messages.map((message) => message.to)))
+      if (faults.blocks(to)) ownHandlers?.unreachable(to);
+  };
   return {
     checksHistory: transport.checksHistory === true,
     start(self, handlers) {
-      unreachable = (member) => {
-        handlers.unreachable(member);
-      };
+      ownHandlers = handlers;
       return transport.start(self, faultInjectingHandlers(handlers, faults));
     },
     setPeers(peers, removed) {
       transport.setPeers(peers, removed);
     },
     send(messages) {
-      for (const message of messages.flatMap(summarize)) faults.reportSent(message);
-      if (!faults.isPartitioned) transport.send(messages);
-      else for (const to of new Set(messages.map((message) => message.to))) unreachable(to);
+      sendNow(messages.filter(({ type }) => type !== 'vote'));
+      const voteRequests = messages.filter(({ type }) => type === 'vote');
+      if (voteRequests.length === 0) return;
+      faults.afterVoteDelay(() => {
+        if (ownHandlers) sendNow(voteRequests);
+      });
     },
     forward(leader, payload, term) {
-      faults.reportSent({ type: 'forward', to: leader, term, index: 0, isRefusal: false });
-      if (faults.isPartitioned) return Promise.resolve('not-sent');
+      observer.onSent(leader, { type: 'forward', term }, faults.blocks(leader));
+      if (faults.blocks(leader)) return Promise.resolve('not-sent');
       return transport.forward(leader, payload, term);
     },
     supportsTermCheck: (member) => transport.supportsTermCheck(member),
     supportsExemptTxn: (member) => transport.supportsExemptTxn?.(member) === true,
-    sendSnapshot: (message, chunks) =>
-      unlessPartitioned(() => transport.sendSnapshot(message, chunks)),
+    sendSnapshot(message, chunks) {
+      reportSent(message);
+      return unlessBlocked(message.to, () => transport.sendSnapshot(message, chunks));
+    },
     request: (member, request, timeoutMs) =>
-      unlessPartitioned(() => transport.request(member, request, timeoutMs)),
+      unlessBlocked(member, () => transport.request(member, request, timeoutMs)),
     requestUrl: (url, request, timeoutMs) =>
-      unlessPartitioned(() => transport.requestUrl(url, request, timeoutMs)),
-    activeSince: (member) => (faults.isPartitioned ? undefined : transport.activeSince(member)),
-    stop: () => transport.stop(),
+      unlessBlocked(undefined, () => transport.requestUrl(url, request, timeoutMs)),
+    activeSince: (member) => (faults.blocks(member) ? undefined : transport.activeSince(member)),
+    stop() {
+      ownHandlers = undefined;
+      return transport.stop();
+    },
   };
-}
-
-/** Returns nothing for a message that takes no part in replication or in an election. */
-function summarize(message: Message): SentMessage[] {
-  const base = { to: message.to, term: message.term, index: 0, isRefusal: false };
-  switch (message.type) {
-    case 'append': {
-      const last = message.entries.at(-1);
-      return [{ ...base, type: last ? 'append' : 'commit', index: last?.index ?? message.commit }];
-    }
-    case 'append-reply':
-      return [{ ...base, type: message.type, index: message.index, isRefusal: message.rejected }];
-    case 'vote-reply':
-    case 'pre-vote-reply':
-      return [{ ...base, type: message.type, isRefusal: !message.granted }];
-    case 'heartbeat':
-    case 'vote':
-    case 'pre-vote':
-      return [{ ...base, type: message.type }];
-    default:
-      return [];
-  }
 }
 
 function faultInjectingHandlers(
   handlers: TransportHandlers,
   faults: FaultInjector,
 ): TransportHandlers {
+  const { observer } = faults;
   /** The latest held acknowledgement of each follower, which supersedes its earlier ones. */
   const heldReplies = new Map<MemberId, Message>();
   faults.listen({
@@ -77,35 +76,43 @@ function faultInjectingHandlers(
       const messages = [...heldReplies.values()];
       heldReplies.clear();
       handlers.messages(messages);
+      observer.checkState();
     },
   });
-  const throwIfPartitioned = (): void => {
-    if (faults.isPartitioned) throw new StoreError('timeout');
+  const faultFor = (message: Message): 'dropped' | 'held' | undefined => {
+    if (faults.blocks(message.from)) return 'dropped';
+    const isAck = message.type === 'append-reply' && !message.rejected;
+    return isAck && faults.holdsReplies ? 'held' : undefined;
+  };
+  const reportReceived = (message: Message): void => {
+    const fields = fieldsOf(message);
+    const outcome = faultFor(message) ?? observer.raft?.judge(message) ?? 'accepted';
+    if (fields) observer.onReceived(message.from, fields, outcome);
   };
   return {
     ...handlers,
     messages(messages) {
-      if (faults.isPartitioned) return;
-      for (const message of messages)
-        for (const { type, term, index, isRefusal } of summarize(message))
-          faults.reportReceived({ type, from: message.from, term, index, isRefusal });
-      if (!faults.holdsReplies) {
-        handlers.messages(messages);
-        return;
+      // They are passed on one at a time, because each can change the verdict on the next.
+      for (const message of messages) {
+        reportReceived(message);
+        const fault = faultFor(message);
+        if (fault === 'held') heldReplies.set(message.from, message);
+        if (fault === undefined) handlers.messages([message]);
       }
-      const isAck = (message: Message): boolean =>
-        message.type === 'append-reply' && !message.rejected;
-      for (const message of messages) if (isAck(message)) heldReplies.set(message.from, message);
-      handlers.messages(messages.filter((message) => !isAck(message)));
+      observer.checkState();
     },
-    forwarded: (payload, term, from) =>
-      faults.isPartitioned ? 'not-sent' : handlers.forwarded(payload, term, from),
+    forwarded(payload, term, from) {
+      const outcome = faults.blocks(from) ? 'dropped' : 'accepted';
+      observer.onReceived(from, { type: 'forward', term: term ?? 0 }, outcome);
+      return faults.blocks(from) ? 'not-sent' : handlers.forwarded(payload, term, from);
+    },
     async snapshot(message, chunks) {
-      throwIfPartitioned();
+      reportReceived(message);
+      if (faults.blocks(message.from)) throw new StoreError('timeout');
       await handlers.snapshot(message, chunks);
     },
     async handleRequest(request, from) {
-      throwIfPartitioned();
+      if (faults.blocks(from)) throw new StoreError('timeout');
       return handlers.handleRequest(request, from);
     },
   };

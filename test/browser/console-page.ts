@@ -69,9 +69,28 @@ export class ConsolePage {
 export async function expectVoteForLeader(page: Page): Promise<void> {
   const leader = await page.locator('.member.leader').getAttribute('data-member');
   await page.locator('.history .elected').last().waitFor();
-  const vote = page.locator(`.history .vote-reply[aria-label$="to ${leader}: delivered"]`);
-  expect(await vote.last().getAttribute('aria-label')).toMatch(/^yes from /);
+  const vote = page.locator(`.vote-reply:not(.refusal) [aria-label$="to ${leader}: delivered"]`);
+  expect(await vote.last().getAttribute('aria-label')).toMatch(/^vote granted from /);
 }
+
+/** Returns the texts of the Raft view that are smaller than 12 px, cut off, or overlap another. */
+export const findUnreadableLabels = (page: Page): Promise<string[]> =>
+  page.locator('#raft').evaluate((view: HTMLElement) => {
+    const scale = view.getBoundingClientRect().width / view.offsetWidth;
+    const labels = [...view.querySelectorAll<HTMLElement>('.message span, .note, .fold')];
+    const boxes = labels.map((label) => label.getBoundingClientRect());
+    const overlaps = (a: DOMRect, b: DOMRect): boolean =>
+      a !== b &&
+      a.left < b.right &&
+      b.left < a.right &&
+      a.top + 1 < b.bottom &&
+      b.top + 1 < a.bottom;
+    const isUnreadable = (label: HTMLElement, n: number): boolean =>
+      parseFloat(getComputedStyle(label).fontSize) * scale < 12 ||
+      label.offsetWidth > label.parentElement.offsetWidth + 1 ||
+      boxes.some((other) => overlaps(boxes[n], other));
+    return labels.filter(isUnreadable).map((label) => label.textContent);
+  });
 
 /** Starts a browser for the calling suite, and fails each test in which the page logs an error. */
 export function useBrowser(executablePath: string): ConsolePage {

@@ -99,18 +99,12 @@ describeWithBrowser('the console', (executablePath) => {
         await page.locator(`.member.leader[data-member=${leader}]`).waitFor();
         await learn.run('frontdesk learn hold followers');
         const created = create(`led-by-${leader}`);
-        await page.locator('.history .held').nth(1).waitFor();
-        const messages = await page
-          .locator('.history .message')
-          .evaluateAll((all) => all.map((each) => each.ariaLabel.replace(/ \d+ /, ' ')));
-        // While it waits, the leader may repeat the previous commit index after any heartbeat.
-        const history = messages.filter((message) => !message.startsWith('commit '));
-        const followers = members.map(([, , name]) => name).filter((name) => name !== leader);
-        expect(history.at(-5)).toMatch(new RegExp(`^write from \\S+ to ${leader}: delivered$`));
-        expect(history.slice(-4).sort()).toEqual([
-          ...followers.map((name) => `ack from ${name} to ${leader}: held`).sort(),
-          ...followers.map((name) => `entry from ${leader} to ${name}: delivered`).sort(),
-        ]);
+        const arrow = (label: string) => page.getByLabel(new RegExp(`^${label}$`)).last();
+        await arrow(`create led-by-${leader} from client to member-\\d: delivered`).waitFor();
+        for (const [, , follower] of members.filter(([, , name]) => name !== leader)) {
+          await arrow(`ack \\d+ from ${follower} to ${leader}: held`).waitFor();
+          await arrow(`append .* from ${leader} to ${follower}: delivered`).waitFor();
+        }
         await ui.openTab('Request flow');
         const pathEnd = /V([\d.]+)/.exec(await page.locator('.to-leader').getAttribute('d'))[1];
         const log = page.locator('#diagram g', { hasText: `${leader} leader` }).last();

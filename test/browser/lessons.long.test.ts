@@ -120,7 +120,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('h1')).toBe('Held before the followers reply.');
     await ui.page.getByText(/^entry \d+: 1 of 3$/).waitFor();
     await ui.page
-      .getByText(/^ack \d+ held$/)
+      .getByLabel(/^ack \d+ .*: held$/)
       .nth(1)
       .waitFor();
     await runThrough(3);
@@ -152,16 +152,23 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
         ui.page.locator(`.member.${role}`).getAttribute('data-member'),
       ),
     );
-    await ui.page.getByLabel(`vote? from ${winner} to ${dead}: lost`).last().waitFor();
+    await ui.page
+      .getByLabel(new RegExp(`^vote\\? term \\d+ from ${winner} to ${dead}: lost`))
+      .last()
+      .waitFor();
     const voter = ['member-1', 'member-2', 'member-3'].find(
       (name) => ![winner, dead].includes(name),
     );
-    const vote = ui.page.getByLabel(new RegExp(`^yes from \\S+ to ${winner}: delivered`)).last();
-    expect(await vote.getAttribute('aria-label')).toContain(`yes from ${voter} `);
+    const vote = ui.page
+      .getByLabel(new RegExp(`^vote granted from \\S+ to ${winner}: delivered`))
+      .last();
+    expect(await vote.getAttribute('aria-label')).toContain(`granted from ${voter} `);
     await ui.screenshot('lesson-6');
     await runThrough(3);
-    // The restarted member has every entry, although it reported no acknowledgments.
-    await ui.page.getByText(/^entry \d+: 2 of 3$/).waitFor({ state: 'detached' });
+    await ui.page
+      .getByLabel(new RegExp(`^append \\d+–\\d+ .* to ${dead}: delivered`))
+      .last()
+      .waitFor();
   });
 
   it('lesson 8 calls a slow disk slow, and not a failure', async () => {
@@ -178,7 +185,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   it('lesson 8 reports at least the injected delay for each slow disk', async () => {
     await runThrough(5);
     await ui.expectHeadline(/^Committed when 2 of 3/);
-    const lines = ui.page.locator('.log').getByText('on disk after');
+    const lines = ui.page.locator('.member').getByText('on disk after');
     await lines.nth(2).waitFor();
     const times = (await lines.allTextContents()).map((line) => {
       const [, value, unit] = /after ([\d.]+) (m?s)$/.exec(line);

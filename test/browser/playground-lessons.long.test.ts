@@ -3,7 +3,7 @@
 import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
-import { expectVoteForLeader, it } from './console-page.js';
+import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
 import { laptopSize, usePlayground } from './playground-page.js';
 
 /** The first terminal's output after a step, by lesson and step. It confirms the step's text. */
@@ -35,6 +35,7 @@ const outputs = {
 
 const etcdctlOutputs = {
   '1.3': /"day":"monday"/,
+  '1.4': /OK.*"Count" : 0/,
   '2.3': /\/registry\/pods\/default\/demo/,
   '5.3': /http:\/\/member-3:2379/,
   '6.1': /3\.6\.\d+/,
@@ -127,7 +128,14 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
           const tabs = await ui.page.locator('#tabs').boundingBox();
           expect(legend.x + legend.width).toBeLessThan(tabs.x);
         }
-        if (id === '5.4') await ui.page.getByLabel(/^♥ from .*: lost$/).waitFor();
+        if (id === '5.4') await ui.page.getByLabel(/^heartbeat.*: lost$/).waitFor();
+        if (id === '6.3')
+          await ui.page
+            .getByLabel(/^append \d+–\d+ .*: delivered$/)
+            .last()
+            .waitFor();
+        if (id === '11.5') await ui.page.getByText(/replaces its entry \d+ of term/).waitFor();
+        if (/^(?:5|6|11)\./.test(id)) expect(await findUnreadableLabels(ui.page)).toEqual([]);
         if (id === '5.9' || id === '6.2') await expectVoteForLeader(ui.page);
       }
       if (cleanup !== undefined) {

@@ -154,19 +154,14 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.page.waitForURL(/#lesson=6$/);
   });
 
-  it('lets Tab leave the editor and the terminals, and gives a small screen a notice', async () => {
+  it('lets Tab leave the editor and the terminals', async () => {
     await ui.page.getByRole('tab', { name: 'Manifest' }).press('Enter');
     const visited: string[] = [];
-    for (let n = 0; n < 14; n++) {
+    for (let n = 0; n < 16; n++) {
       await ui.page.keyboard.press('Tab');
       visited.push(await ui.page.evaluate("document.activeElement.getAttribute('aria-label')"));
     }
     const stops = ['Manifest', 'Terminal 1', 'Terminal 2', 'Width of the editor'];
     expect(visited.filter((label) => stops.includes(label))).toEqual(stops);
-
-    const notice = ui.page.getByRole('note');
-    expect(await notice.isVisible()).toBe(false);
-    await ui.page.setViewportSize({ width: 1024, height: 700 });
-    expect(await notice.innerText()).toContain('at least 1280 × 720');
   });
 });

@@ -24,7 +24,7 @@ function cluster(): {
         trace: new Trace(clock),
         node: undefined,
         faultInjector: faultInjectors[at],
-        nameOf: String,
+        nameOf: (id) => `member-${id}`,
       }),
   );
   const emitted: ConsoleEvent[] = [];
@@ -143,4 +143,44 @@ it('heals the former leader by the name "leader" after leadership has moved', ()
   reportLeader('member-3');
   commands.execute({ type: 'heal', member: 'leader' });
   expect(faultInjectors.map(({ isPartitioned }) => isPartitioned)).toEqual([false, false, false]);
+});
+
+const blockedPeersOf = (faultInjectors: FaultInjector[]): string[] =>
+  faultInjectors.map((faults) => [1n, 2n, 3n].filter((peer) => faults.blocks(peer)).join());
+
+it('cuts a link at both ends, and heals the links of a member with it', () => {
+  const { commands, faultInjectors, emitted } = cluster();
+  commands.execute({ type: 'cut-link', members: ['member-2', 'member-1'] });
+  expect(blockedPeersOf(faultInjectors)).toEqual(['2', '1', '']);
+  expect(commands.execute({ type: 'partition', members: ['follower'] })).toBe(
+    'Separated member-3 from member-1, member-2.',
+  );
+  expect(commands.execute({ type: 'heal', member: 'member-1' })).toBe('Healing the links.');
+  expect(blockedPeersOf(faultInjectors)).toEqual(['', '3', '2']);
+  expect(emitted.at(-1)).toMatchObject({ type: 'links', cut: [['member-2', 'member-3']] });
+});
+
+it.each([
+  ['cut-link', ['member-1', 'member-1'], 'a link joins two different members'],
+  ['cut-link', ['member-1', 'member-9'], 'member member-9 not found'],
+  ['partition', [...names], 'a partition needs a member on each side'],
+  ['time-out', ['member-2'], 'member-2 is not running'],
+] as const)('rejects %s of %j', (type, members, message) => {
+  const { commands } = cluster();
+  commands.handleEvent(state('member-2', 'down'));
+  expect(() => commands.execute({ type, members })).toThrow(message);
+});
+
+it('cuts a member off when the next write reaches its log, and lets that write continue', () => {
+  const { commands, faultInjectors } = cluster();
+  const [first] = faultInjectors;
+  commands.execute({ type: 'cut-off-at-write', member: 'member-1' });
+  first.track('write', 'kubectl/v1');
+  expect(first.isPartitioned).toBe(false);
+  first.holdIfQueued('write');
+  expect([first.isPartitioned, first.holdIfQueued('write'), commands.hasPausedWrite]).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

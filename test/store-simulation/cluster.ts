@@ -2,7 +2,7 @@
 import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.js';
 import type { ReplicaOptions, ReplicaStart } from '../../store/consensus/replica-deps.js';
 import type { MemberAccess } from './client.js';
-import { Machine } from './machine.js';
+import { Machine, type MachineOptions } from './machine.js';
 import { initialMemberWrites } from './members.js';
 import { Network } from './network.js';
 import type { Replica } from '../../store/consensus/replica.js';
@@ -18,6 +18,7 @@ export interface ClusterOptions {
   readonly syncMs: number;
   /** Replaces the short timeouts and small limits of node.ts. */
   readonly replica?: Partial<ReplicaOptions>;
+  readonly decorate?: MachineOptions['decorate'];
 }
 
 const clusterId = 0xc1n;
@@ -169,7 +170,15 @@ export class Cluster implements MemberAccess, WatchAccess {
       rate: 1 + this.#random.between(-maxDrift, maxDrift),
       wallOffsetMs: this.#random.between(-60_000, 60_000),
     };
-    const machine = new Machine(this.#world, this.network, { id, clock, start, syncMs, replica });
+    const { decorate } = this.#options;
+    const machine = new Machine(this.#world, this.network, {
+      id,
+      clock,
+      start,
+      syncMs,
+      replica,
+      decorate,
+    });
     this.machines.set(id, machine);
     return machine;
   }

@@ -2,7 +2,12 @@
 // process runs the production member code on simulated dependencies.
 import type { BackendStorage } from '../../store/consensus/backend-storage.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
-import type { ReplicaOptions, ReplicaStart } from '../../store/consensus/replica-deps.js';
+import type {
+  ReplicaDeps,
+  ReplicaOptions,
+  ReplicaStart,
+} from '../../store/consensus/replica-deps.js';
+import type { Transport } from '../../store/consensus/transport.js';
 import { SimulatedDisk } from './disk.js';
 import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';
@@ -27,6 +32,12 @@ export interface MachineOptions {
   readonly start: ReplicaStart;
   readonly syncMs: number;
   readonly replica?: Partial<ReplicaOptions>;
+  /** Wraps the transport of each process, and can add a fault injector. */
+  readonly decorate?: (
+    id: MemberId,
+    process: Process,
+    transport: Transport,
+  ) => Pick<ReplicaDeps, 'transport' | 'faultInjector'>;
 }
 
 /** The error codes of injected disk faults. */
@@ -156,11 +167,13 @@ export class Machine {
   async #open(life: Incarnation): Promise<void> {
     const { process } = life;
     const random = this.#random.fork();
+    const transport = this.#network.transportOf(this.id, process);
     const node = await openNode(
       {
         disk: this.disk.mount(process),
         backendStorage: this.#mountStorage(life),
-        transport: this.#network.transportOf(this.id, process),
+        transport,
+        ...this.#options.decorate?.(this.id, process, transport),
         clock: process.clock,
         random: random.next,
         scheduler: new Scheduler((task) => {

@@ -9,6 +9,8 @@ export interface Challenge extends Pick<
 > {
   /** The numbers of the lessons that teach what the challenge needs. */
   readonly lessons: readonly number[];
+  /** The size of the cluster that the challenge needs. The default is three members. */
+  readonly members?: 5;
   /** `frontdesk learn challenge` runs these in order. Running them again resets the challenge. */
   readonly setup: readonly SetupAction[];
   /** After the setup, its command keeps running, and increments this entry of a ConfigMap. */
@@ -69,6 +71,8 @@ export type Requirement = { readonly text: string; readonly failure: string } & 
   /** A client has watched this collection since the setup, and the watch did not fail. */
   | { readonly type: 'watched'; readonly plural: string; readonly namespace: string }
   | { readonly type: 'not-restarted'; readonly member: string }
+  /** The object was written while cut links left the former leader with exactly one follower. */
+  | { readonly type: 'written-beside-minority'; readonly object: ObjectRef }
 );
 
 export type ChallengeResult =

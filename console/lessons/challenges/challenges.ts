@@ -5,6 +5,7 @@ import { concurrentUpdate } from './3-concurrent-update.js';
 import { compactedWatch } from './4-compacted-watch.js';
 import { lostQuorum } from './5-lost-quorum.js';
 import { deletedNamespace } from './6-deleted-namespace.js';
+import { leaderInMinority } from './7-leader-in-minority.js';
 import type { Challenge } from './challenge.js';
 
 export const challenges: readonly Challenge[] = [
@@ -14,4 +15,5 @@ export const challenges: readonly Challenge[] = [
   compactedWatch,
   lostQuorum,
   deletedNamespace,
+  leaderInMinority,
 ];

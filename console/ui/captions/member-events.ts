@@ -70,9 +70,17 @@ function faultCaption({ eventStore, cue, members, name }: MemberContext): Captio
 /** These captions are shown with `logPanel`. */
 export const memberCaptions: Captions = {
   fault: faultCaption,
+  links: ({ members }) => {
+    const count = members.flatMap(({ cutPeers }) => cutPeers).length / 2;
+    return {
+      headline:
+        count === 0 ? 'All links work again.' : `${pluralize(count, 'link is', 'links are')} cut.`,
+      description: `A leader needs links to a quorum: ${numberWord(quorumSize(members.length))} members, including itself.`,
+    };
+  },
   'stepped down': ({ name, members }) => ({
     headline: 'The leader has lost quorum and steps down.',
-    description: `${name} cannot reach a majority, so it cannot commit anything. ${describeQuorum(members)}`,
+    description: `${name} cannot reach a majority, so it cannot commit anything.${members.some(({ cutPeers }) => cutPeers.length > 0) ? '' : ` ${describeQuorum(members)}`}`,
   }),
   'disk healed': ({ name }) => ({
     headline: `The disk of ${name} is fast again.`,

@@ -22,6 +22,7 @@ import type { Column } from '../state/records.js';
 import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
 import { causeOf, writerOf } from '../view-model/writers.js';
 import { formatRequestLine } from './requests.js';
+import type { Flight } from '../playback/raft-steps.js';
 import type { Frame } from '../view-model/frame.js';
 import { isResponsive, leaderOf } from '../view-model/members.js';
 
@@ -33,6 +34,7 @@ export type SelectedItem =
   /** The objects under a key prefix. */
   | { readonly type: 'table'; readonly prefix: string }
   | { readonly type: 'member'; readonly name: string }
+  | { readonly type: 'message'; readonly flight: Flight }
   | { readonly type: 'column'; readonly columnNumber: number }
   | { readonly type: 'request'; readonly id: string };
 
@@ -265,7 +267,7 @@ const shortcuts: readonly (readonly [string, string])[] = [
   ['space', 'play, pause'],
   ['← →', 'previous, next step'],
   ['Home End', 'oldest, live'],
-  ['↑ ↓', 'previous, next key'],
+  ['↑ ↓', 'previous, next key or message'],
   ['Enter', 'open the selection'],
   ['/', 'browse all keys'],
   ['f', 'follow one request'],

@@ -19,6 +19,7 @@ import {
   type SelectionCaption,
 } from '../captions/selection.js';
 import { requestCaption } from '../captions/request-details.js';
+import { messageCaption } from '../captions/raft-messages.js';
 import { formatRequestLine } from '../captions/requests.js';
 import { inPixels } from './shapes.js';
 import { withInlineCode } from './lesson-step.js';
@@ -42,6 +43,8 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
       return columnCaption(eventStore, selection.columnNumber);
     case 'member':
       return memberCaption(eventStore, selection.name, app.frame.value);
+    case 'message':
+      return messageCaption(selection.flight);
     case 'request': {
       const request = eventStore.requests.get(selection.id);
       return request && requestCaption(eventStore, request);
@@ -89,15 +92,17 @@ function currentCaption(app: AppState): SelectionCaption {
 
 export function CaptionArea({ app }: { readonly app: AppState }) {
   const layout = app.layout.value;
-  const { pad, nowX, headlineSize, descriptionSize, isNarrow, width } = layout;
+  const { pad, nowX, descriptionSize, isNarrow, width } = layout;
   useKeyDetails(app);
   const caption = currentCaption(app);
-  const top = isNarrow ? 18 : layout.markerYs.client - 18;
   const isTimeline = app.view.value === 'timeline' || app.isFlowView.value;
+  const isRaft = app.view.value === 'raft' && !isTimeline;
+  const top = isNarrow || isRaft ? 18 : layout.markerYs.client - 18;
+  // The Raft view needs the height for its messages.
+  const headlineSize = layout.headlineSize * (app.selection.value || isRaft ? 0.7 : 1);
   if (app.view.value === 'requests' && !isTimeline && !app.selection.value) return null;
-  // Only the timeline has room for a selection above it. A member's details fit into one line.
-  const isOneLine =
-    !isTimeline && app.view.value === 'raft' && app.selection.value?.type === 'member';
+  // Only the timeline has room for a selection above it. The details of a member or a message are short.
+  const isOneLine = isRaft && ['member', 'message'].includes(app.selection.value?.type ?? '');
   const hasSheet =
     caption.sheet !== undefined || (!isTimeline && !isOneLine && app.selection.value !== undefined);
   const showsFlow = app.isFlowView.value && !app.selection.value;
@@ -106,7 +111,8 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   // marker.
   const captionWidth =
     isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : nowX - pad - 90;
-  const end = hasSheet ? layout.barY - 42 : (layout.watcherYs[0] ?? layout.rulerY);
+  const diagramY = isRaft ? layout.raftY + 12 : (layout.watcherYs[0] ?? layout.rulerY);
+  const end = hasSheet ? layout.barY - 42 : diagramY;
   const style = inPixels({ left: pad, top, width: captionWidth, height: end - 12 - top });
   // The Raft view has no other place for the server's error message.
   const isRejection = app.view.value === 'raft' && app.frame.value.cue?.scene === 'rejected';
@@ -116,10 +122,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   return (
     <>
       <section id="caption" class={hasSheet ? 'long' : isOneLine ? 'one-line' : ''} style={style}>
-        <h1
-          aria-live="polite"
-          style={{ fontSize: `${app.selection.value ? headlineSize * 0.7 : headlineSize}px` }}
-        >
+        <h1 aria-live="polite" style={{ fontSize: `${headlineSize}px` }}>
           {caption.headline}
         </h1>
         <p style={{ fontSize: `${descriptionSize}px` }}>
@@ -162,11 +165,13 @@ function FlowDetailPanel({ app, panel }: { readonly app: AppState; readonly pane
 }
 
 function DetailPanelView({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
-  const { codeSize, terminalSize } = app.layout.value;
+  const { codeSize, terminalSize, minFontSize } = app.layout.value;
   return (
     <div
       class={`panel ${panel.size}`}
-      style={{ fontSize: `${panel.size === 'big' ? terminalSize : codeSize}px` }}
+      style={{
+        fontSize: `${panel.size === 'big' ? terminalSize : Math.max(codeSize, minFontSize)}px`,
+      }}
     >
       {panel.columns.map((lines, n) => (
         <Lines key={n} lines={lines} />
@@ -181,6 +186,8 @@ function SelectionActions({ app, caption }: { app: AppState; caption: SelectionC
   if (selection === undefined) return null;
   if (selection.type === 'member') {
     const member = app.frame.value.members.find(({ name }) => name === selection.name);
+    // The Raft view has these buttons in its menus.
+    if (app.view.value === 'raft' && !app.isFlowView.value) return null;
     return <div class="next">{member && <FaultButtons app={app} member={member} />}</div>;
   }
   const oldest = detailsError.value?.oldest;

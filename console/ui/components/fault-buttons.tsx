@@ -56,7 +56,12 @@ function MemberControls({ app, member, style }: MemberControlsProps) {
 
 const restartLabels = { down: 'restart', starting: 'starting…' } as const;
 
-export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'style'>) {
+interface FaultButtonsProps extends Omit<MemberControlsProps, 'style'> {
+  /** Shows the faults even if no lesson has introduced them. */
+  readonly isIntroduced?: boolean;
+}
+
+export function FaultButtons({ app, member, isIntroduced = false }: FaultButtonsProps) {
   const { name, state } = member;
   const hello = app.hello.value;
   if (hello?.mayControl !== true) return null;
@@ -73,7 +78,7 @@ export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'style'>
       </button>
     );
   }
-  if (!app.controls.isVisible('fault')) return null;
+  if (!isIntroduced && !app.controls.isVisible('fault')) return null;
   const availableFaults = faults.filter(
     (fault) => hello.canKill || (fault !== 'kill' && fault !== 'pause'),
   );

@@ -82,7 +82,11 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
     const { key, target } = event;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (key === 'Escape') {
-      if (app.selection.value) app.closeSelection();
+      const menu = document.querySelector('#settings[open], .menu[open]');
+      if (menu) {
+        menu.removeAttribute('open');
+        menu.querySelector('summary')?.focus();
+      } else if (app.selection.value) app.closeSelection();
       else if (app.isFlowView.value) app.isFlowView.value = false;
       else app.openKeyBrowser(undefined);
       return;
@@ -93,8 +97,9 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
     }
     // The arrow keys and the space bar scroll the request table.
     if (isHandledByInput(target, key) || app.view.value === 'requests') return;
-    if (target instanceof HTMLButtonElement && (key === ' ' || key === 'Enter')) return;
-    if (!navigateChanges(app, key)) {
+    const isButton = target instanceof Element && target.matches('button, summary');
+    if (isButton && (key === ' ' || key === 'Enter')) return;
+    if (app.view.value === 'raft' || !navigateChanges(app, key)) {
       const member = app.frame.value.members[Number(key) - 1];
       if (member) app.select({ type: 'member', name: member.name });
       const action = keyActions(app, lessons)[key];

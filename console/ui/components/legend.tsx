@@ -34,8 +34,7 @@ const raftItems: Items = [
   ['entry disk', 'on disk'],
   ['entry committed', 'committed'],
   ['entry conflicting', 'conflict'],
-  ['heartbeat', '1 in 10 heartbeats'],
-  ['timer', 'election timer'],
+  ['term', 'term 2'],
 ];
 
 const itemsByView = {
@@ -46,11 +45,13 @@ const itemsByView = {
 };
 
 export function Legend({ app }: { readonly app: AppState }) {
-  const { pad, barY, isNarrow, memberYs } = app.layout.value;
+  const { pad, barY, isNarrow, memberYs, minFontSize } = app.layout.value;
   if (isNarrow) return null;
   const items = app.isFlowView.value ? flowItems : itemsByView[app.view.value];
+  // The longer legends of the other views would reach the tabs.
+  const fontSize = items === raftItems ? Math.max(14, minFontSize) : 14;
   return (
-    <ul id="legend" aria-label="Legend" style={inPixels({ left: pad, top: barY - 30 })}>
+    <ul id="legend" aria-label="Legend" style={inPixels({ left: pad, top: barY - 30, fontSize })}>
       {items
         .filter(([symbol]) => memberYs.length > 0 || !symbol.startsWith('entry'))
         .map(([symbol, meaning]) => (

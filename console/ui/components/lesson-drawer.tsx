@@ -6,6 +6,7 @@ import { lessons as allLessons } from '../../lessons/lessons.js';
 import { describeLessons } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import { ChallengeView } from './challenge-view.js';
+import { ClusterSizeNotice } from './cluster-size-notice.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { CurrentStep, FinishedStep, markdown } from './lesson-step.js';
@@ -91,12 +92,14 @@ function DrawerContent({ app, lessons }: DrawerProps) {
   if (challenge === undefined) return <LessonList lessons={lessons} />;
   if (app.hello.value === undefined) return null;
   const { canKill, members } = app.hello.value;
-  if (!canKill || members.length !== 3)
+  const needed = challenge.members ?? 3;
+  if (!canKill)
     return (
       <p class="error">
-        The challenges need a three-member cluster started by <code>frontdesk learn</code>.
+        The challenges need a cluster started by <code>frontdesk learn</code>.
       </p>
     );
+  if (members.length !== needed) return <ClusterSizeNotice app={app} needed={needed} />;
   return <ChallengeView key={challenge.title} lessons={lessons} challenge={challenge} />;
 }
 
@@ -195,6 +198,7 @@ function LessonView({ app, lessons }: DrawerProps) {
           This lesson needs a three-member cluster started by <code>frontdesk learn</code>.
         </p>
       )}
+      {!isUnsupported && lesson.focus === 'raft' && <ClusterSizeNotice app={app} needed={3} />}
       {!isUnsupported && next && (
         <CurrentStep key={openLesson.step} app={app} lessons={lessons} step={next} />
       )}

@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { chapters } from '../playback/chapters.js';
+import type { Layout } from '../view-model/timeline-layout.js';
 import { SettingsMenu } from './view-tabs.js';
 import { inPixels } from './shapes.js';
 import { widthOf } from './labels.js';
@@ -22,13 +23,16 @@ const IconButton = ({ label, onClick }: { label: keyof typeof icons; onClick: ()
   </button>
 );
 
+const fontSizeOf = ({ fontSize, minFontSize }: Layout): number => Math.max(fontSize, minFontSize);
+
 interface PlaybackBarProps {
   readonly app: AppState;
   readonly lessons: LessonsState;
 }
 
 export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
-  const { pad, barY, fontSize, isNarrow } = app.layout.value;
+  const { pad, barY, isNarrow } = app.layout.value;
+  const fontSize = fontSizeOf(app.layout.value);
   const isPlaying = app.isPlaying.value;
   const style = inPixels({ left: pad, right: pad, top: barY, fontSize });
   const { schedule } = app.scheduler;
@@ -68,7 +72,8 @@ function TimeSlider({ app }: { readonly app: AppState }) {
   );
   const first = schedule.start - earlierColumns;
   const toPercent = (at: number): string => `${(Math.max(0, at - first) / (end - first)) * 100}%`;
-  const { fontSize, isNarrow } = app.layout.value;
+  const { isNarrow } = app.layout.value;
+  const fontSize = fontSizeOf(app.layout.value);
   const slider = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {

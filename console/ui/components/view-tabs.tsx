@@ -6,18 +6,22 @@ import type { AppState } from '../state/app-state.js';
 import { inPixels } from './shapes.js';
 
 export function ViewTabs({ app }: { readonly app: AppState }) {
-  const { pad, barY, isNarrow } = app.layout.value;
+  const { pad, barY, minFontSize } = app.layout.value;
   const { members = [], hasRequests = false } = app.hello.value ?? {};
   const tabs = [
     ['timeline', 'Timeline', true],
     ['flow', 'Request flow', true],
-    ['raft', 'Raft', members.length > 1 && !isNarrow],
+    ['raft', 'Raft', members.length > 1],
     ['controllers', 'Controllers', true],
     ['requests', 'Requests', hasRequests],
   ] as const;
   const current = app.isFlowView.value ? 'flow' : app.view.value;
   return (
-    <div id="tabs" role="tablist" style={inPixels({ right: pad, top: barY - 33 })}>
+    <div
+      id="tabs"
+      role="tablist"
+      style={inPixels({ right: pad, top: barY - 33, fontSize: Math.max(14, minFontSize) })}
+    >
       {tabs
         .filter(([, , isAvailable]) => isAvailable)
         .map(([view, title]) => (

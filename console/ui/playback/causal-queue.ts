@@ -2,42 +2,73 @@
 // that: a busy member reports late, a killed one never reports its last events, and clocks differ.
 //
 // The events of one member are in order, and both ends report a message. So it is enough to release
-// each `message` event before its `received` event (Lamport's "happened before").
-import type { ConsoleEvent, EventOfType, MemberState, Time } from '../../events.js';
+// each `message` event before its `received` event (Lamport's "happened before"). Messages have no
+// IDs, so the two are paired by their content.
+import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 type Receipt = EventOfType<'received'>;
 
-/** `isDelivered` is set if only the receiver has reported the message. */
-export type OrderedMessage = EventOfType<'message'> & { readonly isDelivered?: true };
-export type OrderedEvent = Exclude<ConsoleEvent, { type: 'message' | 'received' }> | OrderedMessage;
+/** `isStandIn` is set if only the receiver has reported the message. */
+export type OrderedMessage = EventOfType<'message'> & { readonly isStandIn?: true };
+export type OrderedReceipt = Receipt & { readonly sent: OrderedMessage };
+export type OrderedEvent =
+  | Exclude<ConsoleEvent, { type: 'message' | 'received' }>
+  | OrderedMessage
+  | OrderedReceipt;
 
 /** The longest time for which the queue waits for a member's report. */
 export const maxReportDelayMs = 3000;
+/** A member reports nothing until it is ready. The queue waits this long once for each start. */
+const maxStartMs = 10_000;
 /** The largest difference between the clocks of two members that the queue corrects. */
 const maxSkewMs = 50;
-/** A message that arrives later than this after an equal one was sent counts as another message. */
-const maxTransitMs = 1000;
+/** The number of different messages that wait for the other end's report. */
+const maxUnpaired = 2000;
 
-const toMessage = ({ member, from, ...rest }: Receipt): OrderedMessage => ({
-  ...rest,
+const toStandIn = ({ member, from, at, message }: Receipt): OrderedMessage => ({
   type: 'message',
   member: from,
   to: member,
-  isDelivered: true,
+  at,
+  message,
+  isDropped: false,
+  isStandIn: true,
 });
 
-const contentOf = ({ member, to, kind, term, index, isRefusal }: OrderedMessage): string =>
-  [member, to, kind, term, index, isRefusal].join();
+const contentOf = ({ member, to, message }: OrderedMessage): string =>
+  JSON.stringify([member, to, message]);
+
+/** The two ends report different heartbeats, so these are never paired. */
+const isHeartbeat = ({ message }: OrderedMessage | Receipt): boolean =>
+  message.type.startsWith('heartbeat');
+
+/** Messages that only one end has reported so far, oldest first. */
+class UnpairedMessages {
+  readonly #byContent = new Map<string, OrderedMessage[]>();
+
+  equalTo(message: OrderedMessage): OrderedMessage[] {
+    return this.#byContent.get(contentOf(message)) ?? [];
+  }
+
+  add(message: OrderedMessage): void {
+    const equal = [...this.equalTo(message).slice(-100), message];
+    this.#byContent.delete(contentOf(message));
+    this.#byContent.set(contentOf(message), equal);
+    const [oldest = ''] = this.#byContent.keys();
+    if (this.#byContent.size > maxUnpaired) this.#byContent.delete(oldest);
+  }
+}
 
 export class CausalQueue {
   /** Sorted by time. */
   readonly #pending: ConsoleEvent[] = [];
   /** The time up to which each member's own reports have arrived. */
   readonly #reportedUntil = new Map<string, Time>();
-  readonly #states = new Map<string, MemberState>();
-  /** The recently released messages by their content, oldest first. */
-  readonly #released = new Map<string, OrderedMessage>();
+  /** Each member's last start, and when a peer first received a message from it after that. */
+  readonly #starts = new Map<string, { readonly at: Time; heardAt?: Time }>();
+  readonly #unreceived = new UnpairedMessages();
+  readonly #standIns = new UnpairedMessages();
 
   /** The time of the next event, or undefined if the queue is empty. */
   get nextAt(): Time | undefined {
@@ -48,7 +79,7 @@ export class CausalQueue {
     const { type, member, at } = event;
     this.#pending.splice(lastIndexAtMost(this.#pending, at, (each) => each.at) + 1, 0, event);
     // Other types of events can also come from the console's backend.
-    if (type === 'status' || type === 'message' || type === 'received')
+    if (type === 'status' || type === 'message' || type === 'received' || type === 'raft')
       this.#reportedUntil.set(member, Math.max(at, this.#reportedUntil.get(member) ?? 0));
   }
 
@@ -60,7 +91,7 @@ export class CausalQueue {
       const position = this.#findFirstCause(count);
       const event = this.#pending[position];
       if (event === undefined) break;
-      if (until - event.at < maxReportDelayMs && this.#awaitsReport(event)) break;
+      if (event.type === 'received' && this.#awaitsSender(event, until)) break;
       if (position > count) this.#pending.splice(count, 0, ...this.#pending.splice(position, 1));
       events.push(...this.#release(event));
     }
@@ -78,53 +109,55 @@ export class CausalQueue {
     while (!visited.has(position)) {
       visited.add(position);
       const event = this.#pending[position];
-      if (event?.type !== 'received' || this.#wasSent(event)) break;
+      if (event?.type !== 'received' || this.#wasJustSent(event)) break;
       const end = lastIndexAtMost(this.#pending, event.at + maxSkewMs, ({ at }) => at) + 1;
       const nearby = this.#pending.slice(start, end);
-      const content = contentOf(toMessage(event));
+      const content = contentOf(toStandIn(event));
       if (!nearby.some((each) => each.type === 'message' && contentOf(each) === content)) break;
       position = start + nearby.findIndex(({ member }) => member === event.from);
     }
     return position;
   }
 
-  #wasSent(receipt: Receipt): boolean {
-    const sent = this.#released.get(contentOf(toMessage(receipt)));
-    return sent !== undefined && receipt.at - sent.at < maxTransitMs;
+  /** An older equal message may have been lost, and this receipt may belong to its repetition. */
+  #wasJustSent(receipt: Receipt): boolean {
+    const sent = this.#unreceived.equalTo(toStandIn(receipt)).at(-1);
+    if (sent === undefined) return false;
+    return receipt.at - sent.at < maxSkewMs || receipt.message.type.endsWith('-reply');
   }
 
-  #awaitsReport(event: ConsoleEvent): boolean {
+  #awaitsSender(receipt: Receipt, now: Time): boolean {
+    if (this.#wasJustSent(receipt)) return false;
+    const reportedUntil = this.#reportedUntil.get(receipt.from);
+    const start = this.#starts.get(receipt.from);
+    if (start !== undefined && (reportedUntil ?? 0) < start.at) {
+      start.heardAt ??= receipt.at;
+      return now - start.heardAt < maxStartMs;
+    }
     // A member that has never reported runs without a console.
-    const isBehind = (member: string, at: Time): boolean =>
-      (this.#reportedUntil.get(member) ?? Infinity) < at;
-    if (event.type === 'received')
-      return !this.#wasSent(event) && isBehind(event.from, event.at + maxSkewMs);
-    // Any follower may have forwarded the write in a new entry, and a forward has no receipt.
-    if (event.type !== 'message' || event.kind !== 'append') return false;
-    const connected = [...this.#reportedUntil.keys()].filter((member) =>
-      ['running', 'slow disk'].includes(this.#states.get(member) ?? 'running'),
-    );
-    return connected.includes(event.member) && connected.some((each) => isBehind(each, event.at));
+    const isBehind = (reportedUntil ?? Infinity) < receipt.at + maxSkewMs;
+    return isBehind && now - receipt.at < maxReportDelayMs;
   }
 
   /** Returns the events to draw. A receipt stands in for a message that was not reported in time. */
   #release(event: ConsoleEvent): OrderedEvent[] {
-    if (event.type === 'state') this.#states.set(event.member, event.state);
-    if (event.type === 'received')
-      return this.#wasSent(event) ? [] : [this.#remember(toMessage(event))];
-    if (event.type !== 'message') return [event];
-    const equal = this.#released.get(contentOf(event));
-    const isDrawn = equal?.isDelivered === true && event.at < equal.at + maxSkewMs;
-    return isDrawn ? [] : [this.#remember(event)];
-  }
-
-  #remember(message: OrderedMessage): OrderedMessage {
-    for (const [content, { at }] of this.#released) {
-      if (message.at - at < 10 * maxReportDelayMs) break;
-      this.#released.delete(content);
+    if (event.type === 'state' && event.state === 'starting')
+      this.#starts.set(event.member, { at: event.at });
+    if (event.type === 'received') {
+      const standIn = toStandIn(event);
+      const sent = this.#unreceived.equalTo(standIn).pop();
+      if (sent !== undefined) return [{ ...event, sent }];
+      if (!isHeartbeat(event)) this.#standIns.add(standIn);
+      return [standIn, { ...event, sent: standIn }];
     }
-    this.#released.delete(contentOf(message));
-    this.#released.set(contentOf(message), message);
-    return message;
+    if (event.type !== 'message' || event.isDropped || isHeartbeat(event)) return [event];
+    const standIns = this.#standIns.equalTo(event);
+    const drawn = standIns.findIndex(({ at }) => event.at < at + maxSkewMs);
+    if (drawn >= 0) {
+      standIns.splice(drawn, 1);
+      return [];
+    }
+    this.#unreceived.add(event);
+    return [event];
   }
 }

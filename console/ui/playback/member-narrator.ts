@@ -1,7 +1,13 @@
 // Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
 import type { EventOfType, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
-import { hasQuorum, lateHeartbeatFraction, leaderOf, membersAt } from '../view-model/members.js';
+import {
+  countReachable,
+  quorumSize,
+  lateHeartbeatFraction,
+  leaderOf,
+  membersAt,
+} from '../view-model/members.js';
 import type { Scene } from './schedule.js';
 import { memberStateAt, type MemberRecord, type MemberStatus } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
@@ -40,7 +46,7 @@ export class MemberNarrator {
     if (!this.narratesElections) return false;
     // A member that cannot reach a quorum times out again and again, with no result.
     const members = membersAt(this.#eventStore, status.at);
-    if (this.#stateOf(member) === 'cut off' || !hasQuorum(members)) return false;
+    if (countReachable(members, member) < quorumSize(members.length)) return false;
     // While the leader is known to be up, a late heartbeat only means that the machine is busy.
     if (leaderOf(members)) return false;
     if (role === 'candidate') return true;
@@ -55,7 +61,7 @@ export class MemberNarrator {
 
   onRaftStatus({ role, term, member, at }: MemberStatus): void {
     if (role === 'leader') {
-      this.#onElected(member, term, at);
+      this.#onElected(member, term);
       return;
     }
     if (member === this.#leader) {
@@ -79,21 +85,19 @@ export class MemberNarrator {
   }
 
   /** Only a leader sends entries, so one proves an election that the winner has not reported. */
-  onMessage({ kind, member, term, at }: EventOfType<'message'>): void {
-    if ((kind !== 'append' && kind !== 'commit') || term <= this.#term) return;
+  onMessage({ message: { type, term }, member, at }: EventOfType<'message'>): void {
+    if (type !== 'append' || term <= this.#term) return;
     this.#cursor.moveTo(at);
-    this.#onElected(member, term, at);
+    this.#onElected(member, term);
   }
 
-  #onElected(member: string, term: number, at: Time): void {
+  #onElected(member: string, term: number): void {
     const isFirst = this.#term === 0;
     this.#term = term;
     this.#leader = member;
     this.#isSilent = false;
     this.#silenceShownSeconds = 0;
-    if (isFirst) return;
-    this.#mark('elected', member, at);
-    if (this.narratesElections) this.#narrate('elected', member, 2.6);
+    if (!isFirst && this.narratesElections) this.#narrate('elected', member, 2.6);
   }
 
   /** Restored members form a new cluster, whose terms start again. */
@@ -114,7 +118,6 @@ export class MemberNarrator {
       this.#narrate('disk healed', member, 2);
       return;
     }
-    if (state === 'down') this.#mark('crash', member, event.at);
     if (state !== 'running') {
       this.#narrate('fault', member, 3);
       return;
@@ -132,12 +135,6 @@ export class MemberNarrator {
     // The member had already caught up unobserved, and this is a newer entry.
     if (event.index > missed) return;
     this.#narrate('caught up', event.by, 2.6);
-  }
-
-  #mark(kind: 'elected' | 'crash', member: string, at: Time): void {
-    const { schedule, playbackTime: from } = this.#cursor;
-    const mark = { kind, from, at, term: this.#term, sender: member, to: member, index: 0 };
-    schedule.flights.push({ ...mark, isRefusal: false, isLost: false });
   }
 
   #narrate(scene: Scene, member: string, seconds: number): void {

@@ -1,148 +1,222 @@
-// Schedules the messages between members. While the Raft view is open, playback waits for each
-// message to arrive, so that its effect is never drawn before it.
-import type { EventOfType } from '../../events.js';
+// Schedules the steps of the Raft view. While that view is open, playback waits for each message to
+// arrive, so that its effect is never drawn before it.
+import type { EventOfType, MemberState, MessageFields, Time } from '../../events.js';
+import { isWrite, nameOf } from '../captions/requests.js';
 import type { EventStore } from '../state/event-store.js';
-import { startsTerm, type RequestRecord } from '../state/records.js';
-import { isCommittedAt, membersAt, quorumSize } from '../view-model/members.js';
-import type { OrderedMessage } from './causal-queue.js';
-import { findCauses } from './message-causes.js';
+import { memberStateAt, type RequestRecord } from '../state/records.js';
+import { isBackgroundStep } from '../view-model/background-steps.js';
+import type { OrderedMessage, OrderedReceipt } from './causal-queue.js';
 import type { PlaybackCursor } from './cursor.js';
-import { clientName, flightSecondsOf, type Flight } from './schedule.js';
-import { isWrite } from '../captions/requests.js';
+import { findRequest } from './find-request.js';
+import {
+  clientName,
+  isRefusal,
+  type ClientMessage,
+  type Flight,
+  type Note,
+  type RaftStep,
+} from './raft-steps.js';
+import { describeStateChange } from './state-notes.js';
 
-/** Equal messages within this time were sent together, to different members. */
+/** Messages of one type and sender within this time were sent together, to different members. */
 const broadcastMs = 5;
+/** A step that equals one within this time takes no playback time, or retries would never end. */
+const repetitionMs = 5000;
 /** With more playback left than this, messages no longer delay it. */
 const maxBacklogSeconds = 60;
-const maxHeartbeats = 4000;
+const maxSteps = 20_000;
+const displaySeconds = { message: 0.6, minorMessage: 0.25, note: 0.3 };
 
-const isAboutEntry = (kind: OrderedMessage['kind']): boolean =>
-  kind === 'append' || kind === 'append-reply' || kind === 'commit';
+const faultNotes: Partial<Record<MemberState, string>> = {
+  down: 'crashes',
+  starting: 'restarts',
+  paused: 'is paused',
+  'cut off': 'is cut off',
+};
+
+const isEmptyAppend = (message: Flight['message'] | undefined): boolean =>
+  message?.type === 'append' && message.entries.length === 0;
+
+/** An empty append concerns its previous entry unless it probes for an earlier match. */
+function entriesOf(message: MessageFields): Flight['entries'] {
+  if (message.type !== 'append') return undefined;
+  const { prevIndex, entries, commit } = message;
+  const last = entries.at(-1)?.last;
+  if (last !== undefined) return [prevIndex + 1, last];
+  return prevIndex >= commit ? [prevIndex, prevIndex] : undefined;
+}
 
 export class MessageNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
+  readonly #flights = new WeakMap<OrderedMessage, Flight>();
   /** The members that the last heartbeat did not reach. */
   readonly #unreachable = new Set<string>();
+  /** When each message or note was last scheduled, oldest first. */
+  readonly #lastSeen = new Map<string, Time>();
+  readonly #memberStates = new Map<string, MemberState>();
+  #hasHeldReplies = false;
   waitsForMessages = false;
+  /** False in a challenge in which the learner must find the partition. */
+  notesPartitions = true;
 
   constructor(eventStore: EventStore, cursor: PlaybackCursor) {
     this.#eventStore = eventStore;
     this.#cursor = cursor;
   }
 
-  /** Heartbeats take no playback time, because an idle cluster would otherwise never be skipped. */
-  onHeartbeat(event: OrderedMessage): void {
-    const { heartbeats } = this.#cursor.schedule;
-    const [flight] = this.#toFlight(event);
-    if (flight === undefined) return;
-    heartbeats.push(flight);
-    // The first one that is lost stays in the history, to show how a failure looks to the leader.
-    if (flight.isLost && !this.#unreachable.has(flight.to)) {
-      this.#cursor.moveTo(event.at);
-      this.#add({ ...flight, from: this.#cursor.playbackTime });
-    }
-    if (flight.isLost) this.#unreachable.add(flight.to);
-    else this.#unreachable.delete(flight.to);
-    if (heartbeats.length > 2 * maxHeartbeats) heartbeats.splice(0, maxHeartbeats);
-  }
-
-  /** Returns false for a message about a hidden entry, or about a request that is not narrated. */
-  isShown({ kind, index, member }: OrderedMessage, narrated: RequestRecord | undefined): boolean {
-    if (kind === 'forward') return narrated?.member === member;
-    return !isAboutEntry(kind) || this.#eventStore.columnNumberOfEntry(index) !== undefined;
-  }
-
   onMessage(event: OrderedMessage, narrated: RequestRecord | undefined): void {
-    const { kind, index } = event;
-    const isHeld =
-      kind === 'append-reply' &&
-      narrated?.holds.some(({ breakpoint }) => breakpoint === 'followers') === true &&
-      narrated.columnNumber === this.#eventStore.columnNumberOfEntry(index) &&
-      !isCommittedAt(this.#eventStore, index, event.at);
-    for (const flight of this.#toFlight(event)) {
-      const isIncidental = this.#isIncidental(event) || !this.#showCauses(flight);
-      this.#add({ ...flight, isIncidental, ...(isHeld && { heldUntil: Infinity }) });
+    const { member: sender, to, message, at } = event;
+    const state = memberStateAt(this.#eventStore.members.get(to), at);
+    const isBlocked = event.isDropped || (state !== 'running' && state !== 'slow disk');
+    if (message.type === 'heartbeat' && event.isStandIn !== true) {
+      // Only the first lost heartbeat is drawn, to show how a failure looks to the leader.
+      const wasUnreachable = this.#unreachable.has(to);
+      if (isBlocked) this.#unreachable.add(to);
+      else this.#unreachable.delete(to);
+      // A member that is starting may well receive it.
+      if (!isBlocked || wasUnreachable || (state === 'starting' && !event.isDropped)) return;
     }
+    this.#cursor.moveTo(at);
+    const request = findRequest({ sender, to, message }, this.#cursor.schedule.raftSteps);
+    // A reply proves that its request arrived, even if the member died before it reported that.
+    if (request) request.receipt ??= {};
+    const entries = request ? request.entries : entriesOf(message);
+    const isNarrated = narrated?.member === sender;
+    const flight = this.#addFlight({
+      sender,
+      to,
+      message,
+      isBlocked,
+      request,
+      entries,
+      isNarrated,
+    });
+    this.#flights.set(event, flight);
   }
 
-  /** Puts the causes of a message into the history. Returns false if they are not known. */
-  #showCauses(flight: Flight): boolean {
-    const quorum = quorumSize(this.#eventStore.members.size);
-    const causes = findCauses(flight, this.#cursor.schedule.flights, quorum);
-    // A message that had an effect was not lost. A paused member, for example, reads it later.
-    for (const cause of causes ?? []) Object.assign(cause, { isIncidental: false, isLost: false });
-    return causes !== undefined;
+  onReceipt({ sent, member, outcome }: OrderedReceipt): void {
+    const flight = this.#flights.get(sent);
+    if (flight === undefined) return;
+    const state = this.#cursor.schedule.raftStates.get(member)?.at(-1)?.state;
+    flight.receipt = { outcome, state };
+    if (outcome !== 'held') return;
+    flight.heldUntil = Infinity;
+    this.#hasHeldReplies = true;
   }
 
-  /** Members also write entries of their own. Only the first of a term belongs to an election. */
-  #isIncidental({ kind, index, term: currentTerm }: OrderedMessage): boolean {
-    if (!isAboutEntry(kind)) return false;
-    const columnNumber = this.#eventStore.columnNumberOfEntry(index) ?? Infinity;
-    const column = this.#eventStore.column(columnNumber);
-    const { request, term = 0 } = column ?? {};
-    const isFirstOfTerm = startsTerm(column, this.#eventStore.column(columnNumber - 1));
-    // A new leader also confirms the entries of earlier terms, which the followers already have.
-    const isConfirmation = kind !== 'append' && term < currentTerm;
-    return isConfirmation || (request === undefined && !isFirstOfTerm);
+  onRaftState({ member, state, at }: EventOfType<'raft'>, isBusy: boolean): void {
+    this.#cursor.moveTo(at);
+    const { raftStates } = this.#cursor.schedule;
+    const states = raftStates.get(member) ?? [];
+    const before = states.at(-1)?.state;
+    if (states.push({ from: this.#cursor.playbackTime, at, state }) > maxSteps)
+      states.splice(0, maxSteps >> 1);
+    raftStates.set(member, states);
+    if (before === undefined) return;
+    // A leader that has crashed did not step down.
+    const wasRestarted = this.#eventStore
+      .member(member)
+      .states.some(
+        (each) => each.state === 'down' && each.at > (states.at(-2)?.at ?? 0) && each.at < at,
+      );
+    if (wasRestarted) return;
+    for (const { kind, text, entries } of describeStateChange(before, state))
+      if (!isBusy || kind !== 'entry') this.#addNote(kind, member, text, entries);
+  }
+
+  onMemberState({ member, state }: EventOfType<'state'>): void {
+    const before = this.#memberStates.get(member);
+    this.#memberStates.set(member, state);
+    if (state === before || (!this.notesPartitions && [state, before].includes('cut off'))) return;
+    const fault = faultNotes[state];
+    if (fault) this.#addNote(state === 'starting' ? 'recovery' : 'fault', member, fault);
+    else if (before === 'cut off') this.#addNote('recovery', member, 'is connected again');
+    else if (before === 'paused') this.#addNote('recovery', member, 'resumes');
+  }
+
+  onLinks({ cut }: EventOfType<'links'>): void {
+    const names = cut.map((link) => link.join('–').replaceAll('member-', ''));
+    if (names.length === 0) this.#addNote('recovery', undefined, 'all links work again');
+    else this.#addNote('fault', undefined, `cut links: ${names.join(', ')}`);
+  }
+
+  onBusy(): void {
+    this.#addNote('fault', undefined, 'too many messages: some are not drawn');
   }
 
   /** The leader reports a follower's disk when it processes the acknowledgment. */
-  onSaved({ member, by, index }: EventOfType<'saved'>): void {
-    if (member === by) return;
-    const held = this.#cursor.schedule.flights
-      .slice(-50)
-      .filter((flight) => flight.heldUntil === Infinity && flight.index <= index);
-    for (const flight of held) flight.heldUntil = this.#cursor.playbackTime;
-    if (held[0]) this.#wait(held[0]);
+  onSaved({ member, by }: EventOfType<'saved'>): void {
+    if (member === by || !this.#hasHeldReplies) return;
+    this.#hasHeldReplies = false;
+    for (const step of this.#cursor.schedule.raftSteps)
+      if (step.type === 'flight' && step.heldUntil === Infinity)
+        step.heldUntil = this.#cursor.playbackTime;
+    if (this.waitsForMessages) this.#cursor.showFor(displaySeconds.message);
   }
 
-  /** Adds the narrated request or its response, between the client and the member that got it. */
+  /** Adds a request or its response, between the client and the member that got it. */
   onClientMessage(request: RequestRecord, code?: number): void {
-    const ends = { sender: clientName, to: request.member };
-    const requestKind = isWrite(request) ? 'write' : 'read';
-    this.#add({
-      ...(code === undefined ? ends : { sender: ends.to, to: ends.sender }),
-      kind: code === undefined ? requestKind : 'response',
-      from: this.#cursor.playbackTime,
-      at: this.#cursor.now,
-      term: 0,
-      index: code ?? 0,
-      isRefusal: (code ?? 0) >= 400,
-      isLost: false,
+    const { id, member, verb, plural } = request;
+    const message: ClientMessage = {
+      type: 'request',
+      id,
+      // The name of a new object is known only from its transaction, which may be reported later.
+      get action() {
+        return `${verb} ${nameOf(request) || (isWrite(request) ? '' : plural)}`.trim();
+      },
+    };
+    const flight = this.#addFlight({
+      ...(code === undefined
+        ? { sender: clientName, to: member, message }
+        : { sender: member, to: clientName, message: { type: 'response', id, code } }),
+      isBlocked: false,
+      request: undefined,
     });
+    flight.receipt = {};
   }
 
-  /** Until a starting member answers (starting-members.ts), a message to it is not drawn. */
-  #toFlight(message: OrderedMessage): Flight[] {
-    const { member: sender, at, kind, to, term, index, isRefusal, isDelivered = false } = message;
-    const members = membersAt(this.#eventStore, at);
-    const stateOf = (name: string) => members.find((member) => member.name === name)?.state;
-    if (stateOf(sender) === undefined || stateOf(to) === undefined) return [];
-    if (stateOf(to) === 'starting' && !isDelivered) return [];
-    const isUnreachable = ['down', 'cut off', 'paused'].includes(stateOf(to) ?? '');
-    const isLost = !isDelivered && (isUnreachable || stateOf(sender) === 'cut off');
-    const from = this.#cursor.playbackTime;
-    return [{ from, at, sender, to, kind, term, index, isRefusal, isLost }];
-  }
-
-  #add(flight: Flight): void {
-    const { flights } = this.#cursor.schedule;
-    const last = flights.at(-1);
+  #addFlight(fields: Omit<Flight, 'type' | 'from' | 'at' | 'key' | 'seconds'>): Flight {
+    const { sender, to, message, request } = fields;
+    const { playbackTime, now: at, schedule } = this.#cursor;
+    const last = schedule.raftSteps.at(-1);
     const isBroadcast =
-      last?.sender === flight.sender &&
-      last.kind === flight.kind &&
-      last.to !== flight.to &&
-      flight.at - last.at < broadcastMs;
-    flights.push(isBroadcast ? { ...flight, from: last.from } : flight);
-    // A member without a quorum asks for votes forever, and playback must not fall behind.
-    const isFutile = flight.isLost && flight.kind === 'pre-vote';
-    const hasWaited = isBroadcast && !(last.isLost && last.kind === 'pre-vote');
-    if (!hasWaited && !isFutile) this.#wait(flight);
+      last?.type === 'flight' &&
+      last.sender === sender &&
+      last.message.type === message.type &&
+      last.to !== to &&
+      at - last.at < broadcastMs;
+    const isMinor = isEmptyAppend(request?.message ?? message) && !isRefusal(message);
+    const key = JSON.stringify([sender, to, message, request?.message]);
+    const seconds = isMinor ? displaySeconds.minorMessage : displaySeconds.message;
+    const from = isBroadcast ? last.from : playbackTime;
+    const flight: Flight = { ...fields, type: 'flight', from, at, key, seconds };
+    this.#add(flight, key, isBroadcast ? 0 : seconds);
+    return flight;
   }
 
-  #wait(flight: Flight): void {
-    if (this.waitsForMessages && this.#cursor.backlogSeconds < maxBacklogSeconds)
-      this.#cursor.showFor(flightSecondsOf(flight));
+  #addNote(
+    kind: Note['kind'],
+    member: string | undefined,
+    text: string,
+    entries?: Note['entries'],
+  ): void {
+    const { playbackTime: from, now: at } = this.#cursor;
+    const note: Note = { type: 'note', from, at, kind, member, text, entries };
+    this.#add(note, `${member} ${text}`, displaySeconds.note);
+  }
+
+  #add(step: RaftStep, key: string, seconds: number): void {
+    const { raftSteps } = this.#cursor.schedule;
+    if (raftSteps.push(step) > maxSteps) raftSteps.splice(0, maxSteps >> 2);
+    for (const [each, at] of this.#lastSeen) {
+      if (step.at - at < repetitionMs) break;
+      this.#lastSeen.delete(each);
+    }
+    const isRepetition = this.#lastSeen.delete(key);
+    this.#lastSeen.set(key, step.at);
+    const hasTime = this.waitsForMessages && this.#cursor.backlogSeconds < maxBacklogSeconds;
+    if (hasTime && !isRepetition && !isBackgroundStep(this.#eventStore, step))
+      this.#cursor.showFor(seconds);
   }
 }

@@ -1,7 +1,8 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event).
-import type { EventOfType, RaftMessage, RequestStage, Time } from '../../events.js';
+import type { EventOfType, MemberRaftState, RequestStage, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
+import type { RaftStep } from './raft-steps.js';
 
 /** The locations of a request's marker, from top to bottom. */
 export type MarkerLocation =
@@ -48,6 +49,7 @@ export type Scene =
   | 'connection lost'
   | 'disconnected'
   | 'fault'
+  | 'links'
   | 'no heartbeat'
   | 'election'
   | 'elected'
@@ -94,25 +96,10 @@ export interface Action {
   readonly request?: string;
 }
 
-/** The name of the client among the senders and receivers of messages. */
-export const clientName = 'client';
-export const flightSecondsOf = ({ isIncidental }: Pick<Flight, 'isIncidental'>): number =>
-  isIncidental === true ? 0.25 : 0.8;
-
-/**
- * A message of the Raft view. The `index` of a response is its status code. `elected` and `crash`
- * are no messages, but mark among them what happened to the sender.
- */
-export interface Flight extends Omit<RaftMessage, 'kind'> {
-  readonly kind: RaftMessage['kind'] | 'write' | 'read' | 'response' | 'elected' | 'crash';
+interface RaftStateChange {
   readonly from: number;
   readonly at: Time;
-  readonly sender: string;
-  readonly isLost: boolean;
-  /** Set for a message that travels quickly, and is left out of the history. */
-  readonly isIncidental?: boolean;
-  /** The playback time at which a breakpoint released the message, or Infinity until then. */
-  heldUntil?: number;
+  readonly state: MemberRaftState;
 }
 
 interface Scroll {
@@ -142,8 +129,9 @@ export class Schedule {
   readonly tracks: RequestTrack[] = [];
   readonly scrolls: Scroll[] = [];
   readonly actions: Action[] = [];
-  readonly flights: Flight[] = [];
-  readonly heartbeats: Flight[] = [];
+  readonly raftSteps: RaftStep[] = [];
+  /** Each member's Raft state, over time. */
+  readonly raftStates = new Map<string, RaftStateChange[]>();
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
   readonly #keyframes: Readonly<Record<Axis, number>>[] = [];

@@ -1,6 +1,7 @@
 // Maps events from real time onto playback time. It first orders the events of all members.
 // Scheduled events never move, so a playback position always shows the same state.
-import type { ConsoleEvent, Time } from '../../events.js';
+import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
+import { isInteractive, isWrite } from '../captions/requests.js';
 import { ControllerNarrator } from './controller-narrator.js';
 import { RequestNarrator } from './request-narrator.js';
 import type { EventStore } from '../state/event-store.js';
@@ -81,6 +82,8 @@ export class PlaybackScheduler {
   scheduleUpTo(now: Time): void {
     for (const event of this.#pending.takeUpTo(now - lookAheadMs)) {
       if (event.type === 'message') this.#scheduleMessage(event);
+      else if (event.type === 'received') this.messageNarrator.onReceipt(event);
+      else if (event.type === 'raft') this.messageNarrator.onRaftState(event, this.#isBusy);
       else this.#scheduleEvent(event);
     }
     // Playback must not pass an event that waits for its cause.
@@ -89,7 +92,7 @@ export class PlaybackScheduler {
     this.#cursor.extendTo(end);
   }
 
-  #scheduleEvent(event: Exclude<ConsoleEvent, { type: 'message' }>): void {
+  #scheduleEvent(event: Exclude<ConsoleEvent, { type: 'message' | 'received' | 'raft' }>): void {
     if (event.type === 'status') this.#detectCompaction(event);
     if (event.type === 'status' && !this.memberNarrator.isNoteworthy(event)) return;
     this.#cursor.moveTo(event.at);
@@ -117,21 +120,21 @@ export class PlaybackScheduler {
         return;
       }
       case 'rate':
-        if (!this.#isBusy) this.#cursor.announce({ scene: 'busy' }, 0);
-        this.#busyUntil = event.at + busyMs;
+        this.#becomeBusy(event.at);
+        return;
+      case 'links':
+        this.messageNarrator.onLinks(event);
+        this.#cursor.announce({ scene: 'links' }, announcementSeconds);
         return;
       case 'state':
-        this.memberNarrator.onStateChange(event);
-        if (event.state === 'down') this.#requestNarrator.onMemberLost(event.member);
+        this.#onMemberState(event);
         return;
       case 'status':
         this.memberNarrator.onRaftStatus(event);
         return;
-      case 'snapshot': {
-        const { member, revision } = event;
-        this.#cursor.announce({ scene: 'snapshot', member, revision }, announcementSeconds);
+      case 'snapshot':
+        this.#announceSnapshot(event);
         return;
-      }
       case 'restored':
         this.memberNarrator.onRestored();
         this.#cursor.announce({ scene: 'restored', restore: event }, announcementSeconds);
@@ -148,19 +151,36 @@ export class PlaybackScheduler {
     }
   }
 
+  #becomeBusy(at: Time): void {
+    if (!this.#isBusy) {
+      this.#cursor.announce({ scene: 'busy' }, 0);
+      this.messageNarrator.onBusy();
+    }
+    this.#busyUntil = at + busyMs;
+  }
+
+  #onMemberState(event: EventOfType<'state'>): void {
+    this.messageNarrator.onMemberState(event);
+    this.memberNarrator.onStateChange(event);
+    if (event.state === 'down') this.#requestNarrator.onMemberLost(event.member);
+  }
+
+  #announceSnapshot({ member, revision }: EventOfType<'snapshot'>): void {
+    this.#cursor.announce({ scene: 'snapshot', member, revision }, announcementSeconds);
+  }
+
   #scheduleMessage(event: OrderedMessage): void {
     this.memberNarrator.onMessage(event);
-    const { request } = this.#requestNarrator;
-    if (event.kind === 'heartbeat') this.messageNarrator.onHeartbeat(event);
-    else if (!this.#isBusy && this.messageNarrator.isShown(event, request)) {
-      this.#cursor.moveTo(event.at);
-      this.messageNarrator.onMessage(event, request);
-    }
+    if (!this.#isBusy) this.messageNarrator.onMessage(event, this.#requestNarrator.request);
   }
 
   #scheduleClientMessage(id: string, code?: number): void {
-    const { request } = this.#requestNarrator;
-    if (request?.id === id) this.messageNarrator.onClientMessage(request, code);
+    const request = this.eventStore.requests.get(id);
+    if (request === undefined) return;
+    // A user's write is drawn even if playback has no time for its captions.
+    const isUserWrite = isInteractive(request) && isWrite(request) && !this.#isBusy;
+    if (isUserWrite || request === this.#requestNarrator.request)
+      this.messageNarrator.onClientMessage(request, code);
   }
 
   /** Announces a compaction once, although every member reports it. */

@@ -2,19 +2,15 @@
 // shows it as running once a peer has received a message from it, so that its votes are drawn.
 import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
 
-type MessageEvent = EventOfType<'message'>;
-
 interface Start {
   readonly from: Time;
   /** When the member became ready or went down again. */
   until: Time;
   /** Whether a peer has received a message from it. */
   isConnected: boolean;
-  /** The last message of each kind and sender that was sent to it before that. */
-  readonly unconfirmed: Map<string, MessageEvent>;
 }
 
-/** Orders the events that are derived from one. Timestamps have a precision of 0.25 µs. */
+/** Puts the derived event first. Timestamps have a precision of 0.25 µs. */
 const stepMs = 0.001;
 
 export class StartingMembers {
@@ -24,8 +20,6 @@ export class StartingMembers {
   translate(event: ConsoleEvent): readonly ConsoleEvent[] {
     if (event.type === 'received') return this.#onReceived(event);
     if (event.type === 'state') this.#onState(event);
-    if (event.type === 'message')
-      this.#lastStarts.get(event.to)?.unconfirmed.set(`${event.member} ${event.kind}`, event);
     return [event];
   }
 
@@ -33,24 +27,16 @@ export class StartingMembers {
     const start = this.#lastStarts.get(member);
     if (start) start.until = Math.min(start.until, at);
     if (state !== 'starting') return;
-    const next = { from: at, until: Infinity, isConnected: false, unconfirmed: new Map() };
+    const next = { from: at, until: Infinity, isConnected: false };
     this.#lastStarts.set(member, next);
   }
 
   #onReceived(receipt: EventOfType<'received'>): readonly ConsoleEvent[] {
-    const { member: to, from, at, kind } = receipt;
+    const { from, at } = receipt;
     const start = this.#lastStarts.get(from);
     if (start === undefined || start.isConnected || at < start.from || at >= start.until)
       return [receipt];
     start.isConnected = true;
-    // The narrator has left out the request, because it did not know whether it would arrive.
-    const request = kind.endsWith('-reply')
-      ? start.unconfirmed.get(`${to} ${kind.replace('-reply', '')}`)
-      : undefined;
-    return [
-      { type: 'state', member: from, state: 'running', at: at - 2 * stepMs },
-      ...(request === undefined ? [] : [{ ...request, at: at - stepMs }]),
-      receipt,
-    ];
+    return [{ type: 'state', member: from, state: 'running', at: at - stepMs }, receipt];
   }
 }

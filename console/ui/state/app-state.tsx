@@ -12,7 +12,7 @@ import { shortKey } from '../captions/format.js';
 import { KeyBrowserState } from './key-browser.js';
 import { computeFrame, type Frame } from '../view-model/frame.js';
 import type { KeyListItem } from '../view-model/key-list.js';
-import { PlaybackState, reducedMotion } from '../playback/playback-state.js';
+import { PlaybackState } from '../playback/playback-state.js';
 import type { RequestTrack } from '../playback/schedule.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { Hello, ListedKeys } from '../../api-types.js';
@@ -25,7 +25,7 @@ const maxFrameSeconds = 0.1;
 const tickMs = 100;
 
 const isHeartbeat = (event: ConsoleEvent): boolean =>
-  event.type === 'message' && event.kind === 'heartbeat';
+  event.type === 'message' && event.message.type === 'heartbeat';
 
 export class AppState {
   scheduler = new PlaybackScheduler(new EventStore());
@@ -50,6 +50,8 @@ export class AppState {
   readonly hidesPartitions = signal(false);
   /** Shows Events and Lease renewals. A change takes effect with the next event stream. */
   readonly showsBackground = signal(false);
+  /** The Raft view draws one row in place of the messages about background entries. */
+  readonly foldsBackground = signal(true);
   #backgroundFilter: BackgroundFilter | undefined;
   readonly keyBrowser = new KeyBrowserState();
   /** The filter of the key browser. It is undefined while the key browser is closed. */
@@ -201,7 +203,7 @@ export class AppState {
     for (const event of events)
       if (event.type === 'armed') this.controls.setArmed(event.breakpoints, event.client);
     // Rendering is deferred to the next frame, because hundreds of messages can arrive per second.
-    // Heartbeats never stop, and only the Raft view draws them.
+    // Heartbeats never stop, and only the Raft view draws one that is lost.
     if (this.view.value === 'raft' || !events.every(isHeartbeat)) this.#isDirty = true;
   }
 
@@ -225,6 +227,7 @@ export class AppState {
   #scheduleEvents(): void {
     this.scheduler.setFocus(this.focus.value, this.chartSince.value);
     this.scheduler.memberNarrator.narratesPartitions = !this.hidesPartitions.value;
+    this.scheduler.messageNarrator.notesPartitions = !this.hidesPartitions.value;
     this.scheduler.messageNarrator.waitsForMessages = this.view.value === 'raft';
     this.#releaseEvents();
     this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
@@ -257,10 +260,7 @@ export class AppState {
     const { narrated, members } = this.frame.value;
     const hasTimer =
       narrated?.track.until === Infinity || members.some(({ silenceMs }) => silenceMs > 0);
-    // Heartbeats keep moving while nothing else happens.
-    const intervalMs =
-      this.view.value === 'raft' && !reducedMotion.matches ? 0 : hasTimer ? tickMs : Infinity;
-    if (!isAtEnd || at - this.#lastTickAt < intervalMs) return;
+    if (!isAtEnd || !hasTimer || at - this.#lastTickAt < tickMs) return;
     this.#lastTickAt = at;
     this.#version.value++;
   }

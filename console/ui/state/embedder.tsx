@@ -6,6 +6,8 @@ export interface Embedder {
   runCommand(command: string, terminal: 'first' | 'second'): void;
   /** Presses Ctrl-C in a terminal. */
   interrupt(terminal: 'first' | 'second'): void;
+  /** Replaces the cluster with a new one of this size. */
+  restartWith(memberCount: 3 | 5): void;
 }
 
 /** While this is set, each lesson step has a Run button. */

@@ -37,6 +37,8 @@ export class EventStore {
   #hiddenRevision = 0;
   readonly #columnByIndex = new Map<number, number>();
   readonly #columnByRevision = new Map<number, number>();
+  /** The changes of the cut links, oldest first. */
+  readonly links: EventOfType<'links'>[] = [];
   /** Rate events in arrival order. */
   readonly rates: EventOfType<'rate'>[] = [];
   #columns: Column[] = [];
@@ -55,6 +57,12 @@ export class EventStore {
   /** Returns true if the timeline leaves this change out. */
   isHidden(change: KeyChange): boolean {
     return this.#hidesBackground && isBackgroundChange(change);
+  }
+
+  /** Returns true if the entry has no column because it only writes Events or renews Leases. */
+  isHiddenEntry(index: number): boolean {
+    const isRecorded = index > (this.#columns[0]?.index ?? Infinity);
+    return this.#hidesBackground && isRecorded && !this.#columnByIndex.has(index);
   }
 
   #isHiddenRevision(revision: number): boolean {
@@ -179,6 +187,9 @@ export class EventStore {
         states.splice(lastIndexAtMost(states, event.at, ({ at }) => at) + 1, 0, event);
         return;
       }
+      case 'links':
+        this.links.push(event);
+        return;
       case 'written':
         this.authors.add(event.revision, event);
         return;

@@ -1,5 +1,5 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
-import type { MemberState, Time } from '../../events.js';
+import { peersIn, type MemberState, type Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import type { MemberRecord, MemberStatus } from '../state/records.js';
 import { lastIndexAtMost, latestAt } from '../state/monotonic-series.js';
@@ -14,10 +14,12 @@ export interface MemberView {
   readonly electionTimeoutMs: number;
   /** The index of the last persisted entry. */
   readonly saved: number;
+  /** The members to which its link is cut. */
+  readonly cutPeers: readonly string[];
 }
 
 /** Returns true if the member responds to its peers, even if its disk is slow. */
-export const isResponsive = ({ state }: MemberView): boolean =>
+export const isResponsive = ({ state }: Pick<MemberView, 'state'>): boolean =>
   state === 'running' || state === 'slow disk';
 
 /**
@@ -26,7 +28,7 @@ export const isResponsive = ({ state }: MemberView): boolean =>
  */
 export const lateHeartbeatFraction = 0.85;
 
-function memberAt(member: MemberRecord, at: Time): MemberView {
+function memberAt(member: MemberRecord, at: Time, cutPeers: readonly string[]): MemberView {
   const { name, raftStatuses, states, saved } = member;
   const stateIndex = lastIndexAtMost(states, at, (item) => item.at);
   const state = states[stateIndex]?.state ?? 'running';
@@ -41,6 +43,7 @@ function memberAt(member: MemberRecord, at: Time): MemberView {
     name,
     state,
     silenceMs,
+    cutPeers,
     role: raftStatus?.role,
     term: raftStatus?.term ?? 0,
     electionTimeoutMs: raftStatus?.electionTimeoutMs ?? 0,
@@ -53,7 +56,10 @@ function memberAt(member: MemberRecord, at: Time): MemberView {
  * been replaced.
  */
 export function membersAt(eventStore: EventStore, at: Time): readonly MemberView[] {
-  const all = [...eventStore.members.values()].map((member) => memberAt(member, at));
+  const cut = latestAt(eventStore.links, at)?.cut ?? [];
+  const all = [...eventStore.members.values()].map((member) =>
+    memberAt(member, at, peersIn(cut, member.name)),
+  );
   const hasLeader = leaderOf(all) !== undefined;
   const members = all.map((member) =>
     hasLeader && member.silenceMs < member.electionTimeoutMs * lateHeartbeatFraction
@@ -92,14 +98,25 @@ export const leaderOf = (members: readonly MemberView[]): MemberView | undefined
 
 export const quorumSize = (members: number): number => Math.floor(members / 2) + 1;
 
+/** Counts the responsive members that have a link to this one, including itself. */
+export function countReachable(members: readonly MemberView[], name: string): number {
+  const responsive = members.filter(isResponsive);
+  if (!responsive.some((member) => member.name === name)) return 0;
+  return responsive.filter(({ cutPeers }) => !cutPeers.includes(name)).length;
+}
+
 /** Returns true if enough members respond to elect a leader and commit entries. */
 export const hasQuorum = (members: readonly MemberView[]): boolean =>
-  members.filter(isResponsive).length >= quorumSize(members.length);
+  members.some(({ name }) => countReachable(members, name) >= quorumSize(members.length));
 
 /** Returns a clause such as "1 of 3 members is up". */
 export function describeAvailability(members: readonly MemberView[]): string {
-  const count = members.filter(isResponsive).length;
+  const count = Math.max(0, ...members.map(({ name }) => countReachable(members, name)));
   // A member that is cut off is up, but does not count.
-  const condition = members.some(({ state }) => state === 'cut off') ? 'reachable' : 'up';
+  const condition = members.some(
+    ({ state, cutPeers }) => state === 'cut off' || cutPeers.length > 0,
+  )
+    ? 'reachable'
+    : 'up';
   return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} ${condition}`;
 }

@@ -17,6 +17,8 @@ export interface Layout {
   readonly columnWidth: number;
   readonly fontSize: number;
   readonly smallFontSize: number;
+  /** The size that is 12 pixels on the screen, or 16 with large text. */
+  readonly minFontSize: number;
   readonly dotRadius: number;
   readonly headlineSize: number;
   readonly descriptionSize: number;
@@ -32,6 +34,8 @@ export interface Layout {
   readonly keyRows: number;
   readonly logY: number;
   readonly memberYs: readonly number[];
+  /** The top of the Raft view, below its caption. */
+  readonly raftY: number;
   /** The position of the playback bar. */
   readonly barY: number;
 }
@@ -75,7 +79,7 @@ function fontSizes(
   isProjector: boolean,
   isCompact: boolean,
   byHeight: (from: number, to: number) => number,
-): Pick<Layout, keyof Layout & `${string}Size`> {
+): Pick<Layout, Exclude<keyof Layout & `${string}Size`, 'minFontSize'>> {
   if (isProjector)
     return {
       fontSize: 21,
@@ -137,6 +141,8 @@ function wideLayout({
     right: nowX + 32,
     columnWidth: (nowX - left) / 9.4,
     ...fontSizes(isProjector, isCompact, byHeight),
+    minFontSize: Math.ceil((isProjector ? 16 : 12) / scale),
+    raftY: isProjector ? 186 : 166,
     dotRadius: byHeight(8, 9),
     markerYs: stagePositions(clientY, authY, stageHeight, breakpointY),
     watcherYs: isKeyBrowserOpen
@@ -183,6 +189,8 @@ function narrowLayout({
     columnWidth: (nowX - pad) / 7.2,
     fontSize: 14,
     smallFontSize: 13,
+    minFontSize: 12,
+    raftY: 170,
     dotRadius: 7,
     headlineSize: 27,
     descriptionSize: 15,

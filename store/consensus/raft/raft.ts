@@ -17,6 +17,7 @@ import assert from 'node:assert/strict';
 import { Candidate } from './candidate.js';
 import { Core } from './core.js';
 import { Follower } from './follower.js';
+import { describeState, judge } from './inspect.js';
 import { ReadyBuilder } from './ready.js';
 import { Leader } from './leader.js';
 import { encodeConfChange } from './membership.js';
@@ -25,6 +26,7 @@ import { handleVoteRequest, isVoteRequest } from './votes.js';
 import type { Campaign, RoleBehavior } from './core.js';
 import type { ProposalOutcome } from './leader.js';
 import type { ReplicationState } from './progress.js';
+import type { RaftState, Verdict } from './report.js';
 import type {
   ConfChange,
   MemberId,
@@ -131,6 +133,23 @@ export class Raft {
    */
   campaign(): void {
     if (this.#current.name !== 'leader') this.#startCampaign('pre-vote');
+  }
+
+  /**
+   * Starts an election as a timeout does in the Raft paper: without a pre-vote, and although the
+   * voters have a leader. The console uses it for experiments.
+   */
+  forceElection(): void {
+    if (this.#current.name !== 'leader') this.#startCampaign('transfer');
+  }
+
+  describe(): RaftState<MemberId> {
+    return describeState(this.core, this.role);
+  }
+
+  /** Returns the rule that `step` would apply to the message. */
+  judge(message: Message): Verdict {
+    return judge(this.core, message);
   }
 
   step(message: Message): void {

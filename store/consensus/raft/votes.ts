@@ -19,6 +19,11 @@ export function isUnderLease(core: Core, { transfer }: VoteRequest): boolean {
   return !transfer && core.leader !== noMember && core.electionElapsed < core.config.electionTicks;
 }
 
+/** A member has one vote per term. A request for a later term finds it unused. */
+export function hasVoteFor(core: Core, { from, term }: VoteRequest): boolean {
+  return term > core.term || (term === core.term && [noMember, from].includes(core.vote));
+}
+
 /**
  * Responds to a vote or pre-vote request. For a real vote, the caller has already entered its term.
  * Learners respond like voters, because they may have been promoted without knowing it.
@@ -26,9 +31,7 @@ export function isUnderLease(core: Core, { transfer }: VoteRequest): boolean {
 export function handleVoteRequest(core: Core, request: VoteRequest): void {
   adoptCommitIndex(core, request);
   const { from, term, lastIndex, lastTerm } = request;
-  // A member has one vote per term. Only a pre-vote can name a later term here.
-  const canVote = term > core.term || (term === core.term && [noMember, from].includes(core.vote));
-  const granted = canVote && core.log.isUpToDate(lastIndex, lastTerm);
+  const granted = hasVoteFor(core, request) && core.log.isUpToDate(lastIndex, lastTerm);
   const reply = { granted, ...getCommitPosition(core) };
   if (request.type === 'pre-vote') {
     core.sendNow(from, { type: 'pre-vote-reply', ...reply }, granted ? term : core.term);

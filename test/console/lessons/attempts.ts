@@ -41,6 +41,7 @@ export const wrongAttempts: Record<number, [command: string, unmet: string][]> =
     ['kubectl create namespace billing; kubectl create configmap invoices -n billing', 'latest'],
     ['frontdesk learn restore challenge-6-tue.db', 'no copy'],
   ],
+  7: [['kubectl create configmap which-side --from-literal=members=3', 'exactly one follower']],
 };
 
 export const otherSolutions: Record<number, string> = {

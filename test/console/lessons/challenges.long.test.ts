@@ -18,7 +18,8 @@ const check = () => learn.run('frontdesk learn check; echo "code=$?"');
 it(
   'rejects an unknown challenge, and a check before any setup',
   async () => {
-    expect(await learn.run('frontdesk learn challenge 7')).toContain('a challenge from 1 to 6');
+    expect(await learn.run('frontdesk learn challenge 8')).toContain('a challenge from 1 to 7');
+    expect(await learn.run('frontdesk learn challenge 7')).toContain('five members');
     expect(await check()).toMatch(/no challenge is set up.*\ncode=1/);
   },
   timeoutMs,
@@ -63,7 +64,11 @@ it(
 
 it.each(challenges.map((challenge, index) => [index + 1, challenge] as const))(
   'challenge %i rejects a mistake, and accepts its solution after a reset',
-  async (number, { solution, cleanup, counter }) => {
+  async (number, { solution, cleanup, counter, members }) => {
+    if (members !== undefined) {
+      await learn.stop();
+      learn = await LearnProcess.start([`--members=${members}`]);
+    }
     const setUp = async () => {
       const command = `frontdesk learn challenge ${number}`;
       if (counter === undefined) return learn.run(command);

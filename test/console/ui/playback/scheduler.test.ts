@@ -7,6 +7,7 @@ import { selectCaption } from '../../../../console/ui/captions/select-caption.js
 import { EventScript, web, buildFullScenario, type Write } from '../event-script.js';
 import { chapters } from '../../../../console/ui/playback/chapters.js';
 import { membersAt } from '../../../../console/ui/view-model/members.js';
+import { rowsAt } from '../../../../console/ui/view-model/raft-rows.js';
 
 const view = { columns: 9, rows: 4, watchers: 2 };
 
@@ -56,39 +57,40 @@ test('a lesson on controllers captions only the writes after its start', () => {
   expect(captionedWrites(first)).toEqual(later);
 });
 
-test('marks an election among the messages, although its votes were not reported', () => {
-  expect(schedule.flights.filter(({ kind }) => kind === 'elected')).toMatchObject([
-    { sender: 'member-1', term: 3 },
-  ]);
-});
-
 test('draws the votes that a winner received from a member that is still starting', () => {
   const script = buildFullScenario();
   const [winner, voter, silent] = ['member-1', 'member-2', 'member-3'];
   for (const state of ['down', 'starting'] as const)
     for (const member of [voter, silent]) script.emit(500, { type: 'state', member, state });
   const since = script.events.at(-1).at;
-  const fields = { member: winner, term: 4, index: 0, isRefusal: false };
-  for (const kind of ['pre-vote', 'vote'] as const) {
-    for (const to of [voter, silent]) script.emit(1, { type: 'message', kind, to, ...fields });
-    script.emit(20, { type: 'received', kind: `${kind}-reply`, from: voter, ...fields });
+  const member = winner;
+  const reply = (type) => ({
+    member,
+    from: voter,
+    outcome: 'accepted',
+    message: { type, term: 4, granted: true },
+  });
+  for (const type of ['pre-vote', 'vote'] as const) {
+    const message = { type, term: 4, lastIndex: 9, lastTerm: 3 };
+    for (const to of [voter, silent]) script.emit(1, { type: 'message', member, to, message });
+    script.emit(20, { type: 'received', ...reply(`${type}-reply`) });
   }
   script.elect();
   const electedAt = script.events.at(-1).at;
-  // A member that is ready reports its own messages, which are not drawn twice.
-  script.emit(500, { type: 'state', member: voter, state: 'running' });
-  script.emit(1, { type: 'received', kind: 'vote-reply', from: voter, ...fields });
   const replay = new PlaybackScheduler(new EventStore());
   replay.handleEvents(script.events);
-  replay.scheduleUpTo(electedAt + 5000);
+  replay.scheduleUpTo(electedAt + 15_000);
 
-  const flights = replay.schedule.flights.filter(({ at }) => at > since);
-  expect(flights.map(({ sender, kind, to, isLost }) => [sender, kind, to, isLost])).toEqual([
-    [winner, 'pre-vote', voter, false],
-    [voter, 'pre-vote-reply', winner, false],
-    [winner, 'vote', voter, false],
-    [voter, 'vote-reply', winner, false],
-    [winner, 'elected', winner, false],
+  const arrows = rowsAt(replay, Infinity, { since, foldsBackground: true }).flatMap(
+    (row) => row.arrows ?? [],
+  );
+  expect(arrows.map(({ flight, fate }) => [flight.message.type, flight.to, fate])).toEqual([
+    ['pre-vote', voter, 'delivered'],
+    ['pre-vote', silent, 'lost'],
+    ['pre-vote-reply', winner, 'delivered'],
+    ['vote', voter, 'delivered'],
+    ['vote', silent, 'lost'],
+    ['vote-reply', winner, 'delivered'],
   ]);
   const states = membersAt(replay.eventStore, electedAt).map(({ name, state }) => [name, state]);
   expect(Object.fromEntries(states)).toMatchObject({ [voter]: 'running', [silent]: 'starting' });

@@ -1,0 +1,139 @@
+// Computes the heads of the Raft view's columns: each member's role, term and log, as that member
+// itself knows them.
+import type { MemberRaftState, TermRun } from '../../events.js';
+import { formatDuration } from '../captions/format.js';
+import type { Flight } from '../playback/raft-steps.js';
+import { currentOf } from '../playback/schedule.js';
+import type { EventStore } from '../state/event-store.js';
+import type { EntryState, Frame, PlaybackData } from './frame.js';
+import { isResponsive, membersAt, type MemberView } from './members.js';
+import { findConflict, lastIndexOf, lastTermOf, termAt } from './raft-log.js';
+import type { Row } from './raft-rows.js';
+
+export interface LogCell {
+  readonly index: number;
+  readonly term: number;
+  readonly state: EntryState;
+}
+
+export interface RaftMember extends Omit<MemberView, 'role'> {
+  readonly role: MemberRaftState['role'] | undefined;
+  /** The last entries of its log. */
+  readonly cells: readonly LogCell[];
+  /** What the member waits for, or what it lacks. */
+  readonly note: string;
+  /** The time that its disk took for the last entry, if that is known. */
+  readonly diskTime: string;
+}
+
+const maxCells = 12;
+
+/** Without `--console-control`, a member reports its entries and its status, but no Raft state. */
+function deriveState(eventStore: EventStore, member: MemberView, at: number): MemberRaftState {
+  const { received, committed } = eventStore.member(member.name);
+  const last = Math.max(member.saved, received.valueAt(at) ?? 0);
+  const log = Array.from({ length: maxCells }, (_, n) => last - maxCells + 1 + n).flatMap(
+    (index): TermRun[] => {
+      const term = eventStore.column(eventStore.columnNumberOfEntry(index))?.term;
+      return term === undefined ? [] : [{ first: index, last: index, term }];
+    },
+  );
+  const { role = 'follower', term } = member;
+  return {
+    role,
+    term,
+    vote: undefined,
+    leader: undefined,
+    commit: committed.valueAt(at) ?? 0,
+    log,
+  };
+}
+
+function cellsOf({ log, commit }: MemberRaftState, saved: number, conflict: number): LogCell[] {
+  const stateOf = (index: number): EntryState => {
+    if (index >= conflict) return 'conflicting';
+    if (index <= commit) return 'committed';
+    return index <= saved ? 'disk' : 'sent';
+  };
+  return Array.from({ length: maxCells }, (_, n) => lastIndexOf(log) - maxCells + 1 + n).flatMap(
+    (index) => {
+      const term = termAt(log, index);
+      return term === undefined ? [] : [{ index, term, state: stateOf(index) }];
+    },
+  );
+}
+
+/** Counts the members from which such a reply has reached the member. */
+function countReplies(
+  rows: readonly Row[],
+  member: string,
+  isReply: (message: Flight['message']) => boolean,
+): number {
+  const replies = rows
+    .flatMap((row) => (row.type === 'arrows' && row.hub === member ? row.arrows : []))
+    .filter(
+      ({ flight, fate, progress }) =>
+        fate === 'delivered' && progress === 1 && isReply(flight.message),
+    );
+  return new Set(replies.map(({ flight }) => flight.sender)).size;
+}
+
+/** Says how far a candidate or a leader is from a quorum. */
+function describeQuorum(
+  { name, saved }: MemberView,
+  { role, term, log, commit }: MemberRaftState,
+  rows: readonly Row[],
+  memberCount: number,
+): string {
+  if (role === 'candidate') {
+    const isVote = (it: Flight['message']): boolean =>
+      it.type === 'vote-reply' && it.granted && it.term === term;
+    return `votes: ${1 + countReplies(rows, name, isVote)} of ${memberCount}`;
+  }
+  const last = lastIndexOf(log);
+  if (role !== 'leader' || commit >= last) return '';
+  const isAck = (it: Flight['message']): boolean =>
+    it.type === 'append-reply' && !it.rejected && it.term === term && it.index >= last;
+  return `entry ${last}: ${Number(saved >= last) + countReplies(rows, name, isAck)} of ${memberCount}`;
+}
+
+function describeDiskTime(eventStore: EventStore, name: string, index: number, at: number): string {
+  const addedAt = eventStore.column(eventStore.columnNumberOfEntry(index))?.at;
+  const savedAt = eventStore.member(name).saved.whenReached(index) ?? Infinity;
+  if (addedAt === undefined || savedAt > at) return '';
+  return `on disk after ${formatDuration(Math.max(0, savedAt - addedAt))}`;
+}
+
+export function raftMembersAt(
+  { eventStore, schedule }: PlaybackData,
+  { playbackTime, realTime }: Pick<Frame, 'playbackTime' | 'realTime'>,
+  rows: readonly Row[],
+): RaftMember[] {
+  const members = membersAt(eventStore, realTime);
+  const known = members.map((member) => {
+    const reported = currentOf(schedule.raftStates.get(member.name) ?? [], playbackTime)?.state;
+    return { member, reported, raft: reported ?? deriveState(eventStore, member, realTime) };
+  });
+  // The most up-to-date log, in the order of Raft §5.4.1.
+  const [newest = []] = known
+    .map(({ raft }) => raft.log)
+    .sort((a, b) => lastTermOf(b) - lastTermOf(a) || lastIndexOf(b) - lastIndexOf(a));
+  return known.map(({ member, reported, raft }) => {
+    const conflict = findConflict(raft.log, newest);
+    const missing = lastIndexOf(newest) - lastIndexOf(raft.log);
+    const notes = [
+      conflict !== Infinity && `entry ${conflict} conflicts`,
+      reported && isResponsive(member) && describeQuorum(member, raft, rows, members.length),
+      isResponsive(member) && raft.role === 'follower' && member.silenceMs > 0 && 'no heartbeat',
+      missing > 0 && `${missing} behind`,
+    ];
+    return {
+      ...member,
+      role: reported?.role ?? member.role,
+      term: raft.term,
+      cells: cellsOf(raft, member.saved, conflict),
+      note: notes.find((note): note is string => Boolean(note)) ?? '',
+      diskTime: describeDiskTime(eventStore, member.name, lastIndexOf(raft.log), realTime),
+    };
+  });
+}

@@ -1,0 +1,123 @@
+// Arranges the steps of the Raft view in rows, and computes how far each message has come.
+import { clamp } from '../playback/animation.js';
+import { maxReportDelayMs } from '../playback/causal-queue.js';
+import type { Flight, Note, RaftStep } from '../playback/raft-steps.js';
+import { currentIndexOf } from '../playback/schedule.js';
+import { isBackgroundStep } from './background-steps.js';
+import type { PlaybackData } from './frame.js';
+
+export type Fate = 'on its way' | 'delivered' | 'lost' | 'held';
+
+export interface Arrow {
+  readonly flight: Flight;
+  readonly fate: Fate;
+  /** From 0 at the sender to 1 at the end of the arrow. */
+  readonly progress: number;
+  /** The number of equal messages that the arrow stands for. */
+  count: number;
+}
+
+export type Row =
+  | { readonly type: 'note'; readonly note: Note; text: string; count: number }
+  /** Stands for `count` messages about background entries. */
+  | { readonly type: 'fold'; count: number }
+  /** Messages of one type that all leave `hub`, or all arrive there. None causes another. */
+  | { readonly type: 'arrows'; readonly hub: string; readonly arrows: Arrow[] };
+
+function fateOf(flight: Flight, playbackTime: number, latestAt: number): Fate {
+  const { receipt, isBlocked, heldUntil = 0, at } = flight;
+  if (receipt === undefined)
+    return isBlocked || latestAt - at > maxReportDelayMs ? 'lost' : 'on its way';
+  if (receipt.outcome === 'dropped') return 'lost';
+  return playbackTime < heldUntil ? 'held' : 'delivered';
+}
+
+/** Members repeat these steps for as long as they get no further. */
+function isRetry(step: RaftStep): boolean {
+  if (step.type === 'note') return step.kind === 'timeout';
+  const { message } = step.request ?? step;
+  return message.type === 'pre-vote' || (message.type === 'append' && message.entries.length === 0);
+}
+
+const isReply = ({ message }: Flight): boolean => message.type.endsWith('-reply');
+
+/** Returns the end of the message that is not its row's hub. */
+export const spokeOf = (flight: Flight): string => (isReply(flight) ? flight.sender : flight.to);
+
+function addArrow(rows: Row[], arrow: Arrow): void {
+  const { flight } = arrow;
+  const hub = isReply(flight) ? flight.to : flight.sender;
+  const last = rows.at(-1);
+  const fits = ({ flight: other }: Arrow): boolean =>
+    other.message.type === flight.message.type && spokeOf(other) !== spokeOf(flight);
+  if (last?.type === 'arrows' && last.hub === hub && last.arrows.every(fits))
+    last.arrows.push(arrow);
+  else rows.push({ type: 'arrows', hub, arrows: [arrow] });
+}
+
+/** A leader's notes on its log continue its last note, which saves a row. */
+function addNote(rows: Row[], row: Row & { type: 'note' }): void {
+  const last = rows.at(-1);
+  const { kind, member } = row.note;
+  if (
+    kind === 'entry' &&
+    last?.type === 'note' &&
+    last.note.member === member &&
+    last.text === last.note.text
+  )
+    last.text += `, ${row.text}`;
+  else rows.push(row);
+}
+
+export interface RowOptions {
+  /** Leaves out the steps up to this real time. */
+  readonly since: number;
+  readonly foldsBackground: boolean;
+}
+
+/** Returns the rows up to the playback time, oldest first. */
+export function rowsAt(
+  { schedule, eventStore }: PlaybackData,
+  playbackTime: number,
+  { since, foldsBackground }: RowOptions,
+): Row[] {
+  const latestAt = schedule.realTimeAt(schedule.end);
+  const rows: Row[] = [];
+  /** The retries since the last other step. A repetition only raises their count. */
+  const retries = new Map<string, { count: number }>();
+  const { raftSteps } = schedule;
+  for (const step of raftSteps.slice(0, currentIndexOf(raftSteps, playbackTime) + 1)) {
+    if (step.at <= since) continue;
+    if (foldsBackground && isBackgroundStep(eventStore, step)) {
+      const last = rows.at(-1);
+      if (step.type === 'note') continue;
+      if (last?.type === 'fold') last.count++;
+      else rows.push({ type: 'fold', count: 1 });
+      continue;
+    }
+    const item: Arrow | (Row & { type: 'note' }) =
+      step.type === 'note'
+        ? { type: 'note', note: step, text: step.text, count: 1 }
+        : {
+            flight: step,
+            fate: fateOf(step, playbackTime, latestAt),
+            progress: clamp((playbackTime - step.from) / step.seconds),
+            count: 1,
+          };
+    if (isRetry(step)) {
+      const key =
+        'flight' in item
+          ? item.flight.key + item.fate + (item.flight.receipt?.outcome ?? '')
+          : `${item.note.member} ${item.note.text}`;
+      const first = retries.get(key);
+      if (first) {
+        first.count++;
+        continue;
+      }
+      retries.set(key, item);
+    } else retries.clear();
+    if ('flight' in item) addArrow(rows, item);
+    else addNote(rows, item);
+  }
+  return rows;
+}

@@ -1,0 +1,245 @@
+// Runs real replicas through elections, partitions, conflicts and restarts, and compares the Raft
+// view's steps with the messages that the members really exchanged.
+import { expect, it } from '@jest/globals';
+import {
+  explain,
+  labelsOf,
+  messageCaption,
+} from '../../../../console/ui/captions/raft-messages.js';
+import { isRefusal, type Flight } from '../../../../console/ui/playback/raft-steps.js';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
+import { EventStore } from '../../../../console/ui/state/event-store.js';
+import { membersAt } from '../../../../console/ui/view-model/members.js';
+import { rowsAt } from '../../../../console/ui/view-model/raft-rows.js';
+import { itSlow } from '../../../support/slow.js';
+import { nameOf, ObservedCluster } from './observed-cluster.js';
+
+const comparedFields = {
+  append: ['prevIndex', 'prevTerm', 'commit'],
+  'append-reply': ['index', 'rejected', 'hintIndex', 'hintTerm'],
+  vote: ['lastIndex', 'lastTerm'],
+  'pre-vote': ['lastIndex', 'lastTerm'],
+  'vote-reply': ['granted'],
+  'pre-vote-reply': ['granted'],
+};
+
+const describeMessage = (from: string, to: string, message, entries: string[]): string =>
+  [
+    `${from}>${to} ${message.type} term=${message.term}`,
+    ...comparedFields[message.type].map((name) => `${name}=${message[name]}`),
+    ...entries,
+  ].join(' ');
+
+const describeReal = (message): string =>
+  describeMessage(
+    nameOf(message.from),
+    nameOf(message.to),
+    message,
+    (message.entries ?? []).map(({ index, term }) => `${index}/${term}`),
+  );
+
+const describeDrawn = ({ sender, to, message }): string =>
+  describeMessage(
+    sender,
+    to,
+    message,
+    (message.entries ?? []).flatMap(({ first, last, term }) =>
+      Array.from({ length: last - first + 1 }, (_, n) => `${first + n}/${term}`),
+    ),
+  );
+
+/** Returns the arrows and notes as the diagram orders them. */
+function drawingOf({ scheduler }: ObservedCluster, since = 0) {
+  const rows = rowsAt(scheduler, Infinity, { since, foldsBackground: false });
+  return {
+    arrows: rows.flatMap((row) => (row.type === 'arrows' ? row.arrows : [])),
+    notes: rows.flatMap((row) => (row.type === 'note' ? [row.note] : [])),
+  };
+}
+
+function findMistakes(observed: ObservedCluster): string[] {
+  const mistakes: string[] = [];
+  const flights = observed.scheduler.schedule.raftSteps.filter(
+    (step): step is Flight => step.type === 'flight' && step.message.type in comparedFields,
+  );
+  const exchanges = observed.exchanges.filter(({ message }) => message.type in comparedFields);
+  const positions = new Map<string, number[]>();
+  for (const [n, flight] of flights.entries())
+    positions.set(describeDrawn(flight), [...(positions.get(describeDrawn(flight)) ?? []), n]);
+
+  // Each message is drawn once. Only one whose sender died before its report may be missing.
+  const texts = exchanges.map(({ message }) => describeReal(message));
+  const uncertain = new Set(texts.filter((_, n) => !exchanges[n].isReported));
+  for (const text of new Set([...texts, ...positions.keys()])) {
+    const real = exchanges.filter((_, n) => texts[n] === text);
+    const sent = real.filter(({ direction }) => direction === 'sent');
+    const drawn = (positions.get(text) ?? []).map((n) => flights[n]);
+    if (drawn.length > sent.length || drawn.length < sent.filter((it) => it.isReported).length)
+      mistakes.push(`${text}: sent ${sent.length} times, drawn ${drawn.length} times`);
+    const arrived = drawn.filter(({ receipt }) => receipt && receipt.outcome !== 'dropped').length;
+    if (!uncertain.has(text) && arrived !== real.length - sent.length)
+      mistakes.push(
+        `${text}: arrived ${real.length - sent.length} times, drawn so ${arrived} times`,
+      );
+  }
+
+  // A message is drawn after all that its sender had sent or received before.
+  const counts = new Map<string, number>();
+  const latest = new Map<bigint, number>();
+  for (const [n, { direction, message }] of exchanges.entries()) {
+    const occurrence = counts.get(direction + texts[n]) ?? 0;
+    counts.set(direction + texts[n], occurrence + 1);
+    const position = positions.get(texts[n])?.[occurrence];
+    const member = direction === 'sent' ? message.from : message.to;
+    if (position === undefined || uncertain.has(texts[n])) continue;
+    if (direction === 'sent' && position < (latest.get(member) ?? 0))
+      mistakes.push(`${texts[n]}: drawn before ${describeDrawn(flights[latest.get(member)])}`);
+    latest.set(member, Math.max(position, latest.get(member) ?? 0));
+  }
+
+  // The reason that the view gives for a reply agrees with the reply.
+  for (const reply of flights.filter(({ message }) => message.type.endsWith('-reply'))) {
+    if (uncertain.has(describeDrawn(reply))) continue;
+    const outcome = reply.request?.receipt?.outcome;
+    if (outcome === undefined || (outcome !== 'accepted') !== isRefusal(reply.message))
+      mistakes.push(`${describeDrawn(reply)}: explained by ${outcome}`);
+  }
+
+  // The rows fold repetitions, but lose none.
+  const { arrows } = drawingOf(observed);
+  const compared = arrows.filter(({ flight }) => flight.message.type in comparedFields);
+  const total = compared.reduce((sum, { count }) => sum + count, 0);
+  if (total !== flights.length) mistakes.push(`${flights.length} messages in ${total} arrows`);
+  return mistakes;
+}
+
+async function expectTrueDrawing(seed: number, members: number, maxDelayMs: number): Promise<void> {
+  const observed = new ObservedCluster(seed, members, maxDelayMs);
+  const { cluster, world } = observed;
+  const writeFor = async (ms: number): Promise<void> => {
+    for (const end = world.nowMs + ms; world.nowMs < end;) {
+      observed.write(world.random.pick(cluster.initialMembers));
+      await observed.runFor(100 + world.random.delayMs(400));
+    }
+  };
+  await observed.runFor(6000);
+  for (const fault of ['down', 'cut off', 'partition', 'time out'] as const) {
+    await writeFor(1000);
+    const id = observed.leaderId;
+    if (fault === 'partition')
+      observed.partition(members === 5 ? [id, observed.followerIds[0]] : [id]);
+    else if (fault === 'time out') observed.faults.get(observed.followerIds[0]).timeOut(0);
+    else observed.setState(id, fault);
+    // This entry reaches no quorum, and conflicts with one of the next leader.
+    observed.write(id);
+    await writeFor(world.random.between(2500, 4000));
+    observed.partition([]);
+    if (fault === 'down' || fault === 'cut off')
+      observed.setState(id, fault === 'down' ? 'starting' : 'running');
+    await observed.runFor(3000);
+  }
+  await observed.runFor(12_000);
+  expect(world.failure).toBeUndefined();
+  expect({ seed, mistakes: findMistakes(observed) }).toEqual({ seed, mistakes: [] });
+
+  const { arrows, notes } = drawingOf(observed);
+  expect(notes.filter(({ kind }) => kind === 'elected').length).toBeGreaterThanOrEqual(4);
+  expect(notes.some(({ kind }) => kind === 'discard')).toBe(true);
+  expect(arrows.some(({ flight }) => isRefusal(flight.message))).toBe(true);
+  for (const [id, { node }] of cluster.machines) {
+    const { state } = observed.scheduler.schedule.raftStates.get(nameOf(id)).at(-1);
+    const { role, term, lastIndex, commitIndex } = node.replica;
+    expect([state.role, state.term, state.log.at(-1).last, state.commit]).toEqual([
+      role,
+      term,
+      lastIndex,
+      commitIndex,
+    ]);
+  }
+}
+
+it.each([3, 5])(
+  'draws each append, refusal and vote of %i members once, in causal order, with its true fields',
+  (members) => expectTrueDrawing(1, members, 1000),
+  60_000,
+);
+
+itSlow(
+  'draws what the members exchanged with more seeds and delays',
+  async () => {
+    for (let seed = 2; seed < 12; seed++)
+      await expectTrueDrawing(seed, seed % 2 === 0 ? 3 : 5, 500 * (seed % 5));
+  },
+  240_000,
+);
+
+it('draws how a new leader replaces the conflicting entry of an old one, and says why', async () => {
+  const observed = new ObservedCluster(1, 3, 0);
+  await observed.runFor(6000);
+  const old = observed.leaderId;
+  const { lastIndex: agreed, term } = observed.cluster.leader;
+  observed.setState(old, 'cut off');
+  observed.write(old);
+  await observed.runFor(10_000);
+  const since = observed.scheduler.schedule.raftSteps.at(-1).at;
+  observed.write(observed.leaderId);
+  await observed.runFor(500);
+  observed.setState(old, 'running');
+  await observed.runFor(2000);
+
+  const { arrows, notes } = drawingOf(observed, since);
+  const flights = arrows
+    .filter(({ fate }) => fate === 'delivered')
+    .map(({ flight }) => flight)
+    .filter(({ sender, to }) => [sender, to].includes(nameOf(old)));
+  const repair = flights.find(({ message }) => 'entries' in message && message.entries.length > 0);
+  expect(labelsOf(repair)[0]).toBe(
+    `append ${agreed + 1}–${agreed + 2} after ${agreed} (term ${term}), commit ${agreed + 2}`,
+  );
+  expect(explain(repair)).toMatch(/^Accepted: .* in place of its own\.$/);
+  expect(messageCaption(repair).panel.columns[0].map(({ text }) => text)).toEqual([
+    `term: ${term + 1}`,
+    `leaderId: ${nameOf(observed.leaderId)}`,
+    `prevLogIndex: ${agreed}`,
+    `prevLogTerm: ${term}`,
+    `entries: [${agreed + 1}–${agreed + 2} of term ${term + 1}]`,
+    `leaderCommit: ${agreed + 2}`,
+  ]);
+  expect(notes.find(({ kind }) => kind === 'discard')).toMatchObject({
+    member: nameOf(old),
+    text: expect.stringContaining(`entry ${agreed + 1} of term ${term}`),
+  });
+}, 60_000);
+
+it('draws a split vote when four of five members time out together', async () => {
+  const observed = new ObservedCluster(1, 5, 0);
+  await observed.runFor(6000);
+  const term = observed.cluster.leader.term + 1;
+  for (const id of observed.followerIds) {
+    observed.faults.get(id).timeOut(150);
+    await observed.runFor(10);
+  }
+  await observed.runFor(8000);
+
+  const { arrows, notes } = drawingOf(observed);
+  const texts = notes.map(({ text }) => text);
+  expect(texts.filter((text) => text === `candidate in term ${term}`)).toHaveLength(4);
+  expect(texts).toContain(`no majority in term ${term}`);
+  expect(texts).not.toContain(`elected leader of term ${term}`);
+  expect(observed.cluster.leader.term).toBeGreaterThan(term);
+  const reasons = arrows.map(({ flight }) => explain(flight));
+  expect(reasons).toContainEqual(expect.stringMatching(/has already voted for itself/));
+}, 60_000);
+
+it("a starting member is up from its first message, although a peer's report of it is late", () => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const message = { type: 'vote-reply', term: 2, granted: true } as const;
+  scheduler.handleEvents([
+    { type: 'state', member: 'a', state: 'starting', at: 100 },
+    { type: 'state', member: 'a', state: 'running', at: 300 },
+    { type: 'state', member: 'a', state: 'down', at: 400 },
+    { type: 'received', member: 'b', from: 'a', message, outcome: 'accepted', at: 200 },
+  ]);
+  const states = [150, 250, 450].map((at) => membersAt(scheduler.eventStore, at)[0].state);
+  expect(states).toEqual(['starting', 'running', 'down']);
+});
