@@ -9,15 +9,16 @@ import { inBuild } from './new-process.js';
 
 const controllerOf = (server) => `
   import { createHash } from 'node:crypto';
+  import { readFileSync } from 'node:fs';
   import { connect, keyOf, kinds, runController } from '${pathToFileURL(inBuild(server, 'client.js')).href}';
   const [namespace, count] = process.argv.slice(2);
   const stop = new AbortController();
   const seen = new Set();
-  // CPU time, unlike wall time, leaves out the other processes of the machine.
-  const readCpuMs = () => (({ user, system }) => (user + system) / 1000)(process.cpuUsage());
-  let [lastTickMs, longestMs] = [readCpuMs(), 0];
+  // This leaves out other processes, and V8's background threads, which do not block the event loop.
+  const readThreadCpuMs = () => parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1')) / 1e6;
+  let [lastTickMs, longestMs] = [readThreadCpuMs(), 0];
   function tick() {
-    const nowMs = readCpuMs();
+    const nowMs = readThreadCpuMs();
     [lastTickMs, longestMs] = [nowMs, Math.max(longestMs, nowMs - lastTickMs)];
   }
   setInterval(tick, 5).unref();
@@ -33,8 +34,9 @@ const controllerOf = (server) => `
     },
     signal: stop.signal,
   });
-  const { maxRSS } = process.resourceUsage();
-  console.log(JSON.stringify({ reconciled: seen.size, cpuMs: readCpuMs(), longestMs, maxRSS }));`;
+  const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+  const cpuMs = (userCPUTime + systemCPUTime) / 1000;
+  console.log(JSON.stringify({ reconciled: seen.size, cpuMs, longestMs, maxRSS }));`;
 
 async function createObjects(server, namespace, count) {
   const createAll = (total, path, bodyOf) =>
@@ -73,7 +75,7 @@ export const operator: Case = {
         const label = `Controller, ${count} objects`;
         measurements.push(
           { label: `${label}: CPU`, value: cpuMs, unit: 'ms' },
-          { label: `${label}: most CPU between two timers`, value: longestMs, unit: 'ms' },
+          { label: `${label}: longest block of the event loop`, value: longestMs, unit: 'ms' },
           { label: `${label}: peak memory`, value: maxRSS / 1024, unit: 'MiB' },
         );
       }
