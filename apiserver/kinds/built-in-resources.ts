@@ -33,6 +33,12 @@ export function listBuiltInKinds(): GroupVersionKind[] {
   return readResourcesFile().map(({ group = '', version, kind }) => ({ group, version, kind }));
 }
 
+/** Lists the names of the built-in kinds that have no namespace. */
+export const listClusterScopedKinds = (): string[] =>
+  readResourcesFile()
+    .filter(({ namespaced, subresource }) => !namespaced && subresource === undefined)
+    .map(({ kind }) => kind);
+
 // Safe because the file ships with the package and tests check its shape.
 const readResourcesFile = (): ResourceEntry[] =>
   JSON.parse(readPackageFile('schemas/resources.json')) as ResourceEntry[];

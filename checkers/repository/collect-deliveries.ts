@@ -18,7 +18,7 @@ import { fluxKustomization } from './flux/flux-kustomization.js';
 import { fluxResourceSet } from './flux/flux-resource-set.js';
 import {
   ancestryOf,
-  maxParallelPrograms,
+  maxParallelDeliveries,
   type Delivery,
   type DeliveryContent,
   type DeliveryContext,
@@ -216,7 +216,7 @@ async function renderAll(
       results.set(item, error);
     }
   };
-  await inParallel(batch, render, maxParallelPrograms);
+  await inParallel(batch, render, maxParallelDeliveries);
   return results;
 }
 

@@ -6,7 +6,7 @@ import ignore, { type Ignore } from 'ignore';
 import { describeFailure } from '../../client/describe-failure.js';
 import { expandGlob } from '../../runtime/glob.js';
 import { kustomizationNames } from './kustomize/fields.js';
-import { findRepositoryRoot, isInside, portablePath } from './root.js';
+import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from './root.js';
 
 export interface FoundFiles {
   readonly files: string[];
@@ -14,6 +14,8 @@ export interface FoundFiles {
   readonly errors: string[];
   /** The real paths of the directories that were searched. */
   readonly roots: string[];
+  /** The symbolic links that were not followed, because they lead out of the repository. */
+  readonly outsideLinks: string[];
 }
 
 /** Patterns, and the path from their own directory to the one that is searched, ending in a slash. */
@@ -24,9 +26,10 @@ interface Filter {
 
 interface SearchContext {
   readonly found: FoundFiles;
-  readonly isWanted: (name: string) => boolean;
   readonly isExcluded: (path: string) => boolean;
   readonly mayRunGit: boolean;
+  /** Whether a symbolic link may lead to a real path. */
+  readonly mayFollow: (target: string) => boolean;
   /** Whether `.gitignore` has hidden anything that the search would have looked at. */
   hasIgnored: boolean;
 }
@@ -45,19 +48,13 @@ export async function findFiles(
   matchesExclude: ExcludeMatcher,
   mayRunGit = true,
 ): Promise<FoundFiles> {
-  const found: FoundFiles = { files: [], errors: [], roots: [] };
+  const found: FoundFiles = { files: [], errors: [], roots: [], outsideLinks: [] };
   const paths = await expandGlob(pattern);
   if (paths.length === 0) found.errors.push(`${pattern} does not exist`);
   for (const path of paths) {
     const isExcluded = (file: string): boolean => matchesExclude(file, path);
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
-      await searchDirectory(path, {
-        found,
-        isWanted: isYamlOrJson,
-        isExcluded,
-        mayRunGit,
-        hasIgnored: false,
-      });
+      await searchDirectory(path, { found, isExcluded, mayRunGit });
     else if (!isExcluded(path)) found.files.push(path);
   }
   return found;
@@ -69,9 +66,8 @@ export async function listYamlFiles(
   isExcluded: (path: string) => boolean,
   mayRunGit = true,
 ): Promise<string[]> {
-  const found: FoundFiles = { files: [], errors: [], roots: [] };
-  const isWanted = isYamlOrJson;
-  await searchDirectory(directory, { found, isWanted, isExcluded, mayRunGit, hasIgnored: false });
+  const found: FoundFiles = { files: [], errors: [], roots: [], outsideLinks: [] };
+  await searchDirectory(directory, { found, isExcluded, mayRunGit });
   return found.files;
 }
 
@@ -97,8 +93,24 @@ export function compileExclude(exclude: readonly string[], directory?: string): 
       .some((name) => name !== '' && excluded.ignores(name));
 }
 
-async function searchDirectory(directory: string, context: SearchContext): Promise<void> {
-  const { found, isWanted, isExcluded } = context;
+/** The user may name a directory anywhere, but a link that a search finds must stay in the repository. */
+function confineLinks(directory: string): SearchContext['mayFollow'] {
+  const root = findRepositoryRoot(directory);
+  if (root === undefined) return () => true;
+  const bounds = [root, directory].map((path) => realpathSync(path));
+  return (target) => bounds.some((bound) => isInWorkTree(bound, target));
+}
+
+async function searchDirectory(
+  directory: string,
+  options: Pick<SearchContext, 'found' | 'isExcluded' | 'mayRunGit'>,
+): Promise<void> {
+  const { found, isExcluded } = options;
+  const context: SearchContext = {
+    ...options,
+    mayFollow: confineLinks(directory),
+    hasIgnored: false,
+  };
   found.roots.push(realpathSync(directory));
   search(directory, inheritedFilters(directory), context);
   if (!context.hasIgnored || !context.mayRunGit) return;
@@ -107,9 +119,10 @@ async function searchDirectory(directory: string, context: SearchContext): Promi
   for (const name of await listTrackedIgnoredFiles(directory)) {
     const path = join(directory, name);
     const isSkipped = name.split('/').some((segment) => skippedDirectories.has(segment));
-    if (isSkipped || known.has(path) || !isWanted(basename(name)) || isExcluded(path)) continue;
+    if (isSkipped || known.has(path) || !isYamlOrJson(basename(name)) || isExcluded(path)) continue;
     // The index still has a file that was deleted from the work tree.
-    if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) found.files.push(path);
+    if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) continue;
+    (context.mayFollow(realpathSync(path)) ? found.files : found.outsideLinks).push(path);
   }
 }
 
@@ -171,7 +184,7 @@ function descend({ patterns, prefix: parent }: Filter, name: string): Filter {
 }
 
 function search(directory: string, inherited: readonly Filter[], context: SearchContext): void {
-  const { found, isWanted, isExcluded } = context;
+  const { found, isExcluded, mayFollow } = context;
   try {
     const entries = readdirSync(directory, { withFileTypes: true }).sort((a, b) =>
       a.name < b.name ? -1 : 1,
@@ -181,12 +194,14 @@ function search(directory: string, inherited: readonly Filter[], context: Search
     for (const entry of entries) {
       const { name } = entry;
       // Most files of a repository are not wanted, and joining their paths would slow the search.
-      if (entry.isFile() && !isWanted(name)) continue;
+      if (entry.isFile() && !isYamlOrJson(name)) continue;
       const path = join(directory, name);
       const isDirectory = entry.isDirectory() || (entry.isSymbolicLink() && enterLink(path, found));
-      if (isDirectory ? skippedDirectories.has(name) : !isWanted(name)) continue;
+      const leadsOut = entry.isSymbolicLink() && existsSync(path) && !mayFollow(realpathSync(path));
+      if (isDirectory ? skippedDirectories.has(name) : !isYamlOrJson(name)) continue;
       if (isIgnored(isDirectory ? `${name}/` : name, filters)) context.hasIgnored = true;
       else if (isExcluded(isDirectory ? path + sep : path)) continue;
+      else if (leadsOut) found.outsideLinks.push(path);
       else if (isDirectory)
         search(
           path,

@@ -48,6 +48,19 @@ const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])
 /** A delivery with none of these fields adds no field to an object, apart from a namespace. */
 const completingField = /\b(?:patches|components)["']?\s*:/;
 
+/** Whether a path has the parts, with some text between each two. A regular expression would backtrack. */
+function matchesParts(path: string, [first = '', ...rest]: readonly string[]): boolean {
+  if (!path.startsWith(first)) return false;
+  const last = rest.pop() ?? '';
+  let end = first.length;
+  for (const part of rest) {
+    const start = path.indexOf(part, end + 1);
+    if (start < 0) return false;
+    end = start + part.length;
+  }
+  return path.endsWith(last) && path.length - last.length > end;
+}
+
 /** All paths are real ones. */
 export class GitOpsFiles {
   readonly deliveries = new Set<string>();
@@ -57,7 +70,7 @@ export class GitOpsFiles {
   /** The files that name each path, which is relative to the root. */
   readonly #filesByPath = new Map<string, string[]>();
   /** The paths with a variable or a template, which matches any name. */
-  readonly #patterns: { readonly file: string; readonly pattern: RegExp }[] = [];
+  readonly #patterns: { readonly file: string; readonly parts: readonly string[] }[] = [];
   #mayAddFields = false;
 
   constructor(root: string, files: readonly string[], unsavedTexts: ReadonlyMap<string, string>) {
@@ -79,9 +92,9 @@ export class GitOpsFiles {
 
   #addPath(file: string, written: string): void {
     const path = posix.normalize(`/${written}/`).slice(1, -1);
-    const parts = path.split(variable).map((part) => part.replaceAll(/\W/g, '\\$&'));
+    const parts = path.split(variable);
     if (parts.length === 1) append(this.#filesByPath, path, file);
-    else this.#patterns.push({ file, pattern: new RegExp(`^${parts.join('.+')}$`) });
+    else this.#patterns.push({ file, parts });
   }
 
   /** Returns the files that name a path or a directory above it. */
@@ -91,7 +104,7 @@ export class GitOpsFiles {
     if (includesRoot) paths.push('');
     return paths.flatMap((each) => [
       ...(this.#filesByPath.get(each) ?? []),
-      ...this.#patterns.filter(({ pattern }) => pattern.test(each)).map(({ file }) => file),
+      ...this.#patterns.filter(({ parts }) => matchesParts(each, parts)).map(({ file }) => file),
     ]);
   }
 

@@ -1,9 +1,8 @@
 // Turns the paths and kustomizations that the user names into inputs.
-import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { uniqueBy } from '../append.js';
-import { findFiles, type ExcludeMatcher } from '../repository/find-files.js';
 import type { Deployed } from './deployed/deployed.js';
+import { findUnmatchedEdits } from './effects/unmatched-edits.js';
 import { FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import { fileInput, skippedInput, stdinInput, stdinName, type Input } from './input.js';
@@ -16,6 +15,7 @@ import {
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes } from './kustomize/tree-outcome.js';
 import type { Run } from './run.js';
+import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 import type { Diagnostic } from './types.js';
 
@@ -29,7 +29,12 @@ export interface Inputs {
   readonly rootCount: number;
   /** The repositories of which only some kustomizations are checked. */
   readonly partlyCheckedRoots: ReadonlySet<string>;
+  /** The inputs of the files beside a kustomization that no kustomization or delivery uses. */
+  readonly unlisted: readonly Input[];
+  /** The values files in a rendered chart that none of its cases has used. */
+  readonly unusedValuesFiles: readonly string[];
   readonly errors: readonly string[];
+  readonly warnings: readonly string[];
   readonly isExcluded: (file: string) => boolean;
   /** The charts and deliveries of each repository that has any. */
   readonly deployed: readonly Deployed[];
@@ -45,17 +50,17 @@ export interface InputOptions {
   readonly host?: Host;
   /** Replaces the builds of the roots. */
   readonly findOutcomes?: typeof findOutcomes;
-  /** Whether charts and deliveries are left out, because no program may run now. */
-  readonly skipsDeployed?: boolean;
+  /** Whether no program may run now, which leaves out charts, deliveries and edits without effect. */
+  readonly isWithoutPrograms?: boolean;
+  /** The result of `searchPaths`, if the caller already has it. */
+  readonly searches?: readonly PathSearch[] | undefined;
   /** The paths with which the user has asked for a chart. Default: `paths`. */
   readonly namedPaths?: readonly string[];
 }
 
 export async function collectInputs(options: InputOptions): Promise<Inputs> {
   const { paths, run, host = createDiskHost() } = options;
-  const searches = await Promise.all(
-    paths.filter((path) => path !== '-').map((path) => search(path, run.matchesExclude, host)),
-  );
+  const searches = options.searches ?? (await searchPaths(paths, run.matchesExclude, host));
   const roles = new FileRoles();
   const directories = ['.', ...searches.flatMap(({ directory }) => directory ?? [])];
   const isExcluded = (file: string): boolean =>
@@ -66,7 +71,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     for (const each of deployed) each.close();
   };
   try {
-    for (const surveyed of options.skipsDeployed === true ? [] : repositories) {
+    for (const surveyed of options.isWithoutPrograms === true ? [] : repositories) {
       const { charts, gitOps } = surveyed;
       if (charts.length + gitOps.deliveries.size + gitOps.releases.size === 0) continue;
       const { renderDeployed } = await import('./deployed/render-deployed.js');
@@ -81,7 +86,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
 }
 
 interface Found {
-  readonly searches: readonly Awaited<ReturnType<typeof search>>[];
+  readonly searches: readonly PathSearch[];
   readonly repositories: readonly SurveyedRepository[];
   readonly deployed: readonly Deployed[];
   readonly roles: FileRoles;
@@ -93,17 +98,12 @@ async function toInputs(
   options: InputOptions & { readonly host: Host },
 ): Promise<Omit<Inputs, 'deployed' | 'isExcluded' | 'close'>> {
   const { searches, repositories, deployed } = found;
-  const { paths, kustomize, run, signal, host } = options;
-  const files = uniqueBy(
-    searches.flatMap((it) => it.files),
-    (file) => resolve(file),
-  );
-  const errors = searches.flatMap((it) => it.errors);
+  const { paths, kustomize, host } = options;
+  const files = listFiles(searches);
   const selection = selectTrees(repositories);
-  const requested: SelectedTree[] = [];
-  for (const result of kustomize.map(selectRequestedTree))
-    if ('error' in result) errors.push(result.error);
-    else requested.push(result);
+  const requests = kustomize.map(selectRequestedTree);
+  const requested = requests.filter((it) => 'tree' in it);
+  const requestErrors = requests.flatMap((it) => ('error' in it ? it.error : []));
   // A directory that is delivered is judged through its deliveries, and not also alone.
   const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
   const trees = [...roots, ...requested];
@@ -111,9 +111,7 @@ async function toInputs(
   const hasRenderings = trees.length + deployed.length + selection.unlistedPatches.size > 0;
   const keyOf = hasRenderings ? realPathOf : resolve;
   const namesByKey = new Map(files.toReversed().map((file) => [keyOf(file), file]));
-  const outcomes = await (options.findOutcomes ?? findOutcomes)(trees, signal, run.onProgress);
-  const delivered = deployed.flatMap((it) => [...it.outcomes]);
-  const fromTrees = new TreeInputs(new Map([...outcomes, ...delivered]), namesByKey);
+  const fromTrees = await buildTrees(trees, deployed, namesByKey, options);
 
   const ownInputs = new Map<string, Input>();
   for (const file of files) {
@@ -134,22 +132,49 @@ async function toInputs(
     groups.set(requestedAs, fromTrees.inputsFor([tree.top.file]));
   const streams = paths.includes('-') ? [await stdinInput()] : [];
   if (streams.length > 0) groups.set('standard input', streams);
+  const isUnlisted = (key: string): boolean =>
+    selection.unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
   const ofDeployed = deployed.flatMap((it) => it.inputs);
   return {
     all: [...ownInputs.values(), ...fromTrees.inputs, ...ofDeployed, ...streams],
     groups,
-    selectedNames: [
-      ...files,
-      ...streams.map(({ name }) => name),
-      ...fromTrees.listFilesOfSelectedRoots(),
-    ],
+    selectedNames: files.concat(
+      streams.length > 0 ? stdinName : [],
+      fromTrees.listFilesOfSelectedRoots(),
+    ),
     rootCount: fromTrees.rootCount,
     partlyCheckedRoots: new Set([
       ...selection.partlyCheckedRoots,
       ...deployed.flatMap((it) => it.partlyCheckedRoot ?? []),
     ]),
-    errors: [...errors, ...fromTrees.errors],
+    unlisted: [...ownInputs].filter(([file]) => isUnlisted(keyOf(file))).map(([, input]) => input),
+    unusedValuesFiles: files.filter((it) => isUnusedValues(it, found) && !fromTrees.has(keyOf(it))),
+    errors: [...searches.flatMap((it) => it.errors), ...requestErrors, ...fromTrees.errors],
+    warnings: searches.flatMap(describeOutsideLinks),
   };
+}
+
+const listFiles = (searches: readonly PathSearch[]): string[] =>
+  uniqueBy(
+    searches.flatMap((it) => it.files),
+    (file) => resolve(file),
+  );
+
+/** @param names The name of each selected file, by its real path. */
+async function buildTrees(
+  trees: readonly SelectedTree[],
+  deployed: readonly Deployed[],
+  names: ReadonlyMap<string, string>,
+  options: InputOptions,
+): Promise<TreeInputs> {
+  const { run, signal, isWithoutPrograms = false } = options;
+  const built = await (options.findOutcomes ?? findOutcomes)(trees, signal, run.onProgress);
+  const outcomes = new Map([...built, ...deployed.flatMap((it) => [...it.outcomes])]);
+  const inputs = new TreeInputs(outcomes, names);
+  if (isWithoutPrograms) return inputs;
+  for (const finding of await findUnmatchedEdits(outcomes, (file) => names.has(file), signal))
+    inputs.addSharedFinding(finding);
+  return inputs;
 }
 
 /**
@@ -158,7 +183,7 @@ async function toInputs(
  */
 export async function findManifests(path: string, mayRunGit: boolean): Promise<string[]> {
   const host = { ...createDiskHost(), mayRunGit };
-  const found = await search(path, () => false, host);
+  const found = await searchPath(path, () => false, host);
   if (found.errors.length > 0) throw new Error(found.errors.join('; '));
   const roles = new FileRoles();
   const { trees, unlistedPatches } = selectTrees(
@@ -172,18 +197,13 @@ export async function findManifests(path: string, mayRunGit: boolean): Promise<s
   });
 }
 
-async function search(path: string, matchesExclude: ExcludeMatcher, host: Host) {
-  // A new file exists only in the editor.
-  if (host.sources.unsavedTexts.has(resolve(path))) {
-    const files = matchesExclude(path, path) ? [] : [path];
-    return { path, directory: undefined, files, errors: [], roots: [] };
-  }
-  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  return {
-    path,
-    directory: isDirectory ? path : undefined,
-    ...(await findFiles(path, matchesExclude, host.mayRunGit)),
-  };
+function isUnusedValues(file: string, { roles, deployed }: Found): boolean {
+  const isFurtherValues =
+    deployed.length > 0 &&
+    roles.of(file) === 'chart-values' &&
+    !/^values\.yaml$|\.json$/.test(basename(file));
+  const key = isFurtherValues ? realPathOf(file) : undefined;
+  return key !== undefined && deployed.some((it) => it.hasRendered(key) && !it.usedValues.has(key));
 }
 
 /** Returns nothing for a template or a values file that a rendering has checked. */

@@ -29,6 +29,8 @@ const codesWithPath: ReadonlySet<string> = new Set([
   'build-failed',
   'missing-file',
   'load-restriction',
+  'no-effect',
+  'literal-env-value',
 ]);
 
 /** @throws Error with the reason. */

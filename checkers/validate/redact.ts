@@ -8,8 +8,12 @@ import {
 import type { FieldPath } from '../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import { findPaths } from '../../client/diagnostics/problem.js';
+import { foldName } from '../../client/diagnostics/wording.js';
 import { Redactor } from '../../console/report/redactor.js';
 import { listDescendants, parseFields, stringAt } from '../repository/source-files.js';
+
+/** A shorter value would be a part of many ordinary words. */
+const minSecretLength = 6;
 
 export const isCredentialKey = (key: string): boolean =>
   /pass|secret$|token|key$|credential/i.test(key);
@@ -24,25 +28,36 @@ export function credentialsOf(values: Json[]): JsonObject {
   return { metadata: { name: 'values' }, stringData: Object.fromEntries(entries) };
 }
 
+/** Returns a function that hides the values of the Secrets in a text. */
+export function createRedactor(secrets: readonly JsonObject[]): (text: string) => string {
+  const redactor = new Redactor(secrets.flatMap(listValues).map(toSecret));
+  return (text) => redactor.text(text).replaceAll(/\[Secret [^\]]*\]/g, '<hidden>');
+}
+
 export function redactDiagnostic(
   diagnostic: Diagnostic,
   secrets: readonly JsonObject[],
 ): Diagnostic {
   if (secrets.length === 0) return diagnostic;
-  const redactor = new Redactor(secrets.flatMap(listValues).map(toSecret));
-  const redact = (text: string): string =>
-    redactor.text(text).replaceAll(/\[Secret [^\]]*\]/g, '<hidden>');
+  const redact = createRedactor(secrets);
   const { message, hint, field, object, fixes, ...rest } = diagnostic;
   const name = object && {
     ...object,
     name: redact(object.name),
     namespace: object.namespace && redact(object.namespace),
   };
-  const safeFixes = fixes?.filter(({ title }) => redact(title) === title) ?? [];
+  // A correction repeats the value in another form, such as `db-pass` for `Db_Pass`.
+  const folded = secrets
+    .flatMap(listValues)
+    .map(foldName)
+    .filter(({ length }) => length >= minSecretLength);
+  const mayReveal = (text: string): boolean =>
+    redact(message) !== message || folded.some((value) => foldName(text).includes(value));
+  const safeFixes = fixes?.filter(({ title }) => !mayReveal(title)) ?? [];
   return {
     ...rest,
     message: redact(message),
-    hint: hint && redact(hint),
+    hint: hint === undefined || mayReveal(hint) ? undefined : redact(hint),
     field: field && redact(field),
     object: name,
     ...(safeFixes.length > 0 && { fixes: safeFixes }),

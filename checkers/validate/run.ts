@@ -15,14 +15,16 @@ import { causesFailure } from '../report.js';
 import { compileExclude, type ExcludeMatcher } from '../repository/find-files.js';
 import { isInside } from '../repository/root.js';
 import { maxParallelRenderers } from '../repository/run-renderer.js';
-import { collectInputs, type Inputs } from './collect-inputs.js';
+import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
 import type { IgnoreContext, IgnorePattern } from './ignore.js';
 import type { Input, RunOptions } from './input.js';
 import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
-import { applySettings, type CombinedOptions } from './settings.js';
+import { searchPaths } from './search-paths.js';
+import { mergeReports, splitBySettings } from './settings-parts.js';
+import { applySettings, applySettingsOf, type CombinedOptions } from './settings.js';
 import {
   countResults,
   dropExplainedBuilds,
@@ -73,25 +75,45 @@ export interface RunObserver {
 export async function runValidate(
   given: ValidateOptions,
   nameOf: OptionNamer,
-  { onInputsFound, onProgress }: RunObserver = {},
+  observer: RunObserver = {},
 ): Promise<ValidateReport> {
   // The settings are found by the paths, so those must be valid first.
-  const { paths, kustomize, crds } = parseOptions(validateOptionTable, given, nameOf);
+  const { paths, kustomize } = parseOptions(validateOptionTable, given, nameOf);
   if (paths.length + kustomize.length === 0)
     throw new UsageError('name the files or directories to check, or - for standard input');
-  const run: Run = { ...prepareRun(await applySettings(given), nameOf), onProgress };
-  const { signal } = given;
-  const inputs = await collectInputs({
-    paths,
-    kustomize,
-    run,
-    signal,
-  });
+  const run = prepareRun(await applySettings(given), nameOf);
+  const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
+  const parts = splitBySettings(searches, given);
+  if (parts === undefined) return checkPaths(run, observer, { searches });
+  const reports: ValidateReport[] = [];
+  for (const part of parts) {
+    const options = { ...given, paths: part.paths, kustomize: part.kustomize };
+    const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf);
+    reports.push(await checkPaths(partRun, observer, { crdRoots: part.roots }));
+  }
+  return mergeReports(reports, searches);
+}
+
+interface PathOptions extends Pick<InputOptions, 'searches'> {
+  /** Further directories whose CRDs apply to the files. */
+  readonly crdRoots?: readonly string[];
+}
+
+async function checkPaths(
+  prepared: Run,
+  { onInputsFound, onProgress }: RunObserver,
+  { searches, crdRoots = [] }: PathOptions,
+): Promise<ValidateReport> {
+  const run: Run = { ...prepared, onProgress };
+  const { paths, kustomize } = run.settings;
+  const { signal } = run.options;
+  const inputs = await collectInputs({ paths, kustomize, run, signal, searches });
   await onInputsFound?.(inputs.all.length);
   const loadSchemas: SchemaLoader = async (unknown) => {
     // A hook names only the changed files, and must still get the verdict of a whole run.
     const groups = unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group);
-    for (const root of crds.length === 0 ? inputs.partlyCheckedRoots : [])
+    const hasOwnCrds = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
+    for (const root of new Set([...(hasOwnCrds ? [] : inputs.partlyCheckedRoots), ...crdRoots]))
       await new FolderCrds(root, run.matchesExclude, createDiskHost()).load(groups, run.catalog);
     return loadNamedSchemas(unknown, run, { signal });
   };
@@ -105,7 +127,10 @@ export function prepareRun(combined: CombinedOptions, nameOf: OptionNamer): Run 
     ...combined,
     warnings: [...combined.warnings, ...findSkipWarnings(settings.skip, nameOf)],
     settings,
-    catalog: new KindCatalog(releaseWithGates(settings.kubernetesVersion, settings.featureGates)),
+    catalog: new KindCatalog(
+      releaseWithGates(settings.kubernetesVersion, settings.featureGates),
+      (file) => settings.crds.some((source) => isInside(source, file)),
+    ),
     matchesExclude: compileExclude(settings.exclude, combined.directories.exclude),
   };
 }
@@ -151,10 +176,15 @@ export async function reportOn(
     explainMissingSchemas(listDiagnostics(results, inputs), checked),
     options,
   );
+  const { unusedValuesFiles } = inputs;
+  const unlistedFiles = inputs.unlisted
+    .filter((input) => hasObjects(results.get(input)))
+    .map(({ name }) => name);
   // A run on a few files, as in a hook, needs only a few of the patterns.
   const isWholeRun = settings.paths.some((path) => isInside(path, directories.ignore ?? '.'));
   const allWarnings = [
     ...warnings,
+    ...inputs.warnings,
     ...checked.warnings,
     ...(isWholeRun || run.bounds?.eachValues === undefined ? findUnusedGlobs(inputs, run) : []),
     ...(isWholeRun ? unused : []).map(({ text }) => `the ignore pattern ${text} matches nothing`),
@@ -169,6 +199,8 @@ export async function reportOn(
     files: listFiles(results, diagnostics),
     counts: { ...countResults(results, inputs), ignoredDiagnostics: ignoredCount },
     ...(notRendered.length > 0 && { notRendered }),
+    ...(unlistedFiles.length > 0 && { unlistedFiles }),
+    ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
   };
 }
 

@@ -37,14 +37,17 @@ export function applySettings(given: ValidateOptions): Promise<CombinedOptions> 
   );
 }
 
+/** This reads the text, so that a mistake in a file that is only for `try` does not stop `validate`. */
+export const hasSection = (text: string): boolean =>
+  /(?:^|[{,])[ \t"']*validate["']?[ \t]*:/m.test(text);
+
 /** Like `applySettings`, for a file that the caller has found. */
 export async function applySettingsOf(
   file: string | undefined,
   given: ValidateOptions,
 ): Promise<CombinedOptions> {
   const text = file === undefined ? '' : readText(file);
-  // This reads the text, so that a mistake in a file that is only for `try` does not stop `validate`.
-  if (file === undefined || !/(?:^|[{,])[ \t"']*validate["']?[ \t]*:/m.test(text))
+  if (file === undefined || !hasSection(text))
     return { options: given, directories: {}, warnings: findMisplacedSettings(file, text) };
   const settingsFile = new SettingsFile(file);
   const isUnset = ([name]: [string, unknown]): boolean => Reflect.get(given, name) === undefined;
@@ -67,7 +70,7 @@ export async function applySettingsOf(
  * The working directory's file comes first, so that a hook and a whole run agree. It does not apply
  * to a path in another repository.
  */
-function findSettingsFile(paths: readonly string[]): string | undefined {
+export function findSettingsFile(paths: readonly string[]): string | undefined {
   const path = paths.find((it) => it !== '-') ?? '.';
   const isDirectory = fallBackOnError(false, () => statSync(path).isDirectory());
   const named = resolve(isDirectory ? path : dirname(path));
@@ -76,9 +79,11 @@ function findSettingsFile(paths: readonly string[]): string | undefined {
   return (isOwn ? findNearestFile(resolve()) : undefined) ?? findNearestFile(named);
 }
 
-/** Searches upward, within the directory's repository. */
-export function findNearestFile(start: string): string | undefined {
-  const top = findRepositoryRoot(start) ?? start;
+/** Searches upward as far as `top`, which is by default the root of the directory's repository. */
+export function findNearestFile(
+  start: string,
+  top = findRepositoryRoot(start) ?? start,
+): string | undefined {
   for (let directory = start; ; directory = dirname(directory)) {
     const file = join(directory, settingsFileName);
     if (existsSync(file)) return relative('.', file);

@@ -1,6 +1,6 @@
 // Finds the repository of each path that the user has named, and what that repository has:
 // kustomizations, charts, and Flux or Argo CD objects.
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { listYamlFiles } from '../repository/find-files.js';
@@ -147,7 +147,10 @@ async function findSurvey(
 
   // In an absolute path, --exclude would also match the directories above the repository.
   const start = relative('.', root) || '.';
-  const files = needsSearch ? await listYamlFiles(start, isExcluded, mayRunGit) : selected;
+  // A search finds only regular files, but the user may name a pipe, which can be read only once.
+  const listSelected = (): readonly string[] =>
+    isSearched ? selected : selected.filter((it) => !isPipe(it));
+  const files = needsSearch ? await listYamlFiles(start, isExcluded, mayRunGit) : listSelected();
   const isOwnFile = (file: string): boolean => roles.of(file) !== 'chart-template';
   const all = [...files.filter(isKustomizationFile), ...kustomizations].filter(
     (file) => isOwnFile(file) && existsSync(file),
@@ -160,11 +163,11 @@ async function findSurvey(
     charts: [
       ...new Set([...chartFiles.map((file) => dirname(file)), ...namedCharts].map(realPathOf)),
     ],
-    gitOps: new GitOpsFiles(root, files.filter(isRegularYaml), sources.unsavedTexts),
+    gitOps: new GitOpsFiles(root, files, sources.unsavedTexts),
   };
   surveys.set(key, survey);
   return survey;
 }
 
-/** A pipe, such as /dev/fd/63, can be read only once. */
-const isRegularYaml = (file: string): boolean => /\.(?:ya?ml|json)$/i.test(file);
+const isPipe = (file: string): boolean =>
+  statSync(file, { throwIfNoEntry: false })?.isFile() === false;

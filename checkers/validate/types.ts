@@ -58,6 +58,10 @@ export interface ValidateReport {
   readonly counts: ValidateCounts;
   /** The charts and deliveries whose objects were not checked, or only in part. Absent if none. */
   readonly notRendered?: readonly NotRenderedSource[];
+  /** The manifests beside a kustomization that none lists. Each was checked alone. Absent if none. */
+  readonly unlistedFiles?: readonly string[];
+  /** The values files in a rendered chart that none of its cases has used. Absent if none. */
+  readonly unusedValuesFiles?: readonly string[];
 }
 
 /** A chart, or a Flux or Argo CD object. */

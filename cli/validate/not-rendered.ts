@@ -25,7 +25,8 @@ export function summarizeNotRendered(sources: readonly NotRenderedSource[] = [])
     if (first === undefined) return [];
     const count = others.length + 1;
     const things = first.type === 'chart' ? pluralize(count, 'chart') : countDeliveries(count);
-    return `${things}${count === 1 ? ` (${first.name})` : ''}${phraseOf(first)}`;
+    if (count === 1) return `${things} (${first.name})${phraseOf(first)}`;
+    return things + phraseOf(first).replace(/^, because/, ', each because');
   });
   const rest = groups.slice(maxLines).flat().length;
   return rest === 0 ? lines : [...lines, `${rest} more charts or deliveries, which -o json lists`];

@@ -22,7 +22,18 @@ export function formatText(report: ValidateReport, screen: Screen): string {
   return sections.filter((section) => section !== '').join('\n');
 }
 
-function formatGaps({ counts, notRendered }: ValidateReport): string {
+const maxListedFiles = 5;
+
+const listFirst = (files: readonly string[]): string =>
+  files.slice(0, maxListedFiles).join(', ') +
+  (files.length > maxListedFiles ? ` and ${files.length - maxListedFiles} more` : '');
+
+function formatGaps({
+  counts,
+  notRendered,
+  unlistedFiles = [],
+  unusedValuesFiles = [],
+}: ValidateReport): string {
   const gap = (count: number, noun: string, describe: (things: string) => string): string =>
     count === 0 ? '' : `  ${describe(pluralize(count, noun))}\n`;
   const gaps = [
@@ -37,6 +48,18 @@ function formatGaps({ counts, notRendered }: ValidateReport): string {
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
     ),
     ...summarizeNotRendered(notRendered).map((line) => `  ${printable(line)}\n`),
+    gap(
+      unlistedFiles.length,
+      'file',
+      (it) =>
+        `the use of ${it} that no kustomization lists: ${printable(listFirst(unlistedFiles))}`,
+    ),
+    gap(
+      unusedValuesFiles.length,
+      'values file',
+      (it) =>
+        `${it} that nothing uses (${printable(listFirst(unusedValuesFiles))}); use --each-values`,
+    ),
     gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
     gap(counts.skippedObjects, 'skipped object', (it) => it),

@@ -16,6 +16,7 @@ import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/obje
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { checkNodePorts, checkObject } from './check-object.js';
 import { checkSize } from './check-size.js';
+import { weighCrdCopies } from './crd-copies.js';
 import type { Diagnostic } from './diagnostic.js';
 import type { DocumentCache } from './document-cache.js';
 import {
@@ -287,7 +288,11 @@ class FileCheck {
     if (kind.resource.isCustom === true) this.#result.hasCustomResources = true;
     if (isCrd(name) && !this.#isTrial && !problems.some(isError) && this.#completeness !== 'patch')
       // Safe because the CRD has just been validated.
-      this.#catalog.addCrdOfFile(this.#file, { ...object, metadata: {} } as KubeObject);
+      this.#catalog.addCrdOfFile(
+        this.#file,
+        { ...object, metadata: {} } as KubeObject,
+        this.#options.isListed,
+      );
     return {
       type: kind.type === 'no-schema' ? 'no-schema' : 'checked',
       diagnostics: this.#locate(problems, placed, context),
@@ -324,8 +329,9 @@ class FileCheck {
       placeholders,
       isLiteral: this.#options.isLiteral === true,
     };
-    const problems =
+    const found =
       this.#options.cache?.checkObject(subject, context) ?? checkObject(subject, context);
+    const problems = resource.isCustom === true ? weighCrdCopies(found, subject, context) : found;
     if (mayBeOversized && !problems.some(isError)) problems.push(...checkSize(subject, resource));
     if (resource.group === '' && resource.kind === 'Service')
       problems.push(...checkNodePorts(subject));

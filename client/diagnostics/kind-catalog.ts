@@ -1,5 +1,6 @@
 // The kinds that manifests are checked against: the built-in ones, and those of CRDs and schemas.
-import { getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   parseApiVersion,
   type JsonObject,
@@ -16,17 +17,41 @@ export interface KindName {
 
 const anyKind: KindName = { apiVersion: 'frontdesk.invalid/v1', kind: '*' };
 
+interface CrdCopy {
+  readonly file: string;
+  readonly crd: KubeObject;
+  /** Among equally near copies, the highest wins. */
+  readonly rank: number;
+}
+
+interface CrdCopies {
+  readonly byFile: Map<string, CrdCopy>;
+  /** Those that are equally good for the file that is being checked. */
+  best: readonly CrdCopy[];
+  served: CrdCopy;
+}
+
+const keyOf = (group: string, kind: string): string => `${group} ${kind}`;
+
+function withHighest<T>(items: readonly T[], scoreOf: (item: T) => number): T[] {
+  const highest = Math.max(...items.map(scoreOf));
+  return items.filter((item) => scoreOf(item) === highest);
+}
+
 export class KindCatalog extends OfflineValidator {
-  /** The CRDs among the inputs, by group and kind. */
-  readonly #crds = new Map<
-    string,
-    { readonly byFile: Map<string, KubeObject>; served: KubeObject }
-  >();
+  /** The copies of each CRD among the inputs, by group and kind. */
+  readonly #crds = new Map<string, CrdCopies>();
   readonly #fromSchemas = new Set<Resource>();
+  readonly #isNamedCrdFile: (file: string) => boolean;
   #hasRepeatedCrds = false;
 
-  constructor(release: Release = defaultRelease) {
+  /** @param isNamedCrdFile Whether the user has named a file as a source of CRDs. */
+  constructor(
+    release: Release = defaultRelease,
+    isNamedCrdFile: (file: string) => boolean = () => false,
+  ) {
     super(release);
+    this.#isNamedCrdFile = isNamedCrdFile;
   }
 
   /** Whether several files define the same kind, as the folders of two clusters may. */
@@ -34,27 +59,63 @@ export class KindCatalog extends OfflineValidator {
     return this.#hasRepeatedCrds;
   }
 
-  addCrdOfFile(file: string, crd: KubeObject): void {
-    const key = `${getString(crd, 'spec', 'group')} ${getString(crd, 'spec', 'names', 'kind')}`;
-    const byFile = this.#crds.get(key)?.byFile ?? new Map<string, KubeObject>();
-    this.#crds.set(key, { byFile: byFile.set(file, crd), served: crd });
+  /** @param isDeployed Whether a kustomization, a chart or a delivery has the CRD. */
+  addCrdOfFile(file: string, crd: KubeObject, isDeployed = false): void {
+    const key = keyOf(getString(crd, 'spec', 'group'), getString(crd, 'spec', 'names', 'kind'));
+    const copy = { file, crd, rank: this.#isNamedCrdFile(file) ? 2 : Number(isDeployed) };
+    const byFile = this.#crds.get(key)?.byFile ?? new Map<string, CrdCopy>();
+    this.#crds.set(key, { byFile: byFile.set(file, copy), best: [copy], served: copy });
     this.#hasRepeatedCrds ||= byFile.size > 1;
     this.addCrd(crd);
   }
 
-  /** Of each repeated CRD, serves the copy whose path shares the most with that of the file. */
+  /**
+   * Of each repeated CRD, serves the copy whose path shares the most with that of the file. Among
+   * equally near copies, one that the user has named comes first, and then one that is deployed.
+   */
   useCrdsNearest(file: string): void {
     if (!this.#hasRepeatedCrds) return;
     const segments = file.split(/[\\/]/);
     const countShared = (other: string): number =>
       [...other.split(/[\\/]/), ''].findIndex((segment, index) => segment !== segments[index]);
     for (const copies of this.#crds.values()) {
-      const [, nearest] = [...copies.byFile].reduce((best, next) =>
-        countShared(next[0]) > countShared(best[0]) ? next : best,
-      );
-      if (nearest !== copies.served) this.addCrd(nearest);
-      copies.served = nearest;
+      const nearest = withHighest([...copies.byFile.values()], (it) => countShared(it.file));
+      copies.best = withHighest(nearest, ({ rank }) => rank);
+      this.#serve(copies, copies.best[0]);
     }
+  }
+
+  /** Returns the file of the CRD that serves a kind, if other files define that kind too. */
+  findCrdFile(name: KindName): string | undefined {
+    const copies = this.#copiesOf(name);
+    return copies !== undefined && copies.byFile.size > 1 ? copies.served.file : undefined;
+  }
+
+  /** Returns the file of an equally good copy of the kind's CRD with which `accepts` is true. */
+  findAcceptingCopy(name: KindName, accepts: (resource: Resource) => boolean): string | undefined {
+    const copies = this.#copiesOf(name);
+    if (copies === undefined) return undefined;
+    const { served, best } = copies;
+    const { version } = parseApiVersion(name.apiVersion);
+    const accepting = best.find((copy) => {
+      const versions = getObjects(copy.crd, 'spec', 'versions').map((it) => it['name']);
+      if (!versions.includes(version) || equalJson(copy.crd['spec'], served.crd['spec']))
+        return false;
+      this.#serve(copies, copy);
+      const resource = this.find(name.apiVersion, name.kind);
+      return resource !== undefined && accepts(resource);
+    });
+    this.#serve(copies, served);
+    return accepting?.file;
+  }
+
+  #copiesOf({ apiVersion, kind }: KindName): CrdCopies | undefined {
+    return this.#crds.get(keyOf(parseApiVersion(apiVersion).group, kind));
+  }
+
+  #serve(copies: CrdCopies, copy = copies.served): void {
+    if (copy.crd !== copies.served.crd) this.addCrd(copy.crd);
+    copies.served = copy;
   }
 
   /**

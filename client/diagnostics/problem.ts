@@ -93,10 +93,10 @@ export function findPaths(
 }
 
 /**
- * Matches a variable of Flux or envsubst, a value that SOPS has encrypted, and the substitute that a
- * rendering has given to an unknown value.
+ * Matches a variable of Flux or envsubst, a value that SOPS has encrypted, a reference of
+ * argocd-vault-plugin, and the substitute that a rendering has given to an unknown value.
  */
-const placeholder = /(?<!\$)\$\{[A-Za-z_]|ENC\[AES256_GCM,|unknownval[\da-f]{6}/i;
+const placeholder = /(?<!\$)\$\{[A-Za-z_]|ENC\[AES256_GCM,|<path:[^\s#>]+#|unknownval[\da-f]{6}/i;
 
 export const hasPlaceholder = (value: Json | undefined): boolean =>
   typeof value === 'string' && placeholder.test(value);

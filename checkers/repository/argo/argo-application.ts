@@ -53,6 +53,12 @@ function sourcesOf(application: KubeObject): readonly JsonObject[] {
 /** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
 const pinnedRevision = /^v?\d+\.|^[\da-f]{7,}$/;
 
+/** Whether a source of an Application names a tag or a commit, whose files may differ from the work tree's. */
+export const hasPinnedSource = (application: JsonObject): boolean =>
+  [getObject(application, 'spec', 'source'), ...getObjects(application, 'spec', 'sources')].some(
+    (source) => pinnedRevision.test(getString(source, 'targetRevision')),
+  );
+
 function branchOf(source: JsonObject): string {
   const revision = getString(source, 'targetRevision').replace(/^refs\/heads\//, '');
   return revision === 'HEAD' || pinnedRevision.test(revision) ? '' : revision;

@@ -66,6 +66,7 @@ export async function renderDirectory(
   // The work tree may have hidden files that git ignores, such as those of an editor.
   const isToolsFile = (file: string): boolean =>
     isExcludedByDefault(file, repository.root) ||
+    context.isLocalOnly?.(file) === true ||
     (/(^|\/)\./.test(portablePath(path, file)) && !hasManifests(repository.confine(file)));
   const candidates = listEntries(path, isKustomization).filter(
     (it) => isKustomization(it) || (/\.ya?ml$/.test(it) && !isToolsFile(it)),

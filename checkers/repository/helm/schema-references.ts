@@ -25,9 +25,12 @@ function leadsToFile(reference: string): boolean {
   });
 }
 
+const metaSchema =
+  /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09|2020-12)\/)?schema(?:#|$)/;
+
 /** Helm downloads any other schema that is not a part of the chart's own, except a meta-schema. */
 const isLocal = (reference: string): boolean =>
-  reference.startsWith('#') || /^https?:\/\/json-schema\.org\/(?:draft|schema)/.test(reference);
+  reference.startsWith('#') || metaSchema.test(reference);
 
 /** Resolves to the schemas of a chart and of its subcharts. `directory` is for temporary files. */
 export async function readSchemas(chart: string, directory: string): Promise<Json[]> {

@@ -58,6 +58,8 @@ export class TemplateFiles {
     let chart = this.#chart;
     // The first segment names the top chart. Each `charts/ALIAS` after it descends into a subchart.
     const segments = template.split('/').slice(1);
+    // A template can put any text into an error or into the output.
+    if (segments.some((it) => it === '..' || it.includes('\\'))) return undefined;
     while (!isArchive(chart) && segments[0] === 'charts') {
       const [, alias = ''] = segments.splice(0, 2);
       const subchart = findSubchart(chart, alias);

@@ -3,7 +3,7 @@ import { isAbsolute, relative } from 'node:path';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isInside } from '../root.js';
-import { parseFields, type SourceField, type SourceFiles } from '../source-files.js';
+import { parseFields, selectFields, type SourceField, type SourceFiles } from '../source-files.js';
 import { findFileInTree, findOrigin, readOriginFile, writeWrapper } from './origins.js';
 import { runKustomize, type RunResult } from './program.js';
 import type { Tree } from './tree.js';
@@ -39,7 +39,7 @@ export async function buildTree(tree: Tree, options: BuildOptions): Promise<Buil
   const canWrap =
     !isAbsolute(relative(wrapper, directory)) &&
     !tree.layers.some(({ kustomization }) => isInside(kustomization.directory, wrapper));
-  if (canWrap && patchesAnnotations(tree, sources)) {
+  if (canWrap && (hasTopLevelFields(tree) || patchesAnnotations(tree, sources))) {
     const plain = await build(directory, tree, options);
     if (plain.type !== 'built') return plain;
   }
@@ -67,6 +67,10 @@ function build(
   const readsAnyFile = isOffline && restricted.length > 0;
   return runKustomize(directory, { signal, timeoutMs, readsAnyFile, isOffline });
 }
+
+/** Kustomize reads these only in the kustomization that it is given, which the wrapper then is. */
+const hasTopLevelFields = ({ top }: Tree): boolean =>
+  ['sortOptions', 'buildMetadata'].some((name) => selectFields(top.content, name).length > 0);
 
 /** A JSON patch cannot add to a map that is missing, but in the wrapper each object has annotations. */
 const patchesAnnotations = ({ roles }: Tree, sources: SourceFiles): boolean =>

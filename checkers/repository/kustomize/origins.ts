@@ -97,7 +97,7 @@ export function findFileInTree(named: string | undefined, { roles }: Tree): stri
 }
 
 /** The name of a written object, or of a generator's entry. */
-export const writtenNameOf = ({ value }: SourceField): string =>
+export const writtenNameOf = ({ value }: Pick<SourceField, 'value'>): string =>
   stringAt(value, 'metadata', 'name') || stringAt(value, 'name');
 
 /** Returns the object in one of the files, or the generator's entry, that a built object comes from. */

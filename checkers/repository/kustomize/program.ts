@@ -12,6 +12,7 @@ import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { runRenderer, type RendererEnd } from '../run-renderer.js';
+import { listPrograms, readVersion } from './choose-program.js';
 import { kustomizationNames } from './fields.js';
 
 /** Matches kustomize's deprecation warnings, and klog lines such as `W0102 10:00:00 …`. */
@@ -20,14 +21,11 @@ const warningOrLogLine = /^(# Warning|[IWE]\d{4} )/;
 /** Some builds of kubectl print their error as a klog line that starts like this. */
 const errorLogPrefix = /^E\d{4} .*"command failed" err=/m;
 
+/** `unable to parse SM or JSON patch from [apiVersion: v1 kind: Secret … password: …]` */
+const quotedSecretPatch = /(SM or JSON patch from )\[.*\b(?:Secret|stringData)\b.*/;
+
 /** klog indents a value of several lines, and puts it between these brackets. */
 const multilineLogValue = /(?<= err=)<\n(.*)\n >$/ms;
-
-/** Neither program runs plugins or Helm unless a flag enables them. */
-const renderers = [
-  ['kubectl', 'kustomize'],
-  ['kustomize', 'build'],
-];
 
 /**
  * Users cannot pass these flags, because they let a kustomization run programs or read any
@@ -59,6 +57,7 @@ function extractErrorMessage(stderr: string): string {
   return lines
     .filter((line) => !warningOrLogLine.test(line))
     .join(' ')
+    .replace(quotedSecretPatch, '$1[]')
     .trim();
 }
 
@@ -93,7 +92,13 @@ export interface RunOptions {
 
 export type RunResult =
   | { readonly type: 'built'; readonly output: string }
-  | { readonly type: 'failed'; readonly command: string; readonly reason: string }
+  | {
+      readonly type: 'failed';
+      readonly command: string;
+      readonly reason: string;
+      /** That of kustomize, also if the command is kubectl. */
+      readonly version?: string | undefined;
+    }
   | { readonly type: 'no-program' };
 
 /** @throws The signal's reason if it is aborted. */
@@ -108,7 +113,8 @@ export async function runKustomize(directory: string, options: RunOptions): Prom
   const flags = readsAnyFile ? ['--load-restrictor=LoadRestrictionsNone'] : [];
   const run = (command: readonly string[]): Promise<RendererEnd> =>
     runRenderer(command, { env, signal, timeoutMs });
-  for (const renderer of renderers) {
+  for (const program of await listPrograms(env)) {
+    const renderer = program.build;
     const end = await run([...renderer, ...flags, resolve(directory)]);
     if (end.type === 'not-started') continue;
     if (end.type === 'timed-out')
@@ -122,7 +128,8 @@ export async function runKustomize(directory: string, options: RunOptions): Prom
     const help = await run([...renderer, '--help']);
     if (help.type !== 'exited' || help.exitCode !== 0) continue;
     const reason = extractErrorMessage(end.stderr) || end.description;
-    return { type: 'failed', command: renderer.join(' '), reason };
+    const version = await readVersion(program, env);
+    return { type: 'failed', command: renderer.join(' '), reason, version };
   }
   return { type: 'no-program' };
 }

@@ -23,8 +23,8 @@ import type { LikelyMistake, RenderedManifest, Rendering, Target } from './rende
 import type { Location, SourceResolver } from './source-resolver.js';
 import type { FieldTable } from './spec-fields.js';
 
-/** How many Helm or kustomize processes run at a time. One may only be waiting for a hook. */
-export const maxParallelPrograms = Math.min(availableParallelism() + 1, 8);
+/** How many deliveries are worked on at a time. One more than the cores keeps those busy while one waits. */
+export const maxParallelDeliveries = Math.min(availableParallelism() + 1, 8);
 
 /** The facts about one version of a project that are known before a cluster runs. */
 export interface ProjectContext {
@@ -40,6 +40,8 @@ export interface RenderContext extends ProjectContext {
   readonly signal: AbortSignal | undefined;
   /** Is called with each tree before it is built. @throws NotRendered to prevent that. */
   readonly requireBuildable?: (tree: Tree) => void;
+  /** Whether a file of the work tree is in no commit, so that no controller finds it in a directory. */
+  readonly isLocalOnly?: (file: string) => boolean;
   /** Whether no schema of a chart may make Helm open a connection. */
   readonly isOffline?: boolean;
 }

@@ -16,6 +16,10 @@ export interface Copy extends Pick<BuildInputs, 'links'> {
   readonly readsAnyFile: boolean;
 }
 
+interface CopyContext extends Pick<RenderContext, 'directory' | 'signal'> {
+  readonly repository: Pick<SourceResolver, 'root'>;
+}
+
 export const digestOfCopy = (directory: string, copy: Copy, repository: SourceResolver): string =>
   digestOf(
     `${repository.describe(directory)} ${copy.readsAnyFile}`,
@@ -31,7 +35,7 @@ export const digestOfCopy = (directory: string, copy: Copy, repository: SourceRe
 export async function buildCopy(
   path: string,
   { contents, links, readsAnyFile }: Copy,
-  { repository, directory, signal }: RenderContext,
+  { repository, directory, signal }: CopyContext,
 ): Promise<KubeObject[]> {
   const root = realpathSync.native(mkdtempSync(join(directory, 'build-')));
   const inCopy = (original: string): string => join(root, relative(repository.root, original));

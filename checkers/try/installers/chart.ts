@@ -13,13 +13,7 @@ import {
 } from '../../repository/helm/dependencies.js';
 import { ChartUnavailable } from '../../repository/helm/remote-chart.js';
 import { findAskedApis } from '../../repository/helm/asked-apis.js';
-import {
-  hasSubcharts,
-  nextVersion,
-  raiseSubchartVersions,
-  readChartMetadata,
-  unpackChart,
-} from '../../repository/helm/chart-files.js';
+import { readChartMetadata, unpackChart } from '../../repository/helm/chart-files.js';
 import type { ChartValues, CompleteChart } from '../../repository/model/chart.js';
 import { toSource } from '../../repository/model/rendering.js';
 import { chartPathOf, isArchive } from '../../repository/project-format.js';
@@ -35,6 +29,7 @@ import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered
 import { isRead, isUserRequest } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { HelmRelease, type Workspace } from './helm.js';
+import { hasSubcharts, nextVersion, raiseSubchartVersions } from './next-version.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
 import { findUnappliedCrds } from './unapplied-crds.js';
 

@@ -94,6 +94,9 @@ export const listCapabilities = (trial: Trial, { includesCrds = true } = {}): Se
 /** Helm's errors have no codes. These words show that a template or the values' schema has failed. */
 const renderingError = /templates\/|values don't meet/;
 
+const oldHelmCaveat =
+  'an upgrade with --reuse-values, and changes to the CRDs in crds/, because both need Helm 3.13 or later';
+
 function reportRefreshFailure(
   trial: Trial,
   { description, refreshFailure }: PulledChart,
@@ -157,16 +160,23 @@ export class HelmRelease {
     return this.run(trial, [verb, ...this.#argumentsOf(operation), ...deployFlags], values);
   }
 
-  async readMajorVersion(trial: Trial): Promise<number> {
+  /** Returns the numbers of a version such as `v3.19.0+g3d8990f`. */
+  async readVersion(trial: Trial): Promise<{ major: number; minor: number }> {
     const args = ['version', '--short'];
     const { stdout } = await this.#workspace.cache.helmOutputs.get('version', () =>
       this.#spawnHelm(trial, args),
     );
-    return Number(/\d+/.exec(stdout)?.[0]);
+    const [, major, minor] = /(\d+)\.(\d+)/.exec(stdout) ?? [];
+    return { major: Number(major), minor: Number(minor) };
   }
 
   /** Returns the error of a template under `helm upgrade --reuse-values`, from a dry run. */
   async findReuseError(trial: Trial, operation: HelmOperation): Promise<ToolError | undefined> {
+    const { major, minor } = await this.readVersion(trial);
+    if (major === 3 && minor < 13) {
+      trial.stepLog.notChecked.push(oldHelmCaveat);
+      return undefined;
+    }
     // Only a dry run on the server lets `lookup` find objects.
     const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
     const { exitCode, stderr } = await this.#spawnHelm(trial, args);

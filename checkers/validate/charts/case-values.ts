@@ -3,13 +3,19 @@ import { join } from 'node:path';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
-import { isSamePath, isWithin, type FieldPath } from '../../../client/diagnostics/problem.js';
+import {
+  hasPlaceholder,
+  isSamePath,
+  isWithin,
+  type FieldPath,
+} from '../../../client/diagnostics/problem.js';
 import { findMisspelled } from '../../../client/diagnostics/wording.js';
 import { uniqueBy } from '../../append.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import { parseScalar, parseValuePath, withValueAt } from '../../repository/helm/set-values.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/project-format.js';
+import { isInside } from '../../repository/root.js';
 import type { SourceFiles } from '../../repository/source-files.js';
 import {
   fieldAt,
@@ -18,6 +24,8 @@ import {
   type SourceField,
 } from '../../repository/source-files.js';
 import { realPathOf } from '../survey.js';
+import type { TemplateText } from './template-text.js';
+import { listValuePaths } from './template-text.js';
 
 /** A values file, or the inline values of an object. */
 interface ValuesSource {
@@ -38,9 +46,14 @@ export interface ChartValue {
   readonly locate: () => SourceField | undefined;
 }
 
+/** In a chart's defaults, `${NAME}` is part of a shell script, because nothing substitutes there. */
+export const isUnknown = (it: ChartValue | undefined): boolean =>
+  it?.isDefault === false && hasPlaceholder(it.value);
+
 export class CaseValues {
   readonly #run: HelmRun;
   readonly #findInline: (path: FieldPath) => SourceField | undefined;
+  readonly #scopes: readonly Scope[];
   /** The first one takes precedence. */
   readonly #sources: readonly ValuesSource[];
 
@@ -63,7 +76,24 @@ export class CaseValues {
         isInline: file === undefined,
       })),
     );
-    this.#sources = [...given.toReversed(), ...readDefaults(run.chart, [], files)];
+    this.#scopes = listScopes(run.chart, []);
+    const defaults = this.#scopes.flatMap(({ directory, prefix }) =>
+      files
+        .documentsOf(realPathOf(join(directory, 'values.yaml')))
+        .map((content) => ({ content, prefix, isDefault: true, isInline: false })),
+    );
+    this.#sources = [...given.toReversed(), ...defaults];
+  }
+
+  /** Returns the paths that a text of a template reads. A subchart has its values under its key. */
+  listPathsIn(text: string, template: TemplateText): FieldPath[] {
+    const { prefix = [] } =
+      this.#scopes.findLast(({ directory }) =>
+        isInside(join(directory, 'templates'), template.file),
+      ) ?? {};
+    return listValuePaths(text).map((path) =>
+      path[0] === 'global' && this.find(path) !== undefined ? path : [...prefix, ...path],
+    );
   }
 
   /** The documents of the values files. */
@@ -143,10 +173,13 @@ export class CaseValues {
   }
 }
 
-function readDefaults(chart: string, prefix: FieldPath, files: SourceFiles): ValuesSource[] {
-  const own = files
-    .documentsOf(realPathOf(join(chart, 'values.yaml')))
-    .map((content) => ({ content, prefix, isDefault: true, isInline: false }));
+/** A chart or a subchart, and the path of its values below those of the top chart. */
+interface Scope {
+  readonly directory: string;
+  readonly prefix: FieldPath;
+}
+
+function listScopes(chart: string, prefix: FieldPath): Scope[] {
   const dependencies = dependenciesOf(chart);
   const subcharts = [
     ...listSubcharts(chart).filter(({ path }) => !isArchive(path)),
@@ -158,9 +191,9 @@ function readDefaults(chart: string, prefix: FieldPath, files: SourceFiles): Val
   const keyOf = (name: string): string =>
     dependencies.find((it) => it.name === name)?.alias || name;
   return [
-    ...own,
+    { directory: realPathOf(chart), prefix },
     ...(prefix.length > maxSubchartDepth ? [] : subcharts).flatMap(({ name, path }) =>
-      readDefaults(path, [...prefix, keyOf(name)], files),
+      listScopes(path, [...prefix, keyOf(name)]),
     ),
   ];
 }

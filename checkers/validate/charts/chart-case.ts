@@ -12,6 +12,8 @@ export interface ChartCase {
   readonly owner?: KubeObject | undefined;
   /** The kustomization, if the case is an entry of its `helmCharts`. */
   readonly tree?: Tree | undefined;
+  /** For the defaults: whether an object that was not rendered, such as an ApplicationSet, names the chart. */
+  readonly hasUnknownValues?: boolean;
   /** Whether the user has asked for this chart, so that each gap in its check is a warning. */
   readonly isRequested: boolean;
 }

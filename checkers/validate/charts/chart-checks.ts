@@ -2,18 +2,17 @@
 // and only then are those placed in the user's files, because that takes further renderings.
 import { dirname, join } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { listWithDependencies } from '../../repository/helm/chart-dependencies.js';
-import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
+import type { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import { portablePath } from '../../repository/root.js';
 import type { SourceFiles } from '../../repository/source-files.js';
@@ -33,6 +32,7 @@ import type { Input, RunOptions } from '../input.js';
 import { listPatchEdits } from '../kustomize/edits.js';
 import { Placement } from '../kustomize/placement.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
+import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
 import { redactDiagnostic } from '../redact.js';
@@ -40,7 +40,7 @@ import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
 import { atTemplate, atValue, findLiteralLine } from './chart-diagnostics.js';
-import { ChartPlacement } from './chart-placement.js';
+import { ChartPlacement, type Cause } from './chart-placement.js';
 import { MarkedChart } from './marked-chart.js';
 
 export interface ChartChecksDeps {
@@ -108,11 +108,7 @@ export class ChartChecks {
               written,
               document: toDocument(object),
               trace: (path) =>
-                traceField(
-                  { object, writtenName: writtenNameOf(written), path },
-                  written,
-                  listEdits(),
-                ),
+                traceField({ ...toCandidate(object, written), path }, written, listEdits()),
             },
       ),
     );
@@ -249,9 +245,8 @@ export class ChartChecks {
       problem,
     });
     if (cause.input === 'unknown') return undefined;
-    if (cause.input === 'empty' && chartCase.name === undefined) {
+    if (chartCase.name === undefined && awaitsValue(cause, chartCase))
       return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
-    }
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
     const placed =
@@ -355,6 +350,14 @@ export class ChartChecks {
     };
   }
 }
+
+/** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
+const dummyValue = /^<.*>$|(?:change|replace)[ _-]?me|^todo$/i;
+
+/** Whether a mistake with a chart's defaults comes from a value that each deployment replaces. */
+const awaitsValue = ({ input, value }: Cause, { hasUnknownValues = false }: ChartCase): boolean =>
+  input === 'empty' ||
+  (value !== undefined && (hasUnknownValues || dummyValue.test(stringOrEmpty(value.value))));
 
 function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {
   return {

@@ -9,6 +9,7 @@ import {
   type FieldPath,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
+import { hasPinnedSource } from '../../repository/argo/argo-application.js';
 import { isIgnoredByGit } from '../../repository/find-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -18,7 +19,7 @@ import { resultOf, type Input } from '../input.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
 import { credentialsOf, redactDiagnostic } from '../redact.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
-import { ChartChecks, type ChartChecksDeps } from './chart-checks.js';
+import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
 import { atTemplate, atValue } from './chart-diagnostics.js';
 import { explainHelmFailure } from './helm-failure.js';
 
@@ -84,25 +85,24 @@ export class ChartFailures {
         });
         return;
       }
-      case 'failed': {
-        const { message, line, at, lacksValue = false } = explanation;
-        if (lacksValue && !isAborted && chartCase.name === undefined) {
+      case 'failed':
+        if (explanation.lacksValue === true && !isAborted && chartCase.name === undefined)
           this.#checks.addNotRendered(run.chart, new NeedsValues(), chartCase);
-          return;
-        }
-        const failure: Diagnostic = {
-          file: nameOf(join(run.chart, 'Chart.yaml')),
-          severity: 'error',
-          code: 'build-failed',
-          message,
-        };
-        const through = line && { file: nameOf(line.template.file), line: line.line };
-        if (at !== undefined)
-          add({ ...atValue(failure, undefined, at, undefined, nameOf), through });
-        else
-          add(line === undefined ? failure : atTemplate(failure, line.template.file, line, nameOf));
-      }
+        else add(this.#placeFailure(explanation, run));
     }
+  }
+
+  /** Chooses the value, or else the template's line, or else the chart as a whole. */
+  #placeFailure(
+    { message, line, at }: Extract<ReturnType<typeof explainHelmFailure>, { type: 'failed' }>,
+    { chart }: HelmRun,
+  ): Diagnostic {
+    const { nameOf } = this.#deps.selected;
+    const file = nameOf(join(chart, 'Chart.yaml'));
+    const failure: Diagnostic = { file, severity: 'error', code: 'build-failed', message };
+    const through = line && { file: nameOf(line.template.file), line: line.line };
+    if (at !== undefined) return { ...atValue(failure, undefined, at, undefined, nameOf), through };
+    return line === undefined ? failure : atTemplate(failure, line.template.file, line, nameOf);
   }
 
   addPostRenderFailure(chartCase: ChartCase, { message }: RenderError): void {
@@ -115,7 +115,7 @@ export class ChartFailures {
       stringOrEmpty(value).endsWith(basename(file));
     const [path = ['spec']] = findPaths(chartCase.owner?.['spec'], ['spec'], namesFile);
     const message = `the values file ${this.#deps.selected.nameOf(file)} does not exist`;
-    if (isIgnoredByGit(file) || hasPlaceholder(file))
+    if (isIgnoredByGit(file) || hasPlaceholder(file) || hasPinnedSource(chartCase.owner ?? {}))
       this.#checks.addNotRendered(chartCase.run.chart, new NotRendered(message), chartCase);
     else
       this.#addFinding(

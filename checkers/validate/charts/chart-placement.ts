@@ -5,7 +5,6 @@ import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
-  hasPlaceholder,
   isWithin,
   memberAt,
   needsQuotes,
@@ -17,7 +16,7 @@ import type { HelmRun } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/project-format.js';
 import type { SourceField } from '../../repository/source-files.js';
 import { mayBreakName } from '../deployed/provenance.js';
-import type { CaseValues } from './case-values.js';
+import { isUnknown, type CaseValues } from './case-values.js';
 import { type ChartValue } from './case-values.js';
 import type { MarkedChart } from './marked-chart.js';
 import {
@@ -52,6 +51,9 @@ export interface Cause {
   /** Whether the mistake comes from a value that is empty, or from the substitute of an unknown one. */
   readonly input?: 'empty' | 'unknown' | undefined;
 }
+
+/** Matches an action that reads a helper, a variable, or a member of `with` or `range`. */
+const indirectInput = /\{\{[^}]*(?:\b(?:include|template|tpl)\b|\$\w|[\s(]\.(?![A-Z]))/;
 
 /** Each costs a rendering. */
 const maxSuspects = 3;
@@ -107,9 +109,10 @@ export class ChartPlacement {
     return { line: findGuiltyHelper(own, built, chart.templates) ?? own, input };
   }
 
+  /** Finds a value of the line that the case gives another type than the defaults do. */
   #findRetyped(line: TemplateLine): ChartValue | undefined {
-    // The value of such an action is a whole map or list, in which the mistake may be anywhere.
-    return listValuePaths(textOf(line))
+    return this.values
+      .listPathsIn(textOf(line), line.template)
       .map((path) => this.values.findRetyped(path))
       .find((it) => it !== undefined && it.value !== null);
   }
@@ -125,13 +128,16 @@ export class ChartPlacement {
     const text = (lacksContent && !isInserted ? line.template.blockAt(line.line) : [line])
       .map(textOf)
       .join('\n');
-    const paths = listValuePaths(textOf(line));
-    const values = paths.map((path) => this.values.find(path)?.value);
-    if (values.some((it) => hasPlaceholder(it))) return 'unknown';
+    const paths = this.values.listPathsIn(textOf(line), line.template);
+    const values = paths.map((path) => this.values.find(path));
     const isMisspelled = paths.some((path) => this.values.findIntended(path) !== undefined);
     if (isMisspelled || problem?.code === 'unknown-field') return undefined;
-    if (values.some((it) => looksEmpty(it)) && !/\bdefault\b/.test(textOf(line))) return 'empty';
+    if (values.some(isUnknown)) return 'unknown';
+    const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
+    if (readsEmpty && !/\bdefault\b/.test(textOf(line))) return 'empty';
     if (problem === undefined || !looksEmpty(built) || !text.includes('{{')) return undefined;
+    // A text such as `web-` is no sign of an empty value if all that the line reads is known.
+    if (!isEmpty(built ?? null) && !readsEmpty && !indirectInput.test(text)) return undefined;
     // A key that the template never writes is missing whatever the values are.
     const key = String(problem.path.at(-1));
     const mayBeWritten =
@@ -181,7 +187,7 @@ function otherThan(value: Json, text: string): Json {
 }
 
 /** Matches what a template makes of an empty value, such as `:1.0` for an image. */
-export const looksEmpty = (value: Json | undefined): boolean =>
+const looksEmpty = (value: Json | undefined): boolean =>
   isEmpty(value ?? null) ||
   (typeof value === 'string' && /^[-:/.]|[-:/.]$|<nil>|<no value>/.test(value));
 

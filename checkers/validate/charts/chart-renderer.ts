@@ -29,7 +29,7 @@ import type { Run } from '../run.js';
 import { realPathOf, type Survey } from '../survey.js';
 import type { ChartCase } from './chart-case.js';
 import type { ChartChecks } from './chart-checks.js';
-import { ChartFailures } from './chart-failures.js';
+import type { ChartFailures } from './chart-failures.js';
 import { ClusterApis } from './cluster-apis.js';
 
 export interface ChartRendererDeps {
@@ -176,7 +176,7 @@ export class ChartRenderer {
 
   /** @param isNeeded Whether the cases are rendered even if no selected file affects them. */
   async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
-    const { context, selected, checks } = this.#deps;
+    const { context, selected, checks, survey } = this.#deps;
     this.#done.add(chart);
     const { files, isRequested } = await this.#listValuesFiles(chart);
     const isSelected = this.isSelected(chart);
@@ -185,6 +185,8 @@ export class ChartRenderer {
     const usesDefaults = files.length === 0 && !this.#declared.has(chart);
     const cases = (usesDefaults ? [undefined] : files).filter((it) => isNeeded || isAffected(it));
     if (cases.length === 0) return [];
+    const hasUnknownValues =
+      survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
     try {
       const metadata = readYamlOrEmpty(context.repository.confine(join(chart, 'Chart.yaml')));
       if (metadata['type'] === 'library') return [];
@@ -200,7 +202,7 @@ export class ChartRenderer {
           args: ['release-name', '--namespace=default'],
           values,
         };
-        const given = { run, name: file && portablePath('.', file), isRequested };
+        const given = { run, name: file && portablePath('.', file), isRequested, hasUnknownValues };
         const { chartCase, output } = await this.#renderCase(given, prepared, {
           isChecked: isAffected(file),
         });
@@ -241,6 +243,8 @@ export class ChartRenderer {
   ): Promise<{ chartCase?: ChartCase; output: Output }> {
     const { context, failures } = this.#deps;
     this.#deps.run.onProgress?.(`rendering ${given.name ?? portablePath('.', given.run.chart)}`);
+    for (const { file } of given.run.values)
+      if (file) this.#deps.results.usedValues.add(realPathOf(file));
     let run = await this.#apis.addTo(given.run, chart.askedApis);
     if (chart.hasRemoteSchema) run = { ...run, args: [...run.args, '--skip-schema-validation'] };
     let result = await runHelmTemplate(run, context);

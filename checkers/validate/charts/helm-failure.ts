@@ -1,6 +1,7 @@
 // Explains why `helm template` has failed. Helm's errors have no codes, so this searches their text.
 // Each pattern stands beside a message of Helm 3 or 4 that it matches.
 import { join } from 'node:path';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   hasPlaceholder,
   isSamePath,
@@ -15,9 +16,8 @@ import type { HelmRun } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/source-files.js';
 import { fieldAt, readText, type SourceField } from '../../repository/source-files.js';
 import { realPathOf } from '../survey.js';
-import type { CaseValues } from './case-values.js';
-import { looksEmpty } from './chart-placement.js';
-import { listValuePaths, TemplateText, textOf, type TemplateLine } from './template-text.js';
+import { isUnknown, type CaseValues } from './case-values.js';
+import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
 export type Explanation =
   | { readonly type: 'not-rendered'; readonly reason: NotRendered }
@@ -91,6 +91,8 @@ export function explainHelmFailure(
   }
   const [, field] = badMetadata.exec(text) ?? [];
   const at = chartFile[0] && fieldAt(chartFile[0], ...(field === undefined ? [] : [field]));
+  if (hasPlaceholder(at?.value))
+    return notRendered(`the ${field ?? ''} in its Chart.yaml is a variable`);
   const lacksValue = text.includes(deliberateFailure) || missingInTemplate.test(text);
   return { type: 'failed', message: toMessage(text), at, lacksValue };
 }
@@ -114,7 +116,7 @@ function explainSchemaFailure(text: string, values: CaseValues): Explanation {
         ...keys.map((key) => (/^\d+$/.test(key) ? Number(key) : key)),
         ...(extra ? [extra] : []),
       ];
-      const isEmptyValue = path.length > 0 && looksEmpty(values.find(path)?.value);
+      const isEmptyValue = path.length > 0 && isEmpty(values.find(path)?.value ?? null);
       return { path, reason, isMissing: missingInSchema.test(reason) || (isEmptyValue && !extra) };
     },
   );
@@ -123,7 +125,7 @@ function explainSchemaFailure(text: string, values: CaseValues): Explanation {
   const { path, reason, isMissing } = first;
   // The schema of a subchart names a value without the subchart's key.
   const value = values.find(path) ?? values.list().find((it) => isSamePath(it.path.slice(1), path));
-  if (hasPlaceholder(value?.value)) return notRendered('a value that its schema checks is unknown');
+  if (isUnknown(value)) return notRendered('a value that its schema checks is unknown');
   const message = toMessage(
     `values.schema.json rejects ${path.join('.') || 'the values'}: ${reason}`,
   );
@@ -138,16 +140,18 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   if (text.includes('parse error at')) return failure;
   // Without a cluster, `lookup` finds nothing.
   const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
-  const paths = listValuePaths(`${failedAction.exec(text)?.[1] ?? ''} ${textOf(line)}`);
+  const paths = values.listPathsIn(
+    `${failedAction.exec(text)?.[1] ?? ''} ${textOf(line)}`,
+    line.template,
+  );
   const isDeliberate = text.includes(deliberateFailure);
   const isMissing = isDeliberate || missingInTemplate.test(reason);
   if (usesLookup && isMissing && paths.length === 0)
     return notRendered('it looks up objects in a cluster');
-  if (
-    values.list().some(({ value }) => hasPlaceholder(value)) &&
-    (isDeliberate || paths.some((it) => hasPlaceholder(values.find(it)?.value)))
-  )
-    return notRendered('it fails with a value that is unknown');
+  // A `fail` on a line of its own may depend on any value.
+  const read =
+    isDeliberate && paths.length === 0 ? values.list() : paths.map((it) => values.find(it));
+  if (read.some(isUnknown)) return notRendered('it fails with a value that is unknown');
 
   const retyped = paths.map((path) => values.findRetyped(path)).find((it) => it !== undefined);
   if (retyped !== undefined)
@@ -155,7 +159,7 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   const intended = paths.map((path) => values.findIntended(path)).find((it) => it !== undefined);
   if (intended !== undefined && !isDeliberate) {
     // Either the template or the values have the wrong spelling, and other lines tell which.
-    const uses = line.template.lines.flatMap(listValuePaths);
+    const uses = line.template.lines.flatMap((it) => values.listPathsIn(it, line.template));
     const isValueUsed = uses.some((path) => isWithin(path, intended.path));
     const isRepeated =
       uses.filter((path) => values.findIntended(path)?.path.join() === intended.path.join())

@@ -26,7 +26,7 @@ import {
   type SourceField,
 } from '../../repository/source-files.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
-import { ChartFailures } from '../charts/chart-failures.js';
+import type { ChartFailures } from '../charts/chart-failures.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
 import { placeFinding, withPatchesOf } from '../kustomize/placement.js';
 import type { SelectedTree, TreeDelivery } from '../kustomize/select-trees.js';
@@ -55,8 +55,14 @@ export class DeliveryChecks {
     this.#deps = deps;
   }
 
-  /** Reports why a delivery, or a part of it, was not rendered. */
-  addOmissions({ key, manifest: owner, omissions = [], remoteBases }: Delivery): void {
+  /**
+   * Reports why a delivery, or a part of it, was not rendered.
+   * @param isExample Whether no cluster of the repository has the object, so that its path may be made up.
+   */
+  addOmissions(
+    { key, manifest: owner, omissions = [], remoteBases }: Delivery,
+    { isExample }: { isExample: boolean },
+  ): void {
     const { provenance, results } = this.#deps;
     const remote = (remoteBases?.urls ?? []).map(
       (url) => new RemoteSource(describeRemoteBase(url)),
@@ -69,7 +75,7 @@ export class DeliveryChecks {
       const isPath = (_: unknown, path: FieldPath): boolean =>
         /^spec\.(?:path|chart\.spec\.chart|sources?\.(?:\d+\.)?path)$/.test(path.join('.'));
       this.addAtOwner(owner, findPaths(owner['spec'], ['spec'], isPath)[0] ?? ['spec'], {
-        ...(!isCertain && { severity: 'warning' }),
+        ...((!isCertain || isExample) && { severity: 'warning' }),
         code: 'missing-file',
         message,
         hint: advice.replace(/^; /, '') || undefined,

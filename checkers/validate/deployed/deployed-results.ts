@@ -22,6 +22,7 @@ export class DeployedResults implements Deployed {
   readonly outcomes = new Map<SelectedTree, TreeOutcome>();
   readonly inputs: Input[] = [];
   readonly charts = new Set<string>();
+  readonly usedValues = new Set<string>();
   readonly usedPatterns = new Set<string>();
   /** The directory for temporary files. */
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));

@@ -16,6 +16,8 @@ export interface Deployed {
   readonly deliveryCount: number;
   /** The patterns of `eachValues` that match a file. */
   readonly usedPatterns: ReadonlySet<string>;
+  /** The real paths of the values files with which a chart was rendered. */
+  readonly usedValues: ReadonlySet<string>;
   /** The root of the repository, if anything was rendered although not all files are selected. */
   readonly partlyCheckedRoot: string | undefined;
   /** Whether a root is a part of `outcomes`. */

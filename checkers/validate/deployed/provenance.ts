@@ -12,7 +12,6 @@ import { gitOpsKindOf } from '../../repository/collect-deliveries.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
-import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import {
@@ -29,6 +28,7 @@ import { fieldAt, stringAt, type SourceField } from '../../repository/source-fil
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
+import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { redactDiagnostic } from '../redact.js';
 import { realPathOf } from '../survey.js';
@@ -155,8 +155,7 @@ export class Provenance {
     const origin = entry?.manifest.written;
     if (entry === undefined || origin === undefined || entry.manifest.helmRun) return undefined;
     const tree = entry.trees.find(({ roles }) => roles.has(origin.file));
-    if (tree === undefined)
-      return traceField({ object, writtenName: writtenNameOf(origin), path }, origin, []);
+    if (tree === undefined) return traceField({ ...toCandidate(object, origin), path }, origin, []);
     const delivery = entry.owner && this.deliveryOf(entry.owner);
     const selected = { tree, index: this.#index, ...(delivery && { delivery }) };
     return new Placement(selected, this.#selected.nameOf).trace({ object, origin }, path);

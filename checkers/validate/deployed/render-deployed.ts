@@ -2,7 +2,7 @@
 // that have `helmCharts`, and the local charts. A run on a few files renders only what they affect,
 // and what is needed to find that out.
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -12,6 +12,7 @@ import {
   DeliveryLimitError,
   gitOpsKindOf,
 } from '../../repository/collect-deliveries.js';
+import { isIgnoredByGit } from '../../repository/find-files.js';
 import { withInlineVariables } from '../../repository/flux/entry-directory.js';
 import { findFluxInstallation } from '../../repository/flux/flux-installation.js';
 import { fluxKustomization, renderDirectory } from '../../repository/flux/flux-kustomization.js';
@@ -39,7 +40,7 @@ import { ChartFailures } from '../charts/chart-failures.js';
 import { ChartRenderer } from '../charts/chart-renderer.js';
 import type { InputOptions } from '../collect-inputs.js';
 import type { Host } from '../host.js';
-import type { SurveyedRepository } from '../survey.js';
+import { realPathOf, type SurveyedRepository } from '../survey.js';
 import { DeliveryChecks } from './delivery-checks.js';
 import { DeployedResults } from './deployed-results.js';
 import type { Deployed } from './deployed.js';
@@ -105,6 +106,7 @@ class RepositoryRenderer {
     const { root } = survey.repository;
     const repository = new SourceResolver(root, { workTree: root, sources: host.sources });
     const index = repository.kustomizations;
+    const found = new Set(survey.files.map(realPathOf));
     this.#survey = survey;
     this.#selected = selected;
     this.#results = results;
@@ -115,6 +117,8 @@ class RepositoryRenderer {
       charts: noRemoteCharts,
       cache: new RenderCache(),
       isOffline: true,
+      // The search has found each ignored file that git tracks.
+      isLocalOnly: (file) => !found.has(file) && isIgnoredByGit(file),
       signal,
     };
     this.#dataFiles = new DataFiles(survey, host.sources);
@@ -125,6 +129,11 @@ class RepositoryRenderer {
     const failures = new ChartFailures(deps, checks);
     this.#charts = new ChartRenderer({ ...deps, survey, run, checks, failures });
     this.#checks = new DeliveryChecks({ ...deps, index, charts: checks, chartFailures: failures });
+  }
+
+  /** Whether `flux bootstrap` has written the start of a cluster here, from which all else is delivered. */
+  get #isBootstrapped(): boolean {
+    return [...this.#survey.gitOps.deliveries].some((file) => basename(file) === 'gotk-sync.yaml');
   }
 
   async render(): Promise<void> {
@@ -278,10 +287,11 @@ class RepositoryRenderer {
     if (omissions.some((it) => it instanceof Unaffected) && locations.length === 0) return;
     if (!this.#isAffected(owner, trees)) return;
     if (locations.length > 0) this.#results.deliveryCount++;
-    this.#checks.addOmissions({
-      ...delivery,
-      omissions: omissions.filter((it) => !(it instanceof Unaffected)),
-    });
+    const isExample = this.#isBootstrapped && !this.#provenance.isDelivered(owner);
+    this.#checks.addOmissions(
+      { ...delivery, omissions: omissions.filter((it) => !(it instanceof Unaffected)) },
+      { isExample },
+    );
     this.#checks.addBuild(delivery, owner);
   }
 

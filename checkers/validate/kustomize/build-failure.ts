@@ -1,7 +1,12 @@
 // Turns kustomize's error into a short message at the line that it is about. The error has no
 // position and no code, so this searches its text. That chooses only the words and the place.
 import { sep } from 'node:path';
-import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  jsonKind,
+  stringOrEmpty,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import { shorten } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
@@ -11,12 +16,15 @@ import {
   keyOf,
   listDescendants,
   membersOf,
+  readText,
   selectFields,
   stringAt,
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
-import { readPatches, readReplacements } from './edits.js';
+import { listEnvFiles } from '../effects/generators.js';
+import { createRedactor } from '../redact.js';
+import { listPatchEntries, readPatches, readReplacements } from './edits.js';
 
 const maxReasonLength = 300;
 
@@ -73,11 +81,32 @@ export function explainBuildFailure(error: string, tree: Tree, sources: SourceFi
     .reduce((rest, pattern) => rest.replace(pattern, ''), text)
     .replaceAll(directory + sep, '')
     .replaceAll(/\s+/g, ' ');
+  const redact = createRedactor(listSecrets(tree, sources));
   return {
     at: (layer && findPlace(text, layer, sources)) ?? (layer?.kustomization ?? tree.top).content,
     code: 'build-failed',
-    message: `kustomize fails: ${shorten(hideUrlSecrets(reword(reason)), maxReasonLength)}`,
+    message: `kustomize fails: ${shorten(redact(hideUrlSecrets(reword(reason))), maxReasonLength)}`,
   };
+}
+
+/** Returns each Secret that a tree has or patches, in case an unknown message repeats a value. */
+function listSecrets({ layers, roles }: Tree, sources: SourceFiles): JsonObject[] {
+  const written = [...roles.keys()].flatMap((file) => sources.objectsOf(file));
+  const patches = layers.flatMap((layer) =>
+    listPatchEntries(layer).flatMap((entry) => readPatches(entry, layer, sources)),
+  );
+  const generated = layers.flatMap((layer) => [
+    ...selectFields(layer.kustomization.content, 'secretGenerator.literals').map(({ value }) =>
+      stringOrEmpty(value),
+    ),
+    ...listEnvFiles(layer, 'secretGenerator').flatMap((file) => readText(file).split(/\r?\n/)),
+  ]);
+  const values = generated.map((entry, index) => [index, entry.replace(/^[^=]*=/, '')] as const);
+  return [...written, ...patches]
+    .map(({ value }) => value)
+    .filter(isJsonObject)
+    .filter((object) => object['kind'] === 'Secret' || 'stringData' in object)
+    .concat({ stringData: Object.fromEntries(values) });
 }
 
 /** Kustomize quotes the error of a Component, and some builds of kubectl quote the whole error. */
@@ -92,10 +121,7 @@ function unquote(text: string): string {
 
 function findPlace(text: string, layer: Layer, sources: SourceFiles): SourceField | undefined {
   const { content } = layer.kustomization;
-  const entries = ['patchesStrategicMerge', 'patches', 'patchesJson6902'].flatMap((name) =>
-    selectFields(content, name),
-  );
-  const patches = [...entries, ...layer.plugins].flatMap((it) => readPatches(it, layer, sources));
+  const patches = listPatchEntries(layer).flatMap((it) => readPatches(it, layer, sources));
   const settings = [content, ...layer.plugins, ...readReplacements(content, layer, sources)];
   const operations = patches.filter(({ value }) => Array.isArray(value)).flatMap(membersOf);
   const objects = [...layer.scope].flatMap((file) => sources.objectsOf(file));

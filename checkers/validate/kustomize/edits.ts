@@ -1,18 +1,9 @@
 // Lists the places in a tree that set fields of objects: patches, replacements, labels and so on.
 // They only tell where a mistake is written. What is built is always kustomize's decision.
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
-import {
-  parseApiVersion,
-  stringOrEmpty,
-  type Json,
-  type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { goPattern } from '../../../apiserver/schema/regex/re2.js';
 import { isSamePath, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   fieldAt,
@@ -25,12 +16,10 @@ import {
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
+import { isSelected, type Candidate } from './target.js';
 
 /** A field of an object, about which an edit is asked. */
-export interface EditedField {
-  readonly object: JsonObject;
-  /** The name in the object's own file, before any prefix or suffix. */
-  readonly writtenName: string;
+export interface EditedField extends Candidate {
   readonly path: FieldPath;
 }
 
@@ -72,6 +61,14 @@ function listEditsOf(layer: Layer, sources: SourceFiles): Edit[] {
     ...layer.plugins.flatMap((plugin) => [...patchesOf([plugin]), ...replacementsOf(plugin)]),
   ];
 }
+
+/** Returns the items of `patches` and the like, and the configurations of the layer's plugins. */
+export const listPatchEntries = ({ kustomization, plugins }: Layer): SourceField[] => [
+  ...['patchesStrategicMerge', 'patches', 'patchesJson6902'].flatMap((name) =>
+    selectFields(kustomization.content, name),
+  ),
+  ...plugins,
+];
 
 /** The paths that the entries of a patch or a replacement may name. */
 type Paths = Pick<Layer, 'references'>;
@@ -144,6 +141,7 @@ function toPatchEdits(patch: SourceField, entry: SourceField): Edit[] {
   const selector = target ?? {
     kind: stringAt(patch.value, 'kind'),
     name: stringAt(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
+    namespace: stringAt(patch.value, 'metadata', 'namespace'),
   };
   // These fields of a patch only choose its object.
   const isIdentity = ([first, second]: FieldPath): boolean =>
@@ -262,35 +260,4 @@ function listGeneratorEdits(content: SourceField, kind: string): Edit[] {
       ),
     ];
   });
-}
-
-/**
- * Whether an object matches a `target`, whose fields are regular expressions. The namespace is not
- * compared, because any layer may have changed it.
- */
-function isSelected({ object, writtenName }: EditedField, target: Json | undefined): boolean {
-  const matches = (key: string, text: string): boolean => {
-    const pattern = stringAt(target, key);
-    return (
-      pattern === '' ||
-      fallBackOnError(false, () => goPattern(`^(?:${pattern})$`).matches(text) === true)
-    );
-  };
-  const selects = (key: string, map: string): boolean =>
-    fallBackOnError(false, () =>
-      parseLabelSelector(stringAt(target, key)).matches(
-        getStringMap(getObject(object, 'metadata'), map),
-      ),
-    );
-  const name = stringAt(object, 'metadata', 'name');
-  const literalName = stringAt(target, 'name').replaceAll('\\', '');
-  // An overlay may know the object by the name that it had between two prefixes.
-  const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
-  return (
-    matches('kind', stringAt(object, 'kind')) &&
-    matches('group', parseApiVersion(stringAt(object, 'apiVersion')).group) &&
-    (isIntermediateName || matches('name', name) || matches('name', writtenName)) &&
-    selects('labelSelector', 'labels') &&
-    selects('annotationSelector', 'annotations')
-  );
 }

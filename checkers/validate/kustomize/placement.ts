@@ -14,7 +14,6 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
-import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import {
   readText,
@@ -25,6 +24,7 @@ import {
 } from '../../repository/source-files.js';
 import { listEdits, type ScopedEdit } from './edits.js';
 import type { SelectedTree, TreeDelivery } from './select-trees.js';
+import { toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
@@ -60,7 +60,7 @@ export class Placement {
 
   /** Finds the source of a field of a built object. */
   trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
-    const field = { object, writtenName: writtenNameOf(origin), path };
+    const field = { ...toCandidate(object, origin, this.#tree), path };
     // Each custom resource without a schema has a warning at its kind, which no patch sets.
     if (path[0] === 'kind') return traceField(field, origin, []);
     // The objects of a chart are in no file of the tree.
@@ -131,7 +131,7 @@ export class Placement {
     if (code === 'wrong-type' && this.#becomesString(object, path, file)) return true;
     if (code === 'missing-field' && path.at(-1) === 'namespace' && this.#setsNamespace(file))
       return true;
-    const field = { object, writtenName: stringAt(object, 'metadata', 'name'), path };
+    const field = { ...toCandidate(object, { file, value: object }, this.#tree), path };
     const text = stringifyJson(memberAt(object, path) ?? null);
     return (
       this.#listVariables().some((name) => text.includes(`$(${name})`)) ||

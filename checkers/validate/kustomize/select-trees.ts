@@ -7,7 +7,7 @@ import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { findBase } from '../../repository/kustomize/kustomization.js';
-import { requireKustomization } from '../../repository/kustomize/program.js';
+import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
 import { readText, stringAt, type SourceField } from '../../repository/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
@@ -40,6 +40,8 @@ export interface Selection {
   readonly trees: readonly SelectedTree[];
   /** The real paths of the selected files that no kustomization lists, but that are patches. */
   readonly unlistedPatches: ReadonlySet<string>;
+  /** The real paths of the selected files that lie beside a kustomization, but that none lists. */
+  readonly unlistedFiles: ReadonlySet<string>;
   /** The real paths of the other unlisted files that only a patch of Flux would complete. */
   readonly leftovers: ReadonlySet<string>;
   /** The roots of the repositories that have a selected tree, but were not searched as a whole. */
@@ -50,6 +52,7 @@ export interface Selection {
 export function selectTrees(repositories: readonly SurveyedRepository[]): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
+  const unlistedFiles = new Set<string>();
   const leftovers = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
   for (const { repository, index, gitOps, selectedFiles, isSearched } of repositories) {
@@ -72,9 +75,12 @@ export function selectTrees(repositories: readonly SurveyedRepository[]): Select
     for (const file of files)
       if (!listed.has(file) && (commented.has(file) || isPlainlyPatch(file, index, all)))
         unlistedPatches.add(file);
+    const directories = new Set([...listed].filter(isKustomizationFile).map((it) => dirname(it)));
+    for (const file of files)
+      if (!listed.has(file) && directories.has(dirname(file))) unlistedFiles.add(file);
     if (gitOps.mayAddFields) for (const file of listLeftovers(files, listed)) leftovers.add(file);
   }
-  return { trees, unlistedPatches, leftovers, partlyCheckedRoots };
+  return { trees, unlistedPatches, unlistedFiles, leftovers, partlyCheckedRoots };
 }
 
 /** Returns the tree of an argument of `-k`, or the reason why it has none. */

@@ -17,8 +17,10 @@ import { append } from '../../append.js';
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
-import type { Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
+import type { Layer, Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
 import { selectString, stringAt } from '../../repository/source-files.js';
+import { checkEnvFile, findStaleReferences, listEnvFiles } from '../effects/generators.js';
+import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
 import { fileInput, resultOf, skippedInput, type Input } from '../input.js';
 import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
@@ -47,6 +49,7 @@ export class TreeInputs {
   readonly #givenNames: ReadonlyMap<string, string>;
   readonly #usesByFile = new Map<string, Use[]>();
   readonly #inputsByTree = new Map<SelectedTree['tree'], Input[]>();
+  readonly #visited = new Set<string>();
   /** The results of the built-in objects without an error, by their text. Many roots share a base. */
   readonly #validObjects = new Map<string, FileResult>();
 
@@ -99,8 +102,8 @@ export class TreeInputs {
     const placement = new Placement(selected, nameOf);
     const checked: CheckedTree = { ...selected, outcome, placement, name };
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
-    if (outcome.type === 'built')
-      for (const object of outcome.objects) this.#add(this.#builtInput(object, checked), [checked]);
+    if (outcome.type === 'built') this.#addBuild(outcome.objects, checked);
+    this.#addEnvFiles(checked);
     const findings = listFindings(checked);
     // The user has asked for this very build, so that its absence is more than a warning.
     if (requestedAs !== undefined && outcome.type === 'no-program')
@@ -116,6 +119,48 @@ export class TreeInputs {
     }
     for (const finding of listRestrictions(checked))
       this.#add(findingInput(placeFinding(finding, nameOf), name), [checked]);
+  }
+
+  #addBuild(objects: readonly BuiltObject[], checked: CheckedTree): void {
+    const { tree, index, placement, name } = checked;
+    for (const object of objects) this.#add(this.#builtInput(object, checked), [checked]);
+    for (const [object, problem] of findStaleReferences(objects)) {
+      const diagnostic = placement.atBuiltField(problem, [], object);
+      const redacted = checked.delivery?.redact(diagnostic) ?? diagnostic;
+      this.#add(findingInput(redacted, name), [checked]);
+    }
+    for (const layer of tree.layers.filter((it) => this.#isFirstVisit('patches', it)))
+      for (const patch of listMergePatches(layer, index.sources))
+        this.#add(patchFieldsInput(patch, this.#nameOf(patch.file, checked)), [checked]);
+  }
+
+  #addEnvFiles(checked: CheckedTree): void {
+    const files = checked.tree.layers
+      .filter((layer) => this.#isFirstVisit('envs', layer))
+      .flatMap((it) => [
+        ...listEnvFiles(it, 'configMapGenerator'),
+        ...listEnvFiles(it, 'secretGenerator'),
+      ]);
+    for (const file of files)
+      for (const diagnostic of checkEnvFile(file, this.#nameOf(file, checked)))
+        this.#add(findingInput(diagnostic, checked.name), [checked]);
+  }
+
+  /** Many roots share a base, whose own files need only one check. */
+  #isFirstVisit(check: 'patches' | 'envs', { kustomization }: Layer): boolean {
+    const key = `${check} ${kustomization.file}`;
+    const isFirst = !this.#visited.has(key);
+    this.#visited.add(key);
+    return isFirst;
+  }
+
+  /** Adds a finding that concerns all the trees which reach its file. */
+  addSharedFinding(finding: Finding): void {
+    const trees = (this.#usesByFile.get(finding.at.file) ?? []).map(({ checked }) => checked);
+    const [first] = trees;
+    if (first === undefined) return;
+    const diagnostic = placeFinding(finding, (file) => this.#nameOf(file, first));
+    this.#add(findingInput(diagnostic, undefined), trees);
   }
 
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
@@ -263,7 +308,11 @@ function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[
     return [notBuilt({ at: tree.top.content, reason: noProgramReason })];
   if (outcome.type === 'untrusted')
     return [notBuilt({ at: tree.top.content, reason: 'the workspace is not trusted' })];
-  if (outcome.type === 'failed') return [explainBuildFailure(outcome.reason, tree, index.sources)];
+  if (outcome.type === 'failed') {
+    const { reason, command, version } = outcome;
+    const hint = version && `the program is "${command}", with kustomize ${version}`;
+    return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
+  }
   const obstacles = outcome.type === 'unbuildable' ? tree.obstacles : [];
   return [...tree.mistakes, ...obstacles.map(notBuilt)];
 }

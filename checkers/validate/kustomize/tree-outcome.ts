@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
+import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { buildTree, type Build } from '../../repository/kustomize/build-tree.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
@@ -138,11 +139,15 @@ const lacksNamespaceInReference = (object: SourceField): boolean =>
     .filter(({ value }) => !['User', 'Group'].includes(stringAt(value, 'kind')))
     .some(({ value }) => stringAt(value, 'namespace') === '');
 
+let clusterScopedKinds: ReadonlySet<string> | undefined;
+
 /** Two objects with the same ID may conflict in the build. */
 function idOf({ value }: SourceField, setsNamespace: boolean): string {
   const kind = stringAt(value, 'kind');
   if (setsNamespace && kind === 'Namespace') return kind;
   const { group } = parseApiVersion(stringAt(value, 'apiVersion'));
-  const namespace = setsNamespace ? '' : stringAt(value, 'metadata', 'namespace') || 'default';
+  clusterScopedKinds ??= new Set(listClusterScopedKinds());
+  const ignoresNamespace = setsNamespace || clusterScopedKinds.has(kind);
+  const namespace = ignoresNamespace ? '' : stringAt(value, 'metadata', 'namespace') || 'default';
   return [group, kind, namespace, stringAt(value, 'metadata', 'name')].join('/');
 }

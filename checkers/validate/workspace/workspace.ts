@@ -109,7 +109,7 @@ export class Workspace {
     const folder = await this.#findFolder(open.file);
     const inputs = await collect(open, folder, {
       findOutcomes: (trees) => this.#builds.postpone(trees),
-      skipsDeployed: true,
+      isWithoutPrograms: true,
       signal,
     });
     const all = inputs.all.filter(({ name }) => resolve(name) === open.file);
@@ -124,7 +124,7 @@ export class Workspace {
     const folder = await this.#findFolder(open.file);
     const inputs = await collect(open, folder, {
       findOutcomes: (trees) => this.#builds.run(trees, signal),
-      skipsDeployed: !this.#isTrusted || this.isUnsaved(open.file),
+      isWithoutPrograms: !this.#isTrusted || this.isUnsaved(open.file),
       signal,
     });
     return report(inputs, open, folder, signal);
@@ -166,7 +166,7 @@ function isOnDisk(file: string, text: string): boolean {
 const collect = (
   { file }: OpenFile,
   { run, host }: Folder,
-  options: Pick<InputOptions, 'findOutcomes' | 'skipsDeployed' | 'signal'>,
+  options: Pick<InputOptions, 'findOutcomes' | 'isWithoutPrograms' | 'signal'>,
 ): Promise<Inputs> =>
   collectInputs({ ...options, paths: [nameOf(file)], namedPaths: [], kustomize: [], run, host });
 

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, symlinkSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { nextVersion, unpackChart } from '../../../../checkers/repository/helm/chart-files.js';
+import { unpackChart } from '../../../../checkers/repository/helm/chart-files.js';
+import { nextVersion } from '../../../../checkers/try/installers/next-version.js';
 import { writeFiles } from '../../../support/backend-server.js';
 
 it.each([

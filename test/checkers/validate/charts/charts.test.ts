@@ -233,3 +233,72 @@ describe('an untrusted chart', () => {
     });
   });
 });
+
+describe('a chart with ${NAME} or a dash', () => {
+  const withScript = edit(chart, values, 'port: 80', 'port: 80\nscript: echo ${HOME}\nhost: web-');
+
+  it('has an error on a line that reads a shell script from the defaults', async () => {
+    useFiles(
+      edit(withScript, pod, '      env:', '      argz: [{{ .Values.script | quote }}]\n      env:'),
+    );
+    expect(await check()).toEqual([`${pod}:11 unknown-field`]);
+  });
+
+  it('fails for a case that lacks a required value', async () => {
+    const files = edit(
+      withScript,
+      service,
+      'name: web',
+      'name: {{ required "no host" .Values.host }}',
+    );
+    useFiles({ ...files, [ci]: 'host: ""' });
+    expect(await check()).toEqual([`${ci}:1 build-failed`]);
+  });
+
+  it.each(['{{ .Values.host }}', '{{ .Release.Name }}-'])(
+    'has an error for the name %s',
+    async (name) => {
+      useFiles(edit(withScript, service, 'name: web', `name: ${name}`));
+      expect(await check()).toEqual([expect.stringContaining('invalid-value')]);
+    },
+  );
+
+  it('is not rendered if CI fills in its version', async () => {
+    useFiles({ ...edit(chart, 'web/Chart.yaml', '1.0.0', '${VERSION}'), ...namespace });
+    expect(await validate()).toMatchObject({ ok: true, notRendered: [{ name: 'web' }] });
+  });
+});
+
+it('quotes no file that an error of Helm names outside the chart', async () => {
+  useFiles({
+    ...edit(chart, service, 'web', '{{ include "web/templates/../../private.txt:1" . }}'),
+    'private.txt': 'PRIVATE',
+  });
+  const report = await validate();
+  expect(report.ok).toBe(false);
+  expect(JSON.stringify(report)).not.toContain('PRIVATE');
+});
+
+describe('the defaults of a chart', () => {
+  it('have an error at a wrong value for a subchart', async () => {
+    useFiles({
+      ...Object.fromEntries(
+        Object.entries(chart).map(([name, text]) => [`shop/charts/${name}`, text]),
+      ),
+      'shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0',
+      'shop/values.yaml': 'web:\n  type: Clusterip',
+    });
+    expect(await check()).toEqual(['shop/values.yaml:2 invalid-value']);
+  });
+
+  it('may have a dummy value', async () => {
+    useFiles(edit(chart, values, 'ClusterIP', 'CHANGE_ME'));
+    expect(await validate()).toMatchObject({ ok: true, notRendered: [{ cause: 'needs-values' }] });
+  });
+
+  it('do not stand for a values file that no case uses', async () => {
+    useFiles({ ...chart, 'web/values-prod.yaml': 'type: Loadbalancer' });
+    expect((await validate()).unusedValuesFiles).toEqual(['web/values-prod.yaml']);
+    expect((await validate({ eachValues: 'values-*.yaml' })).unusedValuesFiles).toBeUndefined();
+  });
+});

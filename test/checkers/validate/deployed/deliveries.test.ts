@@ -134,6 +134,36 @@ describe('a Flux Kustomization', () => {
     expect(JSON.stringify(report)).not.toMatch(/correct.horse/i);
   });
 
+  it('shows no correction of a value from a Secret', async () => {
+    const secret = flux[settings]
+      .replace('ConfigMap', 'Secret')
+      .replace('data:', 'stringData:\n  NAME: Correct_Horse');
+    const files = edit(
+      edit(flux, shop, 'kind: ConfigMap', 'kind: Secret'),
+      pod,
+      '- name: web',
+      '- name: ${NAME}',
+    );
+    useFiles({ ...files, [settings]: secret });
+    const report = await validate();
+    expect(report.ok).toBe(false);
+    expect(JSON.stringify(report)).not.toMatch(/correct.horse/i);
+  });
+
+  it('may have many variables in its path', async () => {
+    const path = `./${'${a}a'.repeat(20)}/x`;
+    useFiles({
+      [top]: kustomization('top', path, '  patches: []'),
+      [`${'a'.repeat(80)}/a.yaml`]: flux[settings],
+    });
+    expect((await validate()).counts.objects).toBe(2);
+  });
+
+  it('has no file that git ignores', async () => {
+    useFiles({ ...flux, '.gitignore': '*.local.yaml', 'teams/values.local.yaml': 'a: b' });
+    expect(await check()).toEqual([]);
+  });
+
   it('that cannot be rendered is counted, and its directory may lack fields', async () => {
     useFiles(edit(flux, shop, '  targetNamespace', '  suspend: true\n  targetNamespace'));
     expect(await validate()).toMatchObject({

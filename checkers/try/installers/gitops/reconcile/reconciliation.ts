@@ -12,7 +12,7 @@ import { problemOf, type RuleProblem } from '../../../rules/rule.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { StepError } from '../../step.js';
 import {
-  maxParallelPrograms,
+  maxParallelDeliveries,
   type Delivery,
   type FluxRelease,
 } from '../../../../repository/model/delivery.js';
@@ -273,7 +273,7 @@ export class Reconciliation {
       if (isFree) for (const key of keys) takenKeys.add(key);
       return isFree;
     });
-    await inParallel(batch, (delivery) => this.#reconcile(delivery), maxParallelPrograms);
+    await inParallel(batch, (delivery) => this.#reconcile(delivery), maxParallelDeliveries);
     const hasUpgraded = batch.some((it) => this.#attempts.get(it)?.unappliedCrds !== undefined);
     // A chart may have dropped a Flux object.
     if (hasUpgraded) this.#noteDeletions(await this.#pruning.finalize());

@@ -57,7 +57,8 @@ const helm3Caveat =
 /** Flux forces conflicts in a server-side apply, and ignores `force`. Helm 3 has no such apply. */
 async function listDeployFlags(release: FluxRelease, verb: Verb, context: GitOpsContext) {
   const { isServerSide, isForced, keepsValues } = release[verb];
-  const isHelm3 = (await helmOf(release, context.trial).readMajorVersion(context.trial)) === 3;
+  const { major } = await helmOf(release, context.trial).readVersion(context.trial);
+  const isHelm3 = major === 3;
   const flags = keepsValues ? ['--reset-then-reuse-values'] : [];
   // Without any values, Helm would reuse those of the last revision.
   if (verb === 'upgrade' && !keepsValues) flags.push('--reset-values');

@@ -1,0 +1,71 @@
+// Builds a copy of a tree in which some edits are disabled.
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { memberAt } from '../../../client/diagnostics/problem.js';
+import { BuildFailure } from '../../repository/kustomize/program.js';
+import { buildCopy } from '../../repository/overlay/build-copy.js';
+import { isInside } from '../../repository/root.js';
+import { keyOf, type SourceField } from '../../repository/source-files.js';
+import type { SelectedTree } from '../kustomize/select-trees.js';
+import type { Selector } from './selectors.js';
+
+export interface BuildContext {
+  /** A temporary directory. */
+  readonly directory: string;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Removing an edit could leave a list empty, which kustomize rejects. */
+const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
+  patch: { kind: 'MatchesNothing' },
+  replacement: { kind: 'MatchesNothing' },
+  image: 'matches-nothing.invalid',
+};
+
+/** Returns the objects as text, or undefined if the copy cannot be built. The tree has no obstacles. */
+export async function buildWithout(
+  disabled: readonly Selector[],
+  { tree, index }: SelectedTree,
+  context: BuildContext,
+): Promise<string | undefined> {
+  const { repository, sources } = index;
+  if (![...tree.roles.keys()].every((file) => isInside(repository.root, file))) return undefined;
+  // Flux generates the kustomization of a directory that has none, so the top one may have no file.
+  const read = (file: string): Buffer => {
+    const documents = file === tree.top.file ? [tree.top.content] : sources.documentsOf(file);
+    const isRewritten = file === tree.top.file || disabled.some(({ at }) => at.file === file);
+    if (!isRewritten) return readFileSync(file);
+    return Buffer.from(documents.map((it) => rewrite(it, disabled)).join('\n---\n'));
+  };
+  const contents = new Map([...tree.roles.keys()].map((file) => [file, read(file)]));
+  const links = new Map<string, string>();
+  for (const { directory, name, target } of tree.references) {
+    const path = resolve(directory, name);
+    if (!isInside(repository.root, path)) continue;
+    if (target.type === 'file' && target.file !== path) contents.set(path, read(target.file));
+    if (target.type === 'kustomization' && dirname(target.file) !== path)
+      links.set(path, dirname(target.file));
+  }
+  const copy = { contents, links, readsAnyFile: tree.restricted.length > 0 };
+  try {
+    return stringifyJson(await buildCopy(tree.top.directory, copy, { ...context, repository }));
+  } catch (error) {
+    if (error instanceof BuildFailure) return undefined;
+    throw error;
+  }
+}
+
+function rewrite(
+  { file, document, value = null }: SourceField,
+  disabled: readonly Selector[],
+): string {
+  const copy = cloneJson(value);
+  for (const { type, at } of disabled) {
+    const parent = memberAt(copy, at.path.slice(0, -1));
+    const isHere = at.file === file && at.document.firstLine === document.firstLine;
+    if (isHere && isJsonObject(parent)) parent[keyOf(at)] = matchingNothing[type];
+  }
+  return stringifyJson(copy);
+}

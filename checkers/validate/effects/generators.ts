@@ -1,0 +1,88 @@
+// Finds what kustomize's generators do silently, and hardly as their author meant.
+import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { findPaths, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
+import { quote } from '../../../client/diagnostics/wording.js';
+import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
+import { writtenNameOf } from '../../repository/kustomize/origins.js';
+import type { Layer } from '../../repository/kustomize/tree.js';
+import { readText, stringAt } from '../../repository/source-files.js';
+
+export const listEnvFiles = (
+  { references }: Layer,
+  generator: 'configMapGenerator' | 'secretGenerator',
+): string[] =>
+  references.flatMap(({ at: { path }, target }) =>
+    path[0] === generator && (path[2] === 'envs' || path[2] === 'env') && target.type === 'file'
+      ? target.file
+      : [],
+  );
+
+/** A shell and Docker Compose remove each of these from a value. */
+const keptParts = [
+  { pattern: /^(["']).*\1(?:\s+#.*)?\s*$/, name: 'the quotes', hint: 'remove them' },
+  { pattern: /\s#\s/, name: 'the comment', hint: 'move it to a line of its own' },
+];
+
+/** The diagnostics have no excerpt, because such a file often holds credentials. */
+export const checkEnvFile = (file: string, name: string): Diagnostic[] =>
+  readText(file)
+    .split(/\r?\n/)
+    .flatMap((text, index): Diagnostic[] => {
+      const [, start = '', key = '', value = ''] = /^(\s*([\w.-]+)=)(.*)/.exec(text) ?? [];
+      const part = keptParts.find(({ pattern }) => pattern.test(value));
+      if (part === undefined) return [];
+      return [
+        {
+          file: name,
+          range: { line: index + 1, column: start.length + 1, endColumn: text.length + 1 },
+          severity: 'warning',
+          code: 'literal-env-value',
+          message: `kustomize keeps ${part.name} in the value of ${quote(key)}`,
+          hint: part.hint,
+        },
+      ];
+    });
+
+/** The end of the path of a field that names a ConfigMap or a Secret. */
+const referencePaths: Readonly<Record<string, RegExp>> = {
+  ConfigMap: /\.configMap(?:Ref|KeyRef)?\.name$/,
+  Secret: /\.(?:secret(?:Ref|KeyRef)?\.name|imagePullSecrets\.\d+\.name|secretName)$/,
+};
+
+const hashSuffix = /-[a-z\d]{10}$/;
+const nameOf = ({ object }: BuiltObject): string => stringAt(object, 'metadata', 'name');
+const kindOf = ({ object }: BuiltObject): string => stringAt(object, 'kind');
+const namespaceOf = ({ object }: BuiltObject): string => stringAt(object, 'metadata', 'namespace');
+
+const isGenerated = (built: BuiltObject): boolean =>
+  String(built.origin.path[0]).endsWith('Generator') &&
+  hashSuffix.test(nameOf(built)) &&
+  !nameOf(built).endsWith(writtenNameOf(built.origin));
+
+/** Returns the references that still have a generator's name, although its object has a hash. */
+export function findStaleReferences(objects: readonly BuiltObject[]): [BuiltObject, Problem][] {
+  return objects.filter(isGenerated).flatMap((generated) => {
+    const [kind, name] = [kindOf(generated), writtenNameOf(generated.origin)];
+    if (objects.some((it) => kindOf(it) === kind && nameOf(it) === name)) return [];
+    // In another namespace, the name may be that of an object which something else creates.
+    const mayShareNamespace = (user: BuiltObject): boolean =>
+      namespaceOf(generated) === '' || [namespaceOf(generated), ''].includes(namespaceOf(user));
+    return objects.filter(mayShareNamespace).flatMap((user) => {
+      const isReference = (value: Json | undefined, path: FieldPath): boolean =>
+        value === name &&
+        (referencePaths[kind]?.test(path.join('.')) === true ||
+          // As in the `valuesFrom` of a HelmRelease.
+          (path.at(-1) === 'name' && stringAt(user.object, ...path.slice(0, -1), 'kind') === kind));
+      const hint =
+        namespaceOf(user) === namespaceOf(generated)
+          ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
+          : 'give the generator and this object the same namespace';
+      const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(name)} gets none`;
+      return findPaths(user.object, [], isReference).map((path): [BuiltObject, Problem] => [
+        user,
+        { severity: 'warning', code: 'generated-name-not-used', path, message, hint },
+      ]);
+    });
+  });
+}

@@ -1,0 +1,155 @@
+// Lists the edits of a tree that choose their own objects, and may therefore choose none.
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  parseApiVersion,
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { memberAt } from '../../../client/diagnostics/problem.js';
+import {
+  findUnappliedImages,
+  imageNameOf,
+  listImages,
+  matchesName,
+} from '../../repository/kustomize/image-entries.js';
+import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
+import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+import {
+  keyOf,
+  membersOf,
+  selectFields,
+  stringAt,
+  type SourceField,
+  type SourceFiles,
+} from '../../repository/source-files.js';
+import { findSimilarName } from '../../suggest-name.js';
+import { listPatchEntries, readReplacements } from '../kustomize/edits.js';
+import { isSelected, toCandidate, type Candidate } from '../kustomize/target.js';
+
+/** The part of an edit that chooses what it changes. */
+export interface Selector {
+  readonly type: 'patch' | 'replacement' | 'image';
+  /** The `target` of a patch, the `select` of a replacement, or the `name` of an image. */
+  readonly at: SourceField;
+  readonly layer: Layer;
+}
+
+/** A selector in one build. */
+export interface SelectorUse extends Selector {
+  /** An estimate, which only decides whether kustomize is asked. */
+  readonly seemsToMatch: () => boolean;
+  /** Finds the field that is to blame, and the values with which it would match. */
+  readonly explain: () => { readonly at: SourceField; readonly choices: readonly string[] };
+}
+
+export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
+  const { content } = layer.kustomization;
+  const ofType = (type: Selector['type'], holders: SourceField[], path: string): Selector[] =>
+    holders.flatMap((holder) => selectFields(holder, path)).map((at) => ({ type, at, layer }));
+  const replacements = [content, ...layer.plugins].flatMap((holder) =>
+    readReplacements(holder, layer, sources),
+  );
+  return [
+    ...ofType('patch', listPatchEntries(layer), 'target'),
+    ...ofType('replacement', replacements, 'targets.select'),
+    ...ofType('image', [content], 'images.name'),
+    // The configuration of a plugin within a string has no position of its own.
+  ].filter(({ at }) => memberAt(at.document.value, at.path) === at.value);
+}
+
+/** Returns the uses of a tree's selectors, given the objects of its build. */
+export function listUses(
+  tree: Tree,
+  built: readonly BuiltObject[],
+  sources: SourceFiles,
+): SelectorUse[] {
+  const selectors = tree.layers.flatMap((layer) => listSelectors(layer, sources));
+  if (selectors.length === 0) return [];
+  // A later edit may have deleted or renamed an object, so the written ones count too.
+  const written = tree.resources
+    .flatMap((file) => sources.objectsOf(file))
+    .flatMap((origin) => (isJsonObject(origin.value) ? { object: origin.value, origin } : []));
+  const all = [...built, ...written].map(({ object, origin }) => ({
+    ...toCandidate(object, origin, tree),
+    file: origin.file,
+  }));
+  const entries = listImageEntries(tree.layers);
+  const unapplied = findUnappliedImages(
+    listImageEntries(tree.layers.slice(-1)),
+    listImageEntries(tree.layers.slice(0, -1)),
+    built.map(({ object }) => object),
+  );
+  return selectors.map((selector) => {
+    const candidates = (): Candidate[] => all.filter(({ file }) => selector.layer.scope.has(file));
+    if (selector.type !== 'image') return toTargetUse(selector, candidates);
+    const { document, path } = selector.at;
+    const entry = memberAt(document.value, path.slice(0, -1));
+    const isUnapplied = isJsonObject(entry) && unapplied.has(entry);
+    return toImageUse(selector, candidates, {
+      isUnapplied,
+      others: entries.filter((it) => it !== entry),
+    });
+  });
+}
+
+const listImageEntries = (layers: readonly Layer[]): JsonObject[] =>
+  layers
+    .flatMap(({ kustomization }) => selectFields(kustomization.content, 'images'))
+    .map(({ value }) => value)
+    .filter(isJsonObject);
+
+function toImageUse(
+  selector: Selector,
+  listCandidates: () => Candidate[],
+  { isUnapplied, others }: { isUnapplied: boolean; others: readonly JsonObject[] },
+): SelectorUse {
+  const { at } = selector;
+  const name = stringOrEmpty(at.value);
+  const listNames = (): string[] =>
+    listCandidates()
+      .flatMap(({ object }) => listImages(object))
+      .map(imageNameOf);
+  // After a base has renamed an image, its written name matches no longer.
+  const isRenamed = others.some(
+    (it) => getString(it, 'name') === name && ![name, ''].includes(getString(it, 'newName')),
+  );
+  return {
+    ...selector,
+    seemsToMatch: () =>
+      !isUnapplied || (!isRenamed && listNames().some((it) => matchesName(name, it))),
+    explain: () => ({ at, choices: listNames().filter((it) => it !== name) }),
+  };
+}
+
+function toTargetUse(selector: Selector, listCandidates: () => Candidate[]): SelectorUse {
+  const { at } = selector;
+  const listMatches = (target: Json | undefined): Candidate[] =>
+    listCandidates().filter((candidate) => isSelected(candidate, target));
+  const explain: SelectorUse['explain'] = () => {
+    const fields = membersOf(at);
+    // A field is to blame if the others match without it.
+    const blamed = Object.entries(valuesByKey).flatMap(([key, valuesOf]) => {
+      const field = fields.find((it) => keyOf(it) === key);
+      const others = fields
+        .filter((it) => it !== field)
+        .map((it) => [keyOf(it), it.value ?? null] as const);
+      const choices = listMatches(Object.fromEntries(others)).flatMap(valuesOf);
+      return field === undefined || choices.length === 0 ? [] : { at: field, choices };
+    });
+    const hasTypo = ({ at: field, choices }: (typeof blamed)[number]): boolean =>
+      findSimilarName(stringOrEmpty(field.value), choices) !== undefined;
+    return blamed.find(hasTypo) ?? blamed[0] ?? { at, choices: [] };
+  };
+  return { ...selector, seemsToMatch: () => listMatches(at.value).length > 0, explain };
+}
+
+/** The values that each field of a target could have for an object. */
+const valuesByKey: Readonly<Record<string, (candidate: Candidate) => readonly string[]>> = {
+  name: ({ writtenName }) => [writtenName],
+  kind: ({ object }) => [stringAt(object, 'kind')],
+  namespace: ({ namespaces }) => namespaces,
+  group: ({ object }) => [parseApiVersion(stringAt(object, 'apiVersion')).group],
+  version: ({ object }) => [parseApiVersion(stringAt(object, 'apiVersion')).version],
+};

@@ -1,0 +1,101 @@
+// Finds the patches, replacements and images that match nothing. An estimate picks the suspects, and
+// kustomize decides: each build must be the same without the edit. So most runs need no more builds.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
+import { setTo } from '../../../client/diagnostics/problem.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
+import { append, uniqueBy } from '../../append.js';
+import type { Finding } from '../../repository/kustomize/kustomization.js';
+import { maxParallelRenderers } from '../../repository/run-renderer.js';
+import { keyOf } from '../../repository/source-files.js';
+import { correctTypo, suggest } from '../../suggest-name.js';
+import type { SelectedTree } from '../kustomize/select-trees.js';
+import type { TreeOutcome } from '../kustomize/tree-outcome.js';
+import { buildWithout, type BuildContext } from './build-without.js';
+import { listSelectors, listUses, type Selector, type SelectorUse } from './selectors.js';
+
+/** Identifies a selector in all trees. */
+const idOf = ({ at }: Selector): string => [at.file, at.document.firstLine, ...at.path].join('\n');
+
+/** @param isNamed Whether the user has named a file, so that `outcomes` has all trees that reach it. */
+export async function findUnmatchedEdits(
+  outcomes: ReadonlyMap<SelectedTree, TreeOutcome>,
+  isNamed: (file: string) => boolean,
+  signal: AbortSignal | undefined,
+): Promise<Finding[]> {
+  /** The selectors that match in some tree, or that a tree without a whole build uses. */
+  const cleared = new Set<string>();
+  const suspects = new Map<SelectedTree, SelectorUse[]>();
+  for (const [selected, outcome] of outcomes) {
+    const { tree, index, requestedAs } = selected;
+    if (outcome.type !== 'built' || tree.obstacles.length > 0) {
+      for (const layer of tree.layers)
+        for (const selector of listSelectors(layer, index.sources)) cleared.add(idOf(selector));
+      continue;
+    }
+    for (const use of listUses(tree, outcome.objects, index.sources)) {
+      const { file, isComponent } = use.layer.kustomization;
+      // With `-k` alone, the other users of a Component, or of a file of edits, are not known.
+      const isOwn = requestedAs !== undefined && !isComponent && use.at.file === file;
+      if (cleared.has(idOf(use))) continue;
+      if ((isOwn || isNamed(use.at.file)) && !use.seemsToMatch()) append(suspects, selected, use);
+      else cleared.add(idOf(use));
+    }
+  }
+  const listOpen = (uses: readonly SelectorUse[]): SelectorUse[] =>
+    uniqueBy(uses, idOf).filter((use) => !cleared.has(idOf(use)));
+  if (listOpen([...suspects.values()].flat()).length === 0) return [];
+
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
+  const ask = async ([selected, uses]: [SelectedTree, SelectorUse[]]): Promise<void> => {
+    const effective = await findEffective(listOpen(uses), selected, { directory, signal });
+    for (const use of effective) cleared.add(idOf(use));
+  };
+  try {
+    await inParallel([...suspects], ask, maxParallelRenderers);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+  return listOpen([...suspects.values()].flat()).map(toFinding);
+}
+
+/** Returns the selectors without which the build differs, or all if kustomize cannot tell. */
+async function findEffective(
+  selectors: readonly Selector[],
+  selected: SelectedTree,
+  context: BuildContext,
+): Promise<readonly Selector[]> {
+  if (selectors.length === 0) return [];
+  const whole = await buildWithout([], selected, context);
+  if (whole === undefined) return selectors;
+  const bisect = async (part: readonly Selector[]): Promise<readonly Selector[]> => {
+    if ((await buildWithout(part, selected, context)) === whole) return [];
+    if (part.length === 1) return part;
+    const middle = part.length >> 1;
+    return [...(await bisect(part.slice(0, middle))), ...(await bisect(part.slice(middle)))];
+  };
+  return bisect(selectors);
+}
+
+const messages: Readonly<Record<Selector['type'], string>> = {
+  patch: 'the target of the patch matches no object',
+  replacement: 'the target of the replacement matches no object',
+  image: 'the entry of images matches no container',
+};
+
+function toFinding(use: SelectorUse): Finding {
+  const { at, choices } = use.explain();
+  const written = stringOrEmpty(at.value);
+  const intended = correctTypo(written, choices);
+  const intro = use.type === 'image' ? undefined : `the ${keyOf(at)} could be`;
+  return {
+    at,
+    severity: 'warning',
+    code: 'no-effect',
+    message: `${messages[use.type]}, so it has no effect`,
+    hint: suggest(written, choices, intro).replace(/^; /, '') || undefined,
+    changes: intended === undefined ? [] : [setTo(intended)],
+  };
+}

@@ -1,0 +1,71 @@
+// Estimates which objects the `target` of a patch, or the `select` of a replacement, chooses. Only
+// the written and the built object are known, so in doubt an object counts as chosen.
+import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  parseApiVersion,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { goPattern } from '../../../apiserver/schema/regex/re2.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import { writtenNameOf } from '../../repository/kustomize/origins.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import { selectString, stringAt, type SourceField } from '../../repository/source-files.js';
+
+export interface Candidate {
+  readonly object: JsonObject;
+  /** The name in the object's own file, before any prefix or suffix. */
+  readonly writtenName: string;
+  /** Each namespace that the object may have had during the build. */
+  readonly namespaces: readonly string[];
+}
+
+/** @param origin The object in its own file, or its generator's entry. */
+export function toCandidate(
+  object: JsonObject,
+  origin: Pick<SourceField, 'file' | 'value'>,
+  tree?: Tree,
+): Candidate {
+  const ofLayers = (tree?.layers ?? [])
+    .filter(({ scope }) => scope.has(origin.file))
+    .map(({ kustomization }) => selectString(kustomization.content, 'namespace'))
+    .filter((namespace) => namespace !== '');
+  const own = [object, origin.value].map(
+    (it) => stringAt(it, 'metadata', 'namespace') || 'default',
+  );
+  return { object, writtenName: writtenNameOf(origin), namespaces: [...own, ...ofLayers] };
+}
+
+/** The fields of a `target` are regular expressions. */
+export function isSelected(candidate: Candidate, target: Json | undefined): boolean {
+  const { object, writtenName, namespaces } = candidate;
+  const matches = (key: string, text: string): boolean => {
+    const pattern = stringAt(target, key);
+    return (
+      pattern === '' ||
+      pattern === text ||
+      fallBackOnError(false, () => goPattern(`^(?:${pattern})$`).matches(text) === true)
+    );
+  };
+  const selects = (key: string, map: string): boolean =>
+    fallBackOnError(false, () =>
+      parseLabelSelector(stringAt(target, key)).matches(
+        getStringMap(getObject(object, 'metadata'), map),
+      ),
+    );
+  const name = stringAt(object, 'metadata', 'name');
+  const literalName = stringAt(target, 'name').replaceAll('\\', '');
+  // An overlay may know the object by the name that it had between two prefixes.
+  const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
+  const { group, version } = parseApiVersion(stringAt(object, 'apiVersion'));
+  return (
+    matches('kind', stringAt(object, 'kind')) &&
+    matches('group', group) &&
+    matches('version', version) &&
+    (isIntermediateName || matches('name', name) || matches('name', writtenName)) &&
+    namespaces.some((namespace) => matches('namespace', namespace)) &&
+    selects('labelSelector', 'labels') &&
+    selects('annotationSelector', 'annotations')
+  );
+}

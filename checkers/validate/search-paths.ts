@@ -1,0 +1,43 @@
+// Finds the files of the paths that the user names.
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/find-files.js';
+import type { Host } from './host.js';
+
+export interface PathSearch extends FoundFiles {
+  readonly path: string;
+  /** The path, if it is a directory. */
+  readonly directory: string | undefined;
+}
+
+export const searchPaths = (
+  paths: readonly string[],
+  matchesExclude: ExcludeMatcher,
+  host: Host,
+): Promise<PathSearch[]> =>
+  Promise.all(
+    paths.filter((path) => path !== '-').map((it) => searchPath(it, matchesExclude, host)),
+  );
+
+export async function searchPath(
+  path: string,
+  matchesExclude: ExcludeMatcher,
+  host: Host,
+): Promise<PathSearch> {
+  // A new file exists only in the editor.
+  if (host.sources.unsavedTexts.has(resolve(path))) {
+    const files = matchesExclude(path, path) ? [] : [path];
+    return { path, directory: undefined, files, errors: [], roots: [], outsideLinks: [] };
+  }
+  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  return {
+    path,
+    directory: isDirectory ? path : undefined,
+    ...(await findFiles(path, matchesExclude, host.mayRunGit)),
+  };
+}
+
+export const describeOutsideLinks = ({ outsideLinks }: FoundFiles): string[] =>
+  outsideLinks.map(
+    (link) => `the link ${link} leads out of the repository, so it is checked only if you name it`,
+  );

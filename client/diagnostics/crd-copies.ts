@@ -1,0 +1,31 @@
+// A repository may keep several copies of a CRD, such as those of its earlier releases.
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { checkObject, type ObjectContext } from './check-object.js';
+import type { KindCatalog } from './kind-catalog.js';
+import { isError, type Problem } from './problem.js';
+import type { Subject } from './wording.js';
+
+/** Names the copy that rejects an object. If an equally good one accepts it, that is only a warning. */
+export function weighCrdCopies(
+  problems: Problem[],
+  subject: Subject,
+  context: ObjectContext & { readonly catalog: KindCatalog },
+): Problem[] {
+  const { catalog } = context;
+  const [apiVersion = '', kind = ''] = ['apiVersion', 'kind'].map((it) =>
+    getString(subject.object, it),
+  );
+  const file = problems.some(isError) ? catalog.findCrdFile({ apiVersion, kind }) : undefined;
+  if (file === undefined) return problems;
+  const accepting = catalog.findAcceptingCopy(
+    { apiVersion, kind },
+    (resource) => !checkObject(subject, { ...context, resource }).some(isError),
+  );
+  return problems.map((problem) => {
+    if (!isError(problem)) return problem;
+    const message = `${problem.message} (by the CRD of ${file})`;
+    if (accepting === undefined) return { ...problem, message };
+    const hint = `the CRD of ${accepting} accepts it; choose one with --crds`;
+    return { ...problem, severity: 'warning', message, hint, changes: undefined };
+  });
+}

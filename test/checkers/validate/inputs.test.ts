@@ -1,0 +1,112 @@
+// Which files, settings and CRDs a verdict depends on.
+import { execFileSync, spawn } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { useFiles } from '../../support/use-files.js';
+import { check, validate } from './check.js';
+
+const configMap = (rest = '') => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n${rest}`;
+
+describe('a link out of the repository', () => {
+  it.each([
+    ['../outside', 'shared'],
+    ['../outside/a.yaml', 'shared.yaml'],
+  ])('to %s is followed only if the user names it', async (target, link) => {
+    useFiles({
+      'inside/.git/HEAD': '',
+      'inside/own.yaml': configMap(),
+      'outside/a.yaml': configMap('private: text'),
+    });
+    process.chdir('inside');
+    symlinkSync(target, link);
+    expect(await validate()).toMatchObject({
+      diagnostics: [],
+      warnings: [expect.stringContaining(`the link ${link} leads out`)],
+    });
+    expect(await check({ paths: link })).toEqual([expect.stringContaining('unknown-field')]);
+  });
+});
+
+describe('settings in a subdirectory', () => {
+  const files = {
+    'k8s/.frontdesk.yaml': 'validate: {ignore: [unknown-field]}',
+    'k8s/map.yaml': configMap('note: old'),
+    'compose.yaml': 'services: {}',
+    'other.yaml': configMap('note: old'),
+  };
+
+  it.each([
+    [['k8s/map.yaml'], []],
+    [['compose.yaml', 'k8s/map.yaml'], []],
+    [['k8s/map.yaml', 'other.yaml'], ['other.yaml:4 unknown-field']],
+    [['.'], ['other.yaml:4 unknown-field']],
+  ])('apply to its files, and to no others, for %j', async (paths, expected) => {
+    useFiles(files);
+    expect(await check({ paths })).toEqual(expected);
+  });
+
+  it('yield to those of the working directory', async () => {
+    useFiles({ ...files, '.frontdesk.yaml': 'validate: {}' });
+    expect(await check({ paths: 'k8s/map.yaml' })).toEqual(['k8s/map.yaml:4 unknown-field']);
+  });
+});
+
+describe('equally near copies of a CRD', () => {
+  const crd = (properties) => ({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'backups.example.com' },
+    spec: {
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { kind: 'Backup', plural: 'backups' },
+      versions: [
+        {
+          name: 'v1',
+          served: true,
+          storage: true,
+          schema: { openAPIV3Schema: { type: 'object', properties } },
+        },
+      ],
+    },
+  });
+  const withField = (field) => ({
+    'archive/crd.json': crd({}),
+    'config/crd.json': crd({ method: { type: 'string' } }),
+    'samples/a.yaml': `apiVersion: example.com/v1\nkind: Backup\nmetadata: {name: a}\n${field}: a`,
+  });
+
+  it('are decided by --crds', async () => {
+    useFiles(withField('method'));
+    expect(await check({ crds: 'config' })).toEqual([]);
+    expect(await check({ crds: 'archive' })).toEqual(['samples/a.yaml:4 unknown-field']);
+  });
+
+  it('are decided by what a root deploys', async () => {
+    useFiles({ ...withField('method'), 'config/kustomization.yaml': 'resources: [crd.json]' });
+    expect(await check()).toEqual([]);
+  });
+
+  it('give a warning that names both if they disagree', async () => {
+    useFiles(withField('method'));
+    expect((await validate()).diagnostics).toMatchObject([
+      {
+        severity: 'warning',
+        message: expect.stringContaining('archive/crd.json'),
+        hint: expect.stringContaining('config/crd.json'),
+      },
+    ]);
+  });
+
+  it('give an error if all reject the object', async () => {
+    useFiles(withField('mehtod'));
+    expect(await check()).toEqual(['samples/a.yaml:4 unknown-field']);
+  });
+});
+
+it('reads a named pipe only once', async () => {
+  useFiles({ 'source.txt': configMap('note: old') });
+  execFileSync('mkfifo', ['pipe.yaml']);
+  spawn('cp', ['source.txt', 'pipe.yaml']);
+  expect(await check({ paths: 'pipe.yaml' })).toEqual(['pipe.yaml:4 unknown-field']);
+});
