@@ -71,7 +71,7 @@ export interface SourcedLine {
   readonly source: FieldSource;
 }
 
-/** What a member did with a message. An injected fault can drop or hold it before Raft sees it. */
+/** The fate of a received message. An injected fault can drop or hold it before Raft sees it. */
 export type MessageOutcome = Verdict | 'dropped' | 'held';
 
 /** A member's part in Raft. RaftObserver in the store says which heartbeats are reported. */

@@ -29,7 +29,7 @@ export function Diagram({ app, label, children }: DiagramProps) {
       font-size={fontSize}
     >
       <defs>
-        {['active', 'success', 'warning', 'ink', 'quiet'].map((color) => (
+        {['active', 'quiet'].map((color) => (
           <marker
             key={color}
             id={`arrow-${color}`}

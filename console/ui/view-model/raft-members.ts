@@ -20,7 +20,7 @@ export interface RaftMember extends Omit<MemberView, 'role'> {
   readonly role: MemberRaftState['role'] | undefined;
   /** The last entries of its log. */
   readonly cells: readonly LogCell[];
-  /** What the member waits for, or what it lacks. */
+  /** A short remark, such as its count of votes or of missing entries. */
   readonly note: string;
   /** The time that its disk took for the last entry, if that is known. */
   readonly diskTime: string;

@@ -1,5 +1,5 @@
-// What a member reports about Raft for the console's diagram. The console's page imports these
-// types, so this file imports nothing, and its values are JSON apart from member IDs.
+// The types of a member's reports for the console's Raft diagram. The console's page imports
+// them, so this file imports nothing, and its values are JSON apart from member IDs.
 
 /** Consecutive log entries of one term, from index `first` to `last` inclusive. */
 export interface TermRun {

@@ -28,7 +28,7 @@ export class ObservedCluster {
   readonly world: World;
   readonly cluster: Cluster;
   readonly faults = new Map<bigint, FaultInjector>();
-  /** What really happened, in order. */
+  /** The messages that the cores really sent and received, in order. */
   readonly exchanges: Exchange[] = [];
   readonly #maxDelayMs: number;
 
