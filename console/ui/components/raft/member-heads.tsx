@@ -147,7 +147,7 @@ function Menu({ app, title, label, children }: ParentProps & { title: string; la
   if (app.hello.value?.mayControl !== true) return null;
   return (
     <details class="menu" name="experiments">
-      <summary aria-label={label} title={label}>
+      <summary aria-label={`${title}: ${label}`} title={label}>
         {title} ▾
       </summary>
       <div onClick={closeMenu}>{children}</div>
