@@ -49,6 +49,8 @@ export interface FileOptions {
   readonly cache?: DocumentCache | undefined;
   /** Whether a kustomization lists the file, so that no document can be YAML of another kind. */
   readonly isListed?: boolean;
+  /** The file of a built object, whose text is checked under the name of its root. */
+  readonly writtenIn?: string;
   /** Whether the objects are sent as they are, so that `${NAME}` is only text. */
   readonly isLiteral?: boolean;
   /** Whether kustomize may change what a problem is about. Such a problem is left out. */
@@ -291,7 +293,7 @@ class FileCheck {
       this.#catalog.addCrdOfFile(
         this.#file,
         { ...object, metadata: {} } as KubeObject,
-        this.#options.isListed,
+        this.#options,
       );
     return {
       type: kind.type === 'no-schema' ? 'no-schema' : 'checked',

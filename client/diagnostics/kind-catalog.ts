@@ -17,8 +17,17 @@ export interface KindName {
 
 const anyKind: KindName = { apiVersion: 'frontdesk.invalid/v1', kind: '*' };
 
+export interface CrdOrigin {
+  /** Whether a kustomization, a chart or a delivery has the CRD, which is then deployed. */
+  readonly isListed?: boolean;
+  /** The CRD's own file, if `file` is the kustomization that has built it. */
+  readonly writtenIn?: string;
+}
+
 interface CrdCopy {
+  /** It decides how near the copy is. */
   readonly file: string;
+  readonly writtenIn: string;
   readonly crd: KubeObject;
   /** Among equally near copies, the highest wins. */
   readonly rank: number;
@@ -59,10 +68,18 @@ export class KindCatalog extends OfflineValidator {
     return this.#hasRepeatedCrds;
   }
 
-  /** @param isDeployed Whether a kustomization, a chart or a delivery has the CRD. */
-  addCrdOfFile(file: string, crd: KubeObject, isDeployed = false): void {
+  addCrdOfFile(
+    file: string,
+    crd: KubeObject,
+    { isListed = false, writtenIn = file }: CrdOrigin = {},
+  ): void {
     const key = keyOf(getString(crd, 'spec', 'group'), getString(crd, 'spec', 'names', 'kind'));
-    const copy = { file, crd, rank: this.#isNamedCrdFile(file) ? 2 : Number(isDeployed) };
+    const copy = {
+      file,
+      writtenIn,
+      crd,
+      rank: this.#isNamedCrdFile(writtenIn) ? 2 : Number(isListed),
+    };
     const byFile = this.#crds.get(key)?.byFile ?? new Map<string, CrdCopy>();
     this.#crds.set(key, { byFile: byFile.set(file, copy), best: [copy], served: copy });
     this.#hasRepeatedCrds ||= byFile.size > 1;
@@ -88,7 +105,7 @@ export class KindCatalog extends OfflineValidator {
   /** Returns the file of the CRD that serves a kind, if other files define that kind too. */
   findCrdFile(name: KindName): string | undefined {
     const copies = this.#copiesOf(name);
-    return copies !== undefined && copies.byFile.size > 1 ? copies.served.file : undefined;
+    return copies !== undefined && copies.byFile.size > 1 ? copies.served.writtenIn : undefined;
   }
 
   /** Returns the file of an equally good copy of the kind's CRD with which `accepts` is true. */
@@ -106,7 +123,7 @@ export class KindCatalog extends OfflineValidator {
       return resource !== undefined && accepts(resource);
     });
     this.#serve(copies, served);
-    return accepting?.file;
+    return accepting?.writtenIn;
   }
 
   #copiesOf({ apiVersion, kind }: KindName): CrdCopies | undefined {

@@ -188,6 +188,7 @@ export class TreeInputs {
           ...options,
           completeness: mayBeCompleted ? 'partial' : 'complete',
           isListed: true,
+          writtenIn: name,
           isLiteral: delivery?.isLiteral === true,
           isOverridden: (problem, object) =>
             isCompletedByFlux(problem, object, checked) &&

@@ -3,7 +3,10 @@ import { execFileSync, spawn } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { useFiles } from '../../support/use-files.js';
+import { putProgramsOnPath } from '../try/programs-on-path.js';
 import { check, validate } from './check.js';
+
+putProgramsOnPath();
 
 const configMap = (rest = '') => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n${rest}`;
 
@@ -85,6 +88,14 @@ describe('equally near copies of a CRD', () => {
   it('are decided by what a root deploys', async () => {
     useFiles({ ...withField('method'), 'config/kustomization.yaml': 'resources: [crd.json]' });
     expect(await check()).toEqual([]);
+  });
+
+  it('are named by their own file, also if a root builds them', async () => {
+    useFiles({
+      ...withField('mehtod'),
+      'config/kustomization.yaml': 'resources: [crd.json]\nlabels: []',
+    });
+    expect((await validate()).diagnostics[0].message).toContain('by the CRD of config/crd.json');
   });
 
   it('give a warning that names both if they disagree', async () => {
