@@ -1,10 +1,13 @@
-name: frontdesk try
-description: Installs, upgrades, restarts, drains and uninstalls charts and manifests in a temporary cluster.
+name: frontdesk
+description: Validates charts and manifests, or installs, upgrades and uninstalls them in a temporary cluster.
 
 # Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
 inputs:
+  command:
+    description: try, or validate, which takes only path, each-values, kubernetes-version and the inputs after that.
+    default: try
   path:
-    description: Charts, kustomizations or manifests, with one path or glob on each line.
+    description: Charts, kustomizations or manifests, with one path or glob on each line. For validate, the default is the working directory.
   config:
     description: The configuration file.
   each-values:
@@ -54,12 +57,13 @@ runs:
       run: |
         [[ -e $GITHUB_ACTION_PATH/dist/.cached ]] || node "$GITHUB_ACTION_PATH/scripts/prepare.mjs" --no-types
 
-    - name: Run frontdesk try
+    - name: Run frontdesk
       id: try
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       # The inputs reach the script only as variables, so their text is never run.
       env:
+        TRY_COMMAND: ${{ inputs.command }}
         TRY_PATH: ${{ inputs.path }}
         TRY_CONFIG: ${{ inputs.config }}
         TRY_EACH_VALUES: ${{ inputs.each-values }}
@@ -90,19 +94,36 @@ runs:
         add '' "$TRY_PATH"
         # A path must not be read as a flag.
         args=("${args[@]/#-/./-}")
-        args+=(--confine-to-repository)
-        add --config= "$TRY_CONFIG"
+        if [[ $TRY_COMMAND == try ]]; then
+          args+=(--confine-to-repository)
+          TRY_CHART_CACHE=${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}
+        elif [[ $TRY_COMMAND == validate ]]; then
+          if ((${#args[@]} == 0)); then args=(.); fi
+        else
+          echo '::error::The input command must be try or validate.'
+          exit 2
+        fi
+
+        # Adds the input $1 with the value $2, which only `try` has.
+        add_for_try() {
+          if [[ $TRY_COMMAND != try && -n $2 ]]; then
+            echo "::error::The input $1 applies only to the command try."
+            exit 2
+          fi
+          add "--$1=" "$2"
+        }
+        add_for_try config "$TRY_CONFIG"
+        add_for_try values "$TRY_VALUES"
+        add_for_try base "$TRY_BASE"
+        add_for_try source "$TRY_SOURCE"
+        add_for_try upgrade-from-ref "$TRY_UPGRADE_FROM_REF"
+        add_for_try changed-since "$TRY_CHANGED_SINCE"
+        add_for_try only-changed "$TRY_ONLY_CHANGED"
+        add_for_try only-new-findings "$TRY_ONLY_NEW_FINDINGS"
+        add_for_try download "$TRY_DOWNLOAD"
+        add_for_try download-from "$TRY_DOWNLOAD_FROM"
+        add_for_try chart-cache "$TRY_CHART_CACHE"
         add --each-values= "$TRY_EACH_VALUES"
-        add --values= "$TRY_VALUES"
-        add --base= "$TRY_BASE"
-        add --source= "$TRY_SOURCE"
-        add --upgrade-from-ref= "$TRY_UPGRADE_FROM_REF"
-        add --changed-since= "$TRY_CHANGED_SINCE"
-        add --only-changed= "$TRY_ONLY_CHANGED"
-        add --only-new-findings= "$TRY_ONLY_NEW_FINDINGS"
-        add --download= "$TRY_DOWNLOAD"
-        add --download-from= "$TRY_DOWNLOAD_FROM"
-        add --chart-cache= "${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}"
         add --kubernetes-version= "$TRY_KUBERNETES_VERSION"
         add --fail-on-warning= "$TRY_FAIL_ON_WARNING"
         add --output= "$TRY_OUTPUT"
@@ -116,5 +137,5 @@ runs:
           echo "::stop-commands::$token"
           trap 'echo "::$token::"' EXIT
         fi
-        run() { node "$GITHUB_ACTION_PATH/dist/bundle/frontdesk/main.js" try "${args[@]}"; }
+        run() { node "$GITHUB_ACTION_PATH/dist/bundle/frontdesk/main.js" "$TRY_COMMAND" "${args[@]}"; }
         if [[ -n $TRY_OUTPUT_FILE ]]; then run >"$TRY_OUTPUT_FILE"; else run; fi

@@ -67,6 +67,33 @@ describe('action.yml', () => {
     expect(status).toBe(1);
   }, 60_000);
 
+  it.each([
+    ['port: 80', 0, 'No errors'],
+    ['prot: 80', 1, '\n::error file=k8s/web.yaml,line=4,'],
+  ])(
+    'validates a repository with %s',
+    (port, exitCode, text) => {
+      enterRepository({
+        'k8s/web.yaml': `apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{${port}}]}`,
+      });
+      const { status, stdout } = runAction({ command: 'validate', 'fail-on-warning': 'true' });
+      expect(stdout).toContain(text);
+      expect(status).toBe(exitCode);
+    },
+    60_000,
+  );
+
+  it.each([
+    [{ command: 'validate', base: 'main' }, 'The input base applies only to the command try'],
+    [{ command: 'apply' }, 'must be try or validate'],
+  ])('rejects %j', (inputs, message) => {
+    enterRepository({});
+    expect(runAction(inputs)).toMatchObject({
+      status: 2,
+      stdout: expect.stringContaining(message),
+    });
+  });
+
   it("uses no other action, which an organization's list of allowed actions could block", () => {
     expect(action.runs.steps.filter(({ uses }) => uses !== undefined)).toEqual([]);
   });
