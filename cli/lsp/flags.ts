@@ -11,7 +11,8 @@ export const lspFlags = {
 
 export const lspHelp: CommandHelp = {
   details: `An editor starts this command, and speaks the Language Server Protocol on its standard input and
-output. The settings are those under validate: in .frontdesk.yaml.`,
+output. The settings are those under validate: in .frontdesk.yaml. With --clientProcessId PID, it
+ends when that process does.`,
   examples: [
     ['Check that an editor could start it. It ends with its input.', 'frontdesk lsp < /dev/null'],
   ],

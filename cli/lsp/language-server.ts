@@ -1,25 +1,32 @@
 // Connects an editor to the workspace of `validate`. It has no rules and no settings of its own.
 // https://microsoft.github.io/language-server-protocol/specifications/lsp/3.17/specification/
+import { join, relative, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import {
   CodeActionKind,
   createConnection,
   DidChangeWatchedFilesNotification,
+  ErrorCodes,
+  FileChangeType,
+  LSPErrorCodes,
+  ResponseError,
   StreamMessageReader,
   StreamMessageWriter,
   TextDocuments,
   TextDocumentSyncKind,
-  WatchKind,
+  type CancellationToken,
   type ClientCapabilities,
   type CodeAction,
   type CodeActionParams,
   type Connection,
+  type FileEvent,
   type InitializeParams,
   type InitializeResult,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
+import { isInside } from '../../checkers/repository/root.js';
 import { realPathOf } from '../../checkers/validate/survey.js';
 import {
   Workspace,
@@ -37,19 +44,17 @@ export interface LanguageServerOptions extends WorkspaceOptions {
   readonly pauseMs?: number;
 }
 
-/** A kustomization may name any file or directory, so the existence of each one matters. */
-const watchers = [
-  { globPattern: '**/*', kind: WatchKind.Create | WatchKind.Delete },
-  {
-    globPattern: '**/{*.yaml,*.yml,*.json,*.env,Kustomization,.gitignore}',
-    kind: WatchKind.Change,
-  },
-];
+/** A kustomization may name any file or directory, and a chart may read any of its files. */
+const watchers = [{ globPattern: '**/*' }];
 const unsearchedPath = /\/(?:\.git|node_modules)\//;
 
 /** Returns undefined for a document that is not a local file, such as an old revision in a diff. */
 const pathOf = (uri: string): string | undefined =>
   fallBackOnError(undefined, () => realPathOf(fileURLToPath(uri)));
+
+/** A buffer without a name is checked as a new file of the first folder. */
+const pathOfUntitled = (uri: string): string | undefined =>
+  uri.startsWith('untitled:') ? resolve(`${encodeURIComponent(uri)}.yaml`) : undefined;
 
 export class LanguageServer {
   /** Resolves when the editor has closed the input. */
@@ -62,7 +67,10 @@ export class LanguageServer {
   readonly #results: Results;
   readonly #queue: CheckQueue;
   #capabilities: ClientCapabilities = {};
+  #state: 'new' | 'running' | 'shut-down' = 'new';
   #folderUris: readonly string[] = [];
+  /** The real paths of the folders. */
+  #directories: readonly string[] = [];
 
   constructor(
     input: Readable,
@@ -77,10 +85,10 @@ export class LanguageServer {
     this.#workspace = new Workspace(options, () => {
       this.#refresh();
     });
-    this.#results = new Results(this.#connection);
+    this.#results = new Results(this.#connection, (file) => this.#uriOf(file));
     this.#queue = new CheckQueue((uris, signal) => this.#check(uris, signal), pauseMs);
-    this.ended = new Promise((resolve) => input.once('end', resolve).once('close', resolve)).then(
-      () => this.#stop(),
+    this.ended = new Promise((onEnd) => input.once('end', onEnd).once('close', onEnd)).then(() =>
+      this.#stop(),
     );
     this.#listen();
   }
@@ -97,10 +105,17 @@ export class LanguageServer {
       this.#subscribe();
     });
     connection.onDidChangeWatchedFiles(({ changes }) => {
-      if (changes.some(({ uri }) => !unsearchedPath.test(uri))) this.#refresh();
+      if (changes.some((change) => this.#isRelevant(change))) this.#refresh();
     });
-    connection.onCodeAction((params) => this.#findCodeActions(params));
-    connection.onShutdown(() => this.#stop());
+    connection.onCodeAction((params, token) => {
+      this.#requireRunning();
+      return this.#findCodeActions(params, token);
+    });
+    connection.onShutdown(() => {
+      this.#requireRunning();
+      this.#state = 'shut-down';
+      return this.#stop();
+    });
     this.#documents.onDidChangeContent(({ document }) => {
       this.#change(document);
     });
@@ -115,7 +130,21 @@ export class LanguageServer {
     connection.listen();
   }
 
+  #requireRunning(): void {
+    if (this.#state === 'new')
+      throw new ResponseError(ErrorCodes.ServerNotInitialized, 'send initialize first');
+    if (this.#state === 'shut-down')
+      throw new ResponseError(ErrorCodes.InvalidRequest, 'the server has shut down');
+  }
+
+  #isRelevant({ uri, type }: FileEvent): boolean {
+    const path = unsearchedPath.test(uri) ? undefined : pathOf(uri);
+    const change = type === FileChangeType.Changed ? 'content' : 'existence';
+    return path !== undefined && this.#workspace.dependsOn(path, change);
+  }
+
   #initialize(params: InitializeParams): InitializeResult {
+    this.#state = 'running';
     this.#capabilities = params.capabilities;
     // oxlint-disable-next-line typescript/no-deprecated -- Some editors send only this.
     const { workspaceFolders, rootUri } = params;
@@ -147,18 +176,34 @@ export class LanguageServer {
 
   #setFolders(uris: readonly string[]): void {
     this.#folderUris = uris;
-    const directories = uris.flatMap((uri) => pathOf(uri) ?? []);
-    // As for `validate`, names are relative to the working directory, which without git also bounds
-    // what a kustomization may read.
+    this.#directories = uris.flatMap((uri) => pathOf(uri) ?? []);
+    this.#enterFirstFolder();
+    this.#workspace.setFolders(this.#directories);
+  }
+
+  /**
+   * As for `validate`, names are relative to the working directory, which without git also bounds
+   * what a kustomization may read. A folder that was cloned again is another directory.
+   */
+  #enterFirstFolder(): void {
     fallBackOnError(undefined, () => {
-      process.chdir(directories[0] ?? '.');
+      process.chdir(this.#directories[0] ?? '.');
     });
-    this.#workspace.setFolders(directories);
+  }
+
+  /** An editor that has opened a folder through a link knows its files only by that name. */
+  #uriOf(file: string): string {
+    for (const uri of this.#folderUris) {
+      const directory = pathOf(uri);
+      if (directory !== undefined && isInside(directory, file))
+        return pathToFileURL(join(fileURLToPath(uri), relative(directory, file))).href;
+    }
+    return pathToFileURL(file).href;
   }
 
   #change(document: TextDocument): void {
     const { uri } = document;
-    const file = this.#files.get(uri) ?? pathOf(uri);
+    const file = this.#files.get(uri) ?? pathOf(uri) ?? pathOfUntitled(uri);
     if (file === undefined) return;
     this.#files.set(uri, file);
     const { affectsOthers } = this.#workspace.update({ file, text: document.getText() });
@@ -182,6 +227,7 @@ export class LanguageServer {
 
   /** Each change of a document aborts the signal, so no result is sent for an outdated text. */
   async #check(uris: readonly string[], signal: AbortSignal): Promise<void> {
+    this.#enterFirstFolder();
     const workspace = this.#workspace;
     const documents = uris.flatMap((uri): (OpenFile & CheckedDocument)[] => {
       const [document, file] = [this.#documents.get(uri), this.#files.get(uri)];
@@ -211,17 +257,25 @@ export class LanguageServer {
         await publish(document, workspace.checkRoots(document, signal));
   }
 
-  async #findCodeActions({
-    textDocument: { uri },
-    range,
-  }: CodeActionParams): Promise<CodeAction[]> {
-    const version = this.#documents.get(uri)?.version;
-    const find = (): CodeAction[] =>
-      version === undefined || version !== this.#documents.get(uri)?.version
-        ? []
-        : listCodeActions(uri, this.#results.diagnosticsOf(uri, version) ?? [], range);
-    // A check that is still pending may bring a fix.
-    if (find().length === 0) await this.#queue.untilIdle();
-    return find();
+  async #findCodeActions(
+    { textDocument: { uri }, range, context: { only } }: CodeActionParams,
+    token: CancellationToken,
+  ): Promise<CodeAction[]> {
+    const { textDocument } = this.#capabilities;
+    // A client that lists none of its abilities is taken to have the usual ones.
+    const takesLiterals =
+      textDocument === undefined || textDocument.codeAction?.codeActionLiteralSupport !== undefined;
+    if (!takesLiterals || only?.includes(CodeActionKind.QuickFix) === false) return [];
+    const version = this.#documents.get(uri)?.version ?? -1;
+    // The first result for this text comes before any build.
+    await Promise.race([
+      this.#results.untilChecked(uri, version),
+      this.#queue.untilIdle(),
+      new Promise((onCancel) => token.onCancellationRequested(onCancel)),
+    ]);
+    if (token.isCancellationRequested)
+      throw new ResponseError(LSPErrorCodes.RequestCancelled, 'the request was cancelled');
+    if (version !== this.#documents.get(uri)?.version) return [];
+    return listCodeActions(uri, this.#results.diagnosticsOf(uri, version) ?? [], range);
   }
 }

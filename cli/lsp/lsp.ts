@@ -3,8 +3,14 @@ import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
 import { lspFlags } from './flags.js';
 import { LanguageServer } from './language-server.js';
 
+const processIdFlag = '--clientProcessId';
+
 export async function lsp(argv: readonly string[]): Promise<number> {
-  const { flags, positionals } = parseArguments(lspFlags, argv);
+  const { flags, positionals } = parseArguments(
+    lspFlags,
+    // The protocol fixes this spelling, and the library reads the flag from the command line itself.
+    argv.filter((it, index) => !it.startsWith(processIdFlag) && argv[index - 1] !== processIdFlag),
+  );
   if (positionals.length > 0)
     throw new UsageError('lsp takes no paths: the editor names the files');
   if (process.stdin.isTTY)

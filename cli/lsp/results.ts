@@ -1,8 +1,7 @@
 // Keeps the last report of each open document, and sends the editor what follows from them.
 import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { MessageType, ShowMessageNotification, type Connection } from 'vscode-languageserver/node';
-import { groupBy, uniqueBy } from '../../checkers/append.js';
+import { append, groupBy, uniqueBy } from '../../checkers/append.js';
 import type { Diagnostic } from '../../checkers/validate/types.js';
 import type { FileReport } from '../../checkers/validate/workspace/workspace.js';
 import { printable } from '../../runtime/sanitize.js';
@@ -24,12 +23,24 @@ const listOwn = ({ file, report }: Result): Diagnostic[] =>
 
 export class Results {
   readonly #connection: Connection;
+  readonly #uriOf: (file: string) => string;
+  readonly #waiting = new Map<string, (() => void)[]>();
   readonly #byUri = new Map<string, Result>();
   /** The files that are not open, and for which the editor has diagnostics. */
   #closedFiles: ReadonlySet<string> = new Set();
 
-  constructor(connection: Connection) {
+  /** @param uriOf Returns the editor's name for a real path. */
+  constructor(connection: Connection, uriOf: (file: string) => string) {
     this.#connection = connection;
+    this.#uriOf = uriOf;
+  }
+
+  /** Resolves at once if that version has a result, and otherwise with the document's next one. */
+  untilChecked(uri: string, version: number): Promise<void> {
+    if (this.diagnosticsOf(uri, version) !== undefined) return Promise.resolve();
+    return new Promise((onResult) => {
+      append(this.#waiting, uri, onResult);
+    });
   }
 
   /** Returns undefined if that version has not been checked. */
@@ -46,6 +57,8 @@ export class Results {
     // This comes first, because it clears a file that has just been opened.
     this.#publishClosedFiles();
     this.#publish(uri, listOwn(result), version);
+    for (const onResult of this.#waiting.get(uri) ?? []) onResult();
+    this.#waiting.delete(uri);
   }
 
   delete(uri: string): void {
@@ -66,7 +79,7 @@ export class Results {
       const diagnostics = uniqueBy(byFile.get(file) ?? [], ({ range, message }) =>
         JSON.stringify([range, message]),
       );
-      this.#publish(pathToFileURL(file).href, diagnostics);
+      this.#publish(this.#uriOf(file), diagnostics);
     }
     this.#closedFiles = new Set(byFile.keys());
   }

@@ -14,7 +14,7 @@ import {
 } from '../../apiserver/apimachinery/kube-object.js';
 import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/object-meta.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
-import { checkNodePorts, checkObject } from './check-object.js';
+import { checkNodePorts, checkObject, type ObjectContext } from './check-object.js';
 import { checkSize } from './check-size.js';
 import { weighCrdCopies } from './crd-copies.js';
 import type { Diagnostic } from './diagnostic.js';
@@ -45,6 +45,8 @@ const maxTrialCharacters = 256 << 10;
 
 export interface FileOptions {
   readonly completeness?: Completeness;
+  /** Picks the objects of a `partial` file that nothing can complete. */
+  readonly isComplete?: ((object: JsonObject) => boolean) | undefined;
   readonly skipsKind?: ((name: KindName) => boolean) | undefined;
   readonly cache?: DocumentCache | undefined;
   /** Whether a kustomization lists the file, so that no document can be YAML of another kind. */
@@ -324,10 +326,10 @@ class FileCheck {
     { locator, document, mayBeOversized }: DocumentContext,
   ): Problem[] {
     const subject = new Subject(object, locator);
-    const context = {
+    const context: ObjectContext & { readonly catalog: KindCatalog } = {
       catalog: this.#catalog,
       resource,
-      completeness: this.#completeness,
+      completeness: this.#options.isComplete?.(object) === true ? 'complete' : this.#completeness,
       placeholders,
       isLiteral: this.#options.isLiteral === true,
     };

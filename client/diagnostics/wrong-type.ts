@@ -138,10 +138,17 @@ function adviseList(value: Json, item: Type): Partial<Mismatch> {
   const keys = isJsonObject(value) ? Object.keys(value) : [];
   if ((typeof value === 'string' ? [value] : keys).some((text) => /^-[^-]/.test(text)))
     return { hint: 'start each item with "-" and a space' };
+  // Several words are more likely several items, as in a command.
+  if (
+    item.map?.isStruct !== true &&
+    typeof value === 'string' &&
+    /\s/.test(value.trim()) &&
+    !value.includes(',')
+  )
+    return { hint: 'give each argument as an item of its own, as in [first, second]' };
   if (item.map?.isStruct !== true)
     return {
       hint: 'put it in [ ], or start each item on a new line with "- "',
-      // Several words are more likely several items, as in a command.
       changes: typeof value === 'string' && !/[\s,]/.test(value) ? [{ type: 'wrap' }] : [],
     };
   if (keys.some((key) => item.map?.fields.has(key)))

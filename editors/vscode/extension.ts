@@ -27,7 +27,9 @@ function start(script: string): Promise<void> {
     options: { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } },
   };
   client = new LanguageClient('frontdesk', server, {
-    documentSelector: [{ scheme: 'file', language: 'yaml' }],
+    documentSelector: ['file', 'untitled'].flatMap((scheme) =>
+      ['yaml', 'json'].map((language) => ({ scheme, language })),
+    ),
   });
   return client.start();
 }

@@ -30,6 +30,8 @@ export interface Edit {
    */
   readonly type: 'merge' | 'set' | 'copy' | 'remove';
   readonly at: SourceField;
+  /** The `target` of a patch or a replacement, which may add fields to the objects that it chooses. */
+  readonly target?: Json | undefined;
   /** Returns how many keys of the path lead to the edited field, or undefined if none do. */
   readonly match: (field: EditedField) => number | undefined;
 }
@@ -150,7 +152,7 @@ function toPatchEdits(patch: SourceField, entry: SourceField): Edit[] {
       : first === undefined || first === 'kind' || first === 'apiVersion';
   const match: Edit['match'] = (field) =>
     isSelected(field, selector) && !isIdentity(field.path) ? 0 : undefined;
-  return [{ type: 'merge', at: patch, match }];
+  return [{ type: 'merge', at: patch, target: selector, match }];
 }
 
 /** Converts an operation of a JSON patch (RFC 6902). */
@@ -166,8 +168,10 @@ function toOperationEdit(operation: SourceField, target: Json | undefined): Edit
   // An operation without a value sets null.
   const { value = null, ...place } = fieldAt(operation, 'value');
   if (name === 'add' || name === 'replace')
-    return [{ type: 'set', at: { ...place, value }, match }];
-  return [{ type: name === 'remove' ? 'remove' : 'copy', at: fieldAt(operation, 'path'), match }];
+    return [{ type: 'set', at: { ...place, value }, target, match }];
+  return [
+    { type: name === 'remove' ? 'remove' : 'copy', at: fieldAt(operation, 'path'), target, match },
+  ];
 }
 
 function toReplacementEdits(replacement: SourceField): Edit[] {
@@ -180,7 +184,7 @@ function toReplacementEdits(replacement: SourceField): Edit[] {
       const keys = [...text.matchAll(/\[([^\]]*)\]|[^.]+/g)].map(([all, inner]) => inner ?? all);
       const match: Edit['match'] = (field) =>
         isSelected(field, selector) ? matchKeys(keys, field) : undefined;
-      return { type: 'copy', at, match };
+      return { type: 'copy', at, target: selector, match };
     });
   });
 }

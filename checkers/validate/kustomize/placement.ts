@@ -24,7 +24,7 @@ import {
 } from '../../repository/source-files.js';
 import { listEdits, type ScopedEdit } from './edits.js';
 import type { SelectedTree, TreeDelivery } from './select-trees.js';
-import { toCandidate } from './target.js';
+import { isSelected, toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
@@ -136,6 +136,34 @@ export class Placement {
     return (
       this.#listVariables().some((name) => text.includes(`$(${name})`)) ||
       this.#editsFor(file).some((edit) => edit.at.file !== file && mayOverride(edit, field))
+    );
+  }
+
+  /** Whether a patch, a replacement or a plugin may add a field to an object, as its file has it. */
+  mayComplete(object: JsonObject, file: string): boolean {
+    const candidate = toCandidate(object, { file, value: object }, this.#tree);
+    const hasOtherPlugin = this.#tree.layers
+      .flatMap(({ plugins }) => plugins)
+      .some(({ value }) => !/^(?:Patch|Replacement)/.test(stringAt(value, 'kind')));
+    return (
+      hasOtherPlugin ||
+      this.#editsFor(file).some(
+        ({ target }) => target !== undefined && isSelected(candidate, target),
+      )
+    );
+  }
+
+  /** The labels of a kustomization can give a workload its whole selector. */
+  mayBeCuredByLabels({ path, code }: Problem, file: string): boolean {
+    const isAboutLabels = path.some((key) => key === 'selector' || key === 'labels');
+    return (
+      isAboutLabels &&
+      (code === 'missing-field' || code === 'invalid-value') &&
+      this.#tree.layers.some(
+        ({ kustomization: { content }, scope }) =>
+          scope.has(file) &&
+          ['labels', 'commonLabels'].some((it) => selectFields(content, it).length > 0),
+      )
     );
   }
 

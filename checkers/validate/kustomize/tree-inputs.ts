@@ -225,11 +225,15 @@ export class TreeInputs {
         among.every(
           (checked) =>
             checked.placement.mayBeOverridden(problem, object, file) ||
+            (awaitsBuild(checked) && checked.placement.mayBeCuredByLabels(problem, file)) ||
             isCompletedByFlux(problem, object, checked),
         );
+      const isComplete: FileOptions['isComplete'] = (object) =>
+        completeness === 'partial' &&
+        among.some((it) => awaitsBuild(it) && !it.placement.mayComplete(object, file));
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
       this.#add(
-        fileInput(name, { completeness, isListed: true, isOverridden }, unsavedText),
+        fileInput(name, { completeness, isComplete, isListed: true, isOverridden }, unsavedText),
         trees,
       );
     };
@@ -256,6 +260,12 @@ export class TreeInputs {
 
 const hasCompleteFiles = ({ tree, outcome, mayBeCompleted = false }: CheckedTree): boolean =>
   !tree.top.isComponent && !mayBeCompleted && outcome.type !== 'undelivered' && addsNoFields(tree);
+
+/** Whether an editor has postponed a root whose own edits are all that its objects get. */
+const awaitsBuild = ({ tree, outcome, mayBeCompleted = false }: CheckedTree): boolean =>
+  (outcome.type === 'postponed' || outcome.type === 'untrusted') &&
+  !tree.top.isComponent &&
+  !mayBeCompleted;
 
 /** Flux's `targetNamespace` is also given to a subject that names a ServiceAccount of the build. */
 function isCompletedByFlux(

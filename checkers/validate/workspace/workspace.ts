@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import { findRepositoryRoot, isInside } from '../../repository/root.js';
 import { escapeLeadingDash } from '../../repository/settings-file.js';
@@ -12,9 +13,10 @@ import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs
 import type { Host } from '../host.js';
 import { prepareRun, reportOn, type Run } from '../run.js';
 import { applySettingsOf, findNearestFile } from '../settings.js';
-import type { ValidateReport } from '../types.js';
+import type { Diagnostic, ValidateReport } from '../types.js';
 import { BackgroundDownloads } from './background-downloads.js';
 import { Builds } from './builds.js';
+import { affectsSearch, listSources, overlaps, type DiskChange } from './changes.js';
 import { FolderSchemas } from './folder-schemas.js';
 
 export interface WorkspaceOptions {
@@ -35,6 +37,8 @@ interface Folder {
   readonly run: Run;
   readonly host: Host;
   readonly schemas: FolderSchemas;
+  /** If the settings are invalid, the files are checked without them. */
+  readonly settingsMistake: Diagnostic | undefined;
 }
 
 /** Checks must not overlap, because they share catalogs. */
@@ -77,7 +81,10 @@ export class Workspace {
     const previous = this.#texts.get(file);
     this.#texts.set(file, text);
     if (previous === undefined) this.#caches.set(file, new DocumentCache());
-    if (isOnDisk(file, text)) this.#unsavedTexts.delete(file);
+    const isCurrent = isOnDisk(file, text);
+    // Some editors do not reload an untouched buffer after a pull. The disk then counts.
+    const isOutdated = !isCurrent && text === previous && !this.isUnsaved(file) && existsSync(file);
+    if (isCurrent || isOutdated) this.#unsavedTexts.delete(file);
     else this.#unsavedTexts.set(file, text);
     if (text === previous) return { affectsOthers: false };
     // If the text is saved, the editor may have reloaded it after a checkout.
@@ -97,14 +104,22 @@ export class Workspace {
     return { affectsOthers: wasUnsaved };
   }
 
+  /** Whether a change on the disk can change a diagnostic. A build may write thousands of files. */
+  dependsOn(path: string, change: DiskChange): boolean {
+    if (affectsSearch(path, change) || this.#texts.has(path)) return true;
+    return [...this.#folders.values()]
+      .flatMap(({ run, host }) => [
+        run.settings.crds.map((it) => resolve(it)),
+        ...[...host.surveys.values()].map(listSources),
+      ])
+      .some((sources) => sources.some((it) => overlaps(it, path)));
+  }
+
   isUnsaved(file: string): boolean {
     return this.#unsavedTexts.has(file);
   }
 
-  /**
-   * Checks only the file, in the role that its kustomizations give it, and builds nothing.
-   * @throws UsageError if the settings are invalid.
-   */
+  /** Checks only the file, in the role that its kustomizations give it, and builds nothing. */
   async checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     const folder = await this.#findFolder(open.file);
     const inputs = await collect(open, folder, {
@@ -113,13 +128,13 @@ export class Workspace {
       signal,
     });
     const all = inputs.all.filter(({ name }) => resolve(name) === open.file);
-    return report({ ...inputs, all }, open, folder, signal);
+    const result = await report({ ...inputs, all }, open, folder, signal);
+    return this.isUnsaved(open.file) || isOnDisk(open.file, open.text)
+      ? result
+      : withoutFixes(result);
   }
 
-  /**
-   * Checks the roots, deliveries and charts that reach the file, so a diagnostic may be in another one.
-   * @throws UsageError if the settings are invalid.
-   */
+  /** Checks the roots, deliveries and charts that reach the file, so a diagnostic may be in another one. */
   async checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     const folder = await this.#findFolder(open.file);
     const inputs = await collect(open, folder, {
@@ -127,7 +142,8 @@ export class Workspace {
       isWithoutPrograms: !this.#isTrusted || this.isUnsaved(open.file),
       signal,
     });
-    return report(inputs, open, folder, signal);
+    const result = await report(inputs, open, folder, signal);
+    return isOnDisk(open.file, open.text) ? result : withoutFixes(result);
   }
 
   /** A file belongs to the nearest repository or editor's folder around it. */
@@ -141,7 +157,13 @@ export class Workspace {
     const [folders, key] = [this.#folders, JSON.stringify([directory, settingsFile])];
     const known = folders.get(key);
     if (known !== undefined) return known;
-    const combined = await applySettingsOf(settingsFile, { ignoreMissingSchemas: true });
+    const given = { ignoreMissingSchemas: true };
+    let settingsMistake: Diagnostic | undefined;
+    const combined = await applySettingsOf(settingsFile, given).catch((error: unknown) => {
+      if (!(error instanceof UsageError) || settingsFile === undefined) throw error;
+      settingsMistake = toSettingsMistake(settingsFile, error.message);
+      return applySettingsOf(undefined, given);
+    });
     const run: Run = {
       ...prepareRun(combined, (option) => option),
       cacheOf: (name) => this.#caches.get(resolve(name)),
@@ -150,7 +172,7 @@ export class Workspace {
     const host: Host = { sources, surveys: new Map(), mayRunGit: this.#isTrusted };
     // The directory of a single file may be a home directory, so it is not searched for CRDs.
     const schemas = new FolderSchemas(directory, run, host, (url) => this.#downloads.get(url));
-    const folder = { run, host, schemas };
+    const folder = { run, host, schemas, settingsMistake };
     folders.set(key, folder);
     return folder;
   }
@@ -173,9 +195,38 @@ const collect = (
 /** The prefix keeps a file that is named `-` from meaning standard input. */
 const nameOf = (file: string): string => escapeLeadingDash(relative('.', file));
 
-const report = (
+async function report(
   inputs: Inputs,
   { text }: OpenFile,
-  { run, schemas }: Folder,
+  { run, schemas, settingsMistake }: Folder,
   signal: AbortSignal,
-): Promise<FileReport> => reportOn(inputs, run, (unknown) => schemas.load(unknown, text), signal);
+): Promise<FileReport> {
+  const result = await reportOn(inputs, run, (unknown) => schemas.load(unknown, text), signal);
+  if (settingsMistake === undefined) return result;
+  return {
+    ...result,
+    diagnostics: [...result.diagnostics, settingsMistake],
+    errors: [...result.errors, settingsMistake.message],
+  };
+}
+
+/** The edits of a fix are for the disk's text, and would damage an outdated buffer. */
+const withoutFixes = (result: FileReport): FileReport => ({
+  ...result,
+  diagnostics: result.diagnostics.map((it) => ({ ...it, fixes: undefined })),
+});
+
+/** @param message Such as `.frontdesk.yaml, line 2: unknown field "skipp"`. */
+function toSettingsMistake(file: string, message: string): Diagnostic {
+  const line = Number(/\bline (\d+)/.exec(message)?.[1] ?? 1);
+  const endColumn = (readText(file).split(/\r?\n/)[line - 1]?.length ?? 0) + 1;
+  const hint = 'until it is corrected, the files are checked without settings';
+  return {
+    file,
+    range: { line, column: 1, endColumn },
+    severity: 'error',
+    code: 'invalid-value',
+    message,
+    hint,
+  };
+}

@@ -26,7 +26,10 @@ async function edit(files, names, options) {
 function recordPrograms(script = 'exit 1') {
   const log = resolve('.git/runs');
   for (const name of ['git', 'kubectl', 'kustomize']) {
-    writeFileSync(`.git/${name}`, `#!/bin/sh\necho ${name} >> '${log}'\n${script}\n`);
+    writeFileSync(
+      `.git/${name}`,
+      `#!/bin/sh\n[ "$1" = version ] && exit\necho ${name} >> '${log}'\n${script}\n`,
+    );
     chmodSync(`.git/${name}`, 0o755);
   }
   process.env.PATH = resolve('.git') + delimiter + process.env.PATH;
@@ -384,5 +387,84 @@ describe('a kustomization', () => {
       ...(isTrusted ? [] : ['prod/kustomization.yaml:1 not-built']),
     ]);
     expect([...new Set(listRuns())]).toEqual(programs);
+  });
+});
+
+describe('a missing field under an overlay', () => {
+  const withOverlay = (text) => ({
+    'base/kustomization.yaml': 'resources: [web.yaml]',
+    'base/web.yaml': deployment,
+    'prod/kustomization.yaml': `resources: [../base]\n${text}`,
+  });
+  const patchOf = (name) =>
+    `patches: [{patch: '- {op: add, path: /spec/a, value: a}', target: {name: ${name}}}]`;
+
+  it.each([
+    ['images: [{name: nginx, newTag: v2}]', 'image:', ['missing-field']],
+    [patchOf('other'), 'image:', ['missing-field']],
+    [patchOf('web'), 'image:', []],
+    ['namePrefix: a', 'selector:', ['missing-field']],
+    ['commonLabels: {a: b}', 'selector:', []],
+  ])('with %s and without %s shows %j as it is typed', async (text, key, codes) => {
+    const editor = await edit(withOverlay(text), []);
+    const lines = new RegExp(`^( *)${key}.*\\n(?:\\1 .*\\n)*`, 'm');
+    editor.open('base/web.yaml', deployment.replace(lines, ''));
+    expect((await editor.diagnostics('base/web.yaml')).map(({ code }) => code)).toEqual(codes);
+  });
+});
+
+describe('a change on the disk', () => {
+  it('counts for an untouched buffer, which then gets no fixes', async () => {
+    const editor = await edit({ 'web.yaml': deployment }, ['web.yaml']);
+    await editor.settle();
+    editor.writeToDisk('web.yaml', misspelled);
+    expect(await editor.summary()).toEqual(['web.yaml:6 unknown-field']);
+    expect(await editor.fixes('web.yaml')).toEqual([]);
+  });
+
+  it.each([
+    ['out.yaml', false],
+    ['notes.txt', false],
+    ['app.properties', true],
+    ['local.env', true],
+  ])('of %s causes a check: %s', async (name, isChecked) => {
+    const files = {
+      '.gitignore': 'out.yaml\nlocal.env',
+      'kustomization.yaml': 'configMapGenerator: [{name: a, envs: [app.properties, local.env]}]',
+      'app.properties': '',
+    };
+    const editor = await edit(files, ['kustomization.yaml']);
+    await editor.settle();
+    const count = editor.published.length;
+    editor.writeToDisk(name, '');
+    await editor.settle();
+    expect(editor.published.length > count).toBe(isChecked);
+  });
+});
+
+it('a mistake in the settings is marked there, and hides no error', async () => {
+  const files = { '.frontdesk.yaml': 'validate:\n  skipp: [Pod]', 'web.yaml': misspelled };
+  const editor = await edit(files, ['web.yaml']);
+  expect(await editor.summary()).toEqual([
+    '.frontdesk.yaml:2 invalid-value',
+    'web.yaml:6 unknown-field',
+  ]);
+  editor.writeToDisk('.frontdesk.yaml', 'validate:\n  skip: [Pod]');
+  expect(await editor.summary()).toEqual(['web.yaml:6 unknown-field']);
+});
+
+it('an untitled buffer is checked', async () => {
+  const editor = await edit({}, []);
+  const textDocument = {
+    uri: 'untitled:Untitled-1',
+    languageId: 'yaml',
+    version: 1,
+    text: misspelled,
+  };
+  editor.notify('textDocument/didOpen', { textDocument });
+  await editor.settle();
+  expect(editor.published.at(-1)).toMatchObject({
+    uri: textDocument.uri,
+    diagnostics: [{ code: 'unknown-field' }],
   });
 });

@@ -11,9 +11,14 @@ import { misspelled, overlay } from './manifests.js';
 
 it('frontdesk lsp --untrusted serves standard input, builds nothing, and exits on request', async () => {
   useFiles({ ...overlay, 'base/web.yaml': misspelled });
-  const child = spawn(process.execPath, [program, 'lsp', '--stdio', '--untrusted'], { cwd: '/' });
+  const child = spawn(
+    process.execPath,
+    [program, 'lsp', '--stdio', '--untrusted', `--clientProcessId=${process.pid}`],
+    { cwd: '/' },
+  );
   onTestFinished(() => child.kill());
   const editor = new Editor(child.stdout, child.stdin);
+  await expect(editor.settle()).rejects.toMatchObject({ code: -32_002 });
   await editor.initialize();
   editor.open('base/web.yaml');
   expect(await editor.summary()).toEqual([
@@ -21,6 +26,7 @@ it('frontdesk lsp --untrusted serves standard input, builds nothing, and exits o
     'prod/kustomization.yaml:1 not-built',
   ]);
   await editor.connection.sendRequest('shutdown');
+  await expect(editor.settle()).rejects.toMatchObject({ code: -32_600 });
   editor.notify('exit');
   expect(await once(child, 'exit')).toEqual([0, null]);
 });
