@@ -75,7 +75,7 @@ export async function listYamlFiles(
 export type ExcludeMatcher = (file: string, named: string) => boolean;
 
 /**
- * @param directory That to which the patterns are relative. By default, it may be the working
+ * @param directory The base of the patterns. By default, it may be the working
  * directory or a directory that is named.
  */
 export function compileExclude(exclude: readonly string[], directory?: string): ExcludeMatcher {

@@ -172,7 +172,11 @@ async function buildTrees(
   const outcomes = new Map([...built, ...deployed.flatMap((it) => [...it.outcomes])]);
   const inputs = new TreeInputs(outcomes, names);
   if (isWithoutPrograms) return inputs;
-  for (const finding of await findUnmatchedEdits(outcomes, (file) => names.has(file), signal))
+  const scope = {
+    isNamed: (file: string) => names.has(file),
+    hasAllUsers: run.settings.exclude.length === 0,
+  };
+  for (const finding of await findUnmatchedEdits(outcomes, scope, signal))
     inputs.addSharedFinding(finding);
   return inputs;
 }

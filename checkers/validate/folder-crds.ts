@@ -20,7 +20,7 @@ export class FolderCrds {
   /** The files with CRDs that are not loaded yet, with the groups that they may define. */
   #files: Map<string, ReadonlySet<string>> | undefined;
 
-  /** @param directory The real path below which CRDs are searched for. */
+  /** @param directory The real path at or below which CRDs are searched for. */
   constructor(directory: string, matchesExclude: ExcludeMatcher, host: Host) {
     this.#directory = directory;
     this.#matchesExclude = matchesExclude;

@@ -3,6 +3,7 @@
 // other files that a hook names.
 import { basename, dirname, resolve } from 'node:path';
 import { append, uniqueBy } from '../append.js';
+import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/root.js';
 import { settingsFileName } from '../repository/settings-file.js';
 import { readText } from '../repository/source-files.js';
@@ -15,7 +16,7 @@ export interface SettingsPart {
   readonly settingsFile: string | undefined;
   readonly paths: readonly string[];
   readonly kustomize: readonly string[];
-  /** The directories that the user has named. Their CRDs apply to each part. */
+  /** The files and directories that the user has named. Their CRDs apply to each part. */
   readonly roots: readonly string[];
 }
 
@@ -28,7 +29,7 @@ export function splitBySettings(
 ): SettingsPart[] | undefined {
   const [paths, kustomize] = [[given.paths ?? []].flat(), [given.kustomize ?? []].flat()];
   if (findNearestFile(resolve()) !== undefined) return undefined;
-  // A search finds the settings too, so the directories of most runs need no look.
+  // The search of one directory lists the settings below it, so most runs end here.
   const mayDiffer =
     searches.length > 1 ||
     searches.some(({ files }) => files.some((file) => basename(file) === settingsFileName));
@@ -49,7 +50,7 @@ export function splitBySettings(
   if ([...groups.keys()].every((file) => file === first)) return undefined;
   if (paths.includes('-')) append(groups, first, '-');
   if (kustomize.length > 0 && !groups.has(first)) groups.set(first, []);
-  const roots = searches.flatMap(({ directory }) => directory ?? []).map(realPathOf);
+  const roots = searches.flatMap(({ directory, files }) => directory ?? files).map(realPathOf);
   return [...groups].map(([settingsFile, files]) => ({
     settingsFile: settingsFile === noSettings ? undefined : settingsFile,
     paths: files,
@@ -66,7 +67,15 @@ export function mergeReports(
   all: readonly ValidateReport[],
   searches: readonly PathSearch[],
 ): ValidateReport {
-  const errors = [...searches, ...all].flatMap((it) => it.errors);
+  const files = new Set(all.flatMap((it) => it.files));
+  // The objects of a kustomization may all be in a base elsewhere.
+  const hasContent = (file: string): boolean => files.has(file) || isKustomizationFile(file);
+  const errors = [
+    ...[...searches, ...all].flatMap((it) => it.errors),
+    ...searches
+      .filter((it) => it.directory !== undefined && !it.files.some(hasContent))
+      .map(({ path }) => `no Kubernetes objects in ${path}`),
+  ];
   const warnings = [
     ...searches.flatMap(describeOutsideLinks),
     ...all.flatMap((it) => it.warnings ?? []),
@@ -84,7 +93,7 @@ export function mergeReports(
     ),
     errors,
     ...(warnings.length > 0 && { warnings: [...new Set(warnings)] }),
-    files: [...new Set(all.flatMap((it) => it.files))],
+    files: [...files],
     counts: all.map(({ counts }) => counts).reduce(addCounts),
     ...(notRendered.length > 0 && { notRendered }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),

@@ -5,6 +5,8 @@ import type { KindCatalog } from './kind-catalog.js';
 import { isError, type Problem } from './problem.js';
 import type { Subject } from './wording.js';
 
+const countErrors = (problems: readonly Problem[]): number => problems.filter(isError).length;
+
 /** Names the copy that rejects an object. If an equally good one accepts it, that is only a warning. */
 export function weighCrdCopies(
   problems: Problem[],
@@ -17,13 +19,21 @@ export function weighCrdCopies(
   );
   const file = problems.some(isError) ? catalog.findCrdFile({ apiVersion, kind }) : undefined;
   if (file === undefined) return problems;
-  const accepting = catalog.findAcceptingCopy(
-    { apiVersion, kind },
-    (resource) => !checkObject(subject, { ...context, resource }).some(isError),
-  );
-  return problems.map((problem) => {
+  // The copy with the fewest errors is most likely the one that the object is written for.
+  let closest = { file, problems };
+  let accepting: string | undefined;
+  for (const copy of catalog.serveOtherCopies({ apiVersion, kind })) {
+    const found = checkObject(subject, { ...context, resource: copy.resource });
+    if (countErrors(found) === 0) {
+      accepting = copy.file;
+      break;
+    }
+    if (countErrors(found) < countErrors(closest.problems))
+      closest = { file: copy.file, problems: found };
+  }
+  return closest.problems.map((problem) => {
     if (!isError(problem)) return problem;
-    const message = `${problem.message} (by the CRD of ${file})`;
+    const message = `${problem.message} (by the CRD of ${closest.file})`;
     if (accepting === undefined) return { ...problem, message };
     const hint = `the CRD of ${accepting} accepts it; choose one with --crds`;
     return { ...problem, severity: 'warning', message, hint, changes: undefined };

@@ -108,22 +108,24 @@ export class KindCatalog extends OfflineValidator {
     return copies !== undefined && copies.byFile.size > 1 ? copies.served.writtenIn : undefined;
   }
 
-  /** Returns the file of an equally good copy of the kind's CRD with which `accepts` is true. */
-  findAcceptingCopy(name: KindName, accepts: (resource: Resource) => boolean): string | undefined {
+  /** Serves each other equally good copy of the kind's CRD in turn, until the caller stops. */
+  *serveOtherCopies(name: KindName): Generator<{ file: string; resource: Resource }> {
     const copies = this.#copiesOf(name);
-    if (copies === undefined) return undefined;
+    if (copies === undefined) return;
     const { served, best } = copies;
     const { version } = parseApiVersion(name.apiVersion);
-    const accepting = best.find((copy) => {
-      const versions = getObjects(copy.crd, 'spec', 'versions').map((it) => it['name']);
-      if (!versions.includes(version) || equalJson(copy.crd['spec'], served.crd['spec']))
-        return false;
-      this.#serve(copies, copy);
-      const resource = this.find(name.apiVersion, name.kind);
-      return resource !== undefined && accepts(resource);
-    });
-    this.#serve(copies, served);
-    return accepting?.writtenIn;
+    try {
+      for (const copy of best) {
+        const versions = getObjects(copy.crd, 'spec', 'versions').map((it) => it['name']);
+        if (!versions.includes(version) || equalJson(copy.crd['spec'], served.crd['spec']))
+          continue;
+        this.#serve(copies, copy);
+        const resource = this.find(name.apiVersion, name.kind);
+        if (resource !== undefined) yield { file: copy.writtenIn, resource };
+      }
+    } finally {
+      this.#serve(copies, served);
+    }
   }
 
   #copiesOf({ apiVersion, kind }: KindName): CrdCopies | undefined {

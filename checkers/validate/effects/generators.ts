@@ -1,4 +1,4 @@
-// Finds what kustomize's generators do silently, and hardly as their author meant.
+// Finds output of kustomize's generators that is valid, but probably unintended.
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { findPaths, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
@@ -64,25 +64,32 @@ const isGenerated = (built: BuiltObject): boolean =>
 export function findStaleReferences(objects: readonly BuiltObject[]): [BuiltObject, Problem][] {
   return objects.filter(isGenerated).flatMap((generated) => {
     const [kind, name] = [kindOf(generated), writtenNameOf(generated.origin)];
-    if (objects.some((it) => kindOf(it) === kind && nameOf(it) === name)) return [];
+    const plain = objects.filter((it) => kindOf(it) === kind && nameOf(it) === name);
+    const findsPlain = (user: BuiltObject): boolean =>
+      plain.some(
+        (it) => namespaceOf(it) === '' || [namespaceOf(it), ''].includes(namespaceOf(user)),
+      );
     // In another namespace, the name may be that of an object which something else creates.
     const mayShareNamespace = (user: BuiltObject): boolean =>
       namespaceOf(generated) === '' || [namespaceOf(generated), ''].includes(namespaceOf(user));
-    return objects.filter(mayShareNamespace).flatMap((user) => {
-      const isReference = (value: Json | undefined, path: FieldPath): boolean =>
-        value === name &&
-        (referencePaths[kind]?.test(path.join('.')) === true ||
-          // As in the `valuesFrom` of a HelmRelease.
-          (path.at(-1) === 'name' && stringAt(user.object, ...path.slice(0, -1), 'kind') === kind));
-      const hint =
-        namespaceOf(user) === namespaceOf(generated)
-          ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
-          : 'give the generator and this object the same namespace';
-      const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(name)} gets none`;
-      return findPaths(user.object, [], isReference).map((path): [BuiltObject, Problem] => [
-        user,
-        { severity: 'warning', code: 'generated-name-not-used', path, message, hint },
-      ]);
-    });
+    return objects
+      .filter((it) => mayShareNamespace(it) && !findsPlain(it))
+      .flatMap((user) => {
+        const isReference = (value: Json | undefined, path: FieldPath): boolean =>
+          value === name &&
+          (referencePaths[kind]?.test(path.join('.')) === true ||
+            // As in the `valuesFrom` of a HelmRelease.
+            (path.at(-1) === 'name' &&
+              stringAt(user.object, ...path.slice(0, -1), 'kind') === kind));
+        const hint =
+          namespaceOf(user) === namespaceOf(generated)
+            ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
+            : 'give the generator and this object the same namespace';
+        const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(name)} gets none`;
+        return findPaths(user.object, [], isReference).map((path): [BuiltObject, Problem] => [
+          user,
+          { severity: 'warning', code: 'generated-name-not-used', path, message, hint },
+        ]);
+      });
   });
 }

@@ -19,10 +19,16 @@ import { listSelectors, listUses, type Selector, type SelectorUse } from './sele
 /** Identifies a selector in all trees. */
 const idOf = ({ at }: Selector): string => [at.file, at.document.firstLine, ...at.path].join('\n');
 
-/** @param isNamed Whether the user has named a file, so that `outcomes` has all trees that reach it. */
+interface Scope {
+  /** Whether the user has named a file. */
+  readonly isNamed: (file: string) => boolean;
+  /** Whether `outcomes` has all the trees that reach such a file, because none is excluded. */
+  readonly hasAllUsers: boolean;
+}
+
 export async function findUnmatchedEdits(
   outcomes: ReadonlyMap<SelectedTree, TreeOutcome>,
-  isNamed: (file: string) => boolean,
+  { isNamed, hasAllUsers }: Scope,
   signal: AbortSignal | undefined,
 ): Promise<Finding[]> {
   /** The selectors that match in some tree, or that a tree without a whole build uses. */
@@ -37,10 +43,13 @@ export async function findUnmatchedEdits(
     }
     for (const use of listUses(tree, outcome.objects, index.sources)) {
       const { file, isComponent } = use.layer.kustomization;
-      // With `-k` alone, the other users of a Component, or of a file of edits, are not known.
-      const isOwn = requestedAs !== undefined && !isComponent && use.at.file === file;
+      // A Component, or a file of edits, sees other objects in each tree that uses it.
+      const isShared = isComponent || use.at.file !== file;
+      const canJudge = isShared
+        ? hasAllUsers && isNamed(use.at.file)
+        : requestedAs !== undefined || isNamed(file);
       if (cleared.has(idOf(use))) continue;
-      if ((isOwn || isNamed(use.at.file)) && !use.seemsToMatch()) append(suspects, selected, use);
+      if (canJudge && !use.seemsToMatch()) append(suspects, selected, use);
       else cleared.add(idOf(use));
     }
   }
@@ -82,7 +91,7 @@ async function findEffective(
 const messages: Readonly<Record<Selector['type'], string>> = {
   patch: 'the target of the patch matches no object',
   replacement: 'the target of the replacement matches no object',
-  image: 'the entry of images matches no container',
+  image: 'the images entry matches no container',
 };
 
 function toFinding(use: SelectorUse): Finding {

@@ -48,6 +48,13 @@ describe('settings in a subdirectory', () => {
     expect(await check({ paths })).toEqual(expected);
   });
 
+  it('do not let an empty directory pass', async () => {
+    useFiles({ ...files, 'rendered/notes.txt': '' });
+    expect(await check({ paths: ['compose.yaml', 'k8s', 'rendered'] })).toEqual([
+      'no Kubernetes objects in rendered',
+    ]);
+  });
+
   it('yield to those of the working directory', async () => {
     useFiles({ ...files, '.frontdesk.yaml': 'validate: {}' });
     expect(await check({ paths: 'k8s/map.yaml' })).toEqual(['k8s/map.yaml:4 unknown-field']);
@@ -106,6 +113,18 @@ describe('equally near copies of a CRD', () => {
         message: expect.stringContaining('archive/crd.json'),
         hint: expect.stringContaining('config/crd.json'),
       },
+    ]);
+  });
+
+  it('report by the one with the fewest errors', async () => {
+    useFiles(withField('method: a\nmore'));
+    expect(await check()).toEqual(['samples/a.yaml:5 unknown-field']);
+  });
+
+  it('reach a file that has settings of its own', async () => {
+    useFiles({ ...withField('mehtod'), 'samples/.frontdesk.yaml': 'validate: {}' });
+    expect(await check({ paths: ['config/crd.json', 'samples/a.yaml'] })).toEqual([
+      'samples/a.yaml:4 unknown-field',
     ]);
   });
 

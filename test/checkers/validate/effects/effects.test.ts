@@ -93,6 +93,7 @@ describe('an edit without effect', () => {
     expect(await check()).toEqual(['part/kustomization.yaml:5 no-effect warning']);
     useFiles({ ...files, ...other('pod.yaml') });
     expect(await check()).toEqual([]);
+    expect(await check({ exclude: 'mail/' })).toEqual([]);
     expect(await check({ paths: [], kustomize: 'prod' })).toEqual([]);
     useFiles({ ...files, ...other('https://example.invalid/mail.yaml') });
     expect(await check()).toEqual(['mail/kustomization.yaml:1 not-built warning']);
