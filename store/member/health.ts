@@ -140,7 +140,7 @@ export class MemberHealth {
     const isApplyStalled = this.#apply.isStalled(
       appliedIndex < commitIndex ? appliedIndex : undefined,
     );
-    // The probes report a missing leader by themselves.
+    // /readyz and /health check for a leader separately.
     const areReadsStalled = this.#read.isStalled(hasLeader ? readProgress : undefined);
     if (isWalStalled) return 'wal';
     if (isBackendStalled) return 'backend';
