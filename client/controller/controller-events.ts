@@ -1,6 +1,8 @@
 // The `recordEvent` of a controller: the recorder, with deadlines and retries for a remote server.
 import { hostname } from 'node:os';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { sleep, type Clock } from '../../runtime/clock.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 import type { Client } from '../connect.js';
 import { withJitter } from '../jitter.js';
@@ -48,6 +50,8 @@ export class ControllerEvents {
 
   readonly record: ControllerContext['recordEvent'] = (object, event) => {
     checkEventOptions(event);
+    if (getString(object, 'metadata', 'uid') === '')
+      throw new UsageError('recordEvent needs a stored object, which has metadata.uid');
     const { type = 'Normal', reason, message } = event;
     const nowMs = this.#deps.clock.now();
     this.#recorder.record(this.#identity, { object, type, reason, message }, nowMs);

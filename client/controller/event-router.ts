@@ -78,7 +78,9 @@ export class EventRouter {
 
   /** Returns the key of an object of `for`, or undefined if it is not cached. */
   findKey(target: Named, defaultNamespace?: string): string | undefined {
-    const { name, namespace = defaultNamespace } = 'metadata' in target ? target.metadata : target;
+    // A key such as `shop/web` is a likely mistake, and `in` would throw for it.
+    const hasMetadata = typeof target === 'object' && 'metadata' in target;
+    const { name, namespace = defaultNamespace } = hasMetadata ? target.metadata : target;
     if (typeof name !== 'string')
       throw new UsageError(
         `expected an object or { name, namespace }, not ${formatOptionValue(target)}`,

@@ -127,11 +127,7 @@ export class LeaderElection {
         }
       } catch (error) {
         signal.throwIfAborted();
-        if (error instanceof SharedLeaseError) {
-          // The other call may hold the Lease under the same identity.
-          this.#mayHold &&= !error.sharesIdentity;
-          throw error;
-        }
+        if (error instanceof SharedLeaseError) throw error;
         const advice = isFirst ? startFailures.get(statusCodeOf(error)) : undefined;
         if (advice !== undefined) throw inContext(`cannot acquire ${this.#title}`, error, advice);
         onError(inContext(`cannot acquire ${this.#title}, and will try again`, error));
@@ -183,10 +179,12 @@ export class LeaderElection {
 
   /** Lets a successor start at once. Call it only when all work has ended. */
   async release(): Promise<void> {
+    // Two partners that stop together must not each leave the release to the other.
+    this.#local.leave();
     if (!this.#mayHold) return;
     const { client, clock, onError } = this.#deps;
     const vacate = (lease: CoordinationV1.Lease): boolean => {
-      if (lease.spec?.holderIdentity !== this.#identity) return false;
+      if (lease.spec?.holderIdentity !== this.#identity || this.#local.hasPartner) return false;
       Object.assign(lease.spec, { holderIdentity: '', leaseDurationSeconds: 1 });
       return true;
     };

@@ -1,5 +1,5 @@
-// Finds two calls in one process that compete for one Lease. Only one of them could ever work, and
-// with a shared identity, the first to stop would release the Lease under the other.
+// Finds two calls in one process that compete for one Lease. Only one of them could ever work, unless
+// they have the same identity. Then they hold the Lease together, and the last to stop releases it.
 import { UsageError } from '../../runtime/flag-parser.js';
 import type { Client } from '../connect.js';
 
@@ -14,13 +14,10 @@ interface Candidacy {
 }
 
 export class SharedLeaseError extends UsageError {
-  readonly sharesIdentity: boolean;
-
-  constructor(name: string, sharesIdentity: boolean) {
+  constructor(name: string) {
     super(
       `another call in this process already uses the Lease ${name}; pass all controllers to one runControllers(client, { controllers, leaderElection })`,
     );
-    this.sharesIdentity = sharesIdentity;
   }
 }
 
@@ -53,8 +50,12 @@ export class LocalCandidate {
   observe(leaseUid: string): void {
     if (leaseUid === this.#leaseUid) return;
     for (const other of candidates)
-      if (other.#leaseUid === leaseUid && !this.#canWaitFor(other))
-        throw new SharedLeaseError(this.#candidacy.name, this.#sharesIdentityWith(other));
+      if (
+        other.#leaseUid === leaseUid &&
+        !this.#sharesIdentityWith(other) &&
+        !this.#canWaitFor(other)
+      )
+        throw new SharedLeaseError(this.#candidacy.name);
     this.#leaseUid = leaseUid;
   }
 
@@ -62,9 +63,16 @@ export class LocalCandidate {
     candidates.delete(this);
   }
 
+  /** Whether another call still works under this Lease and identity. */
+  get hasPartner(): boolean {
+    return [...candidates].some(
+      (other) =>
+        other !== this && other.#leaseUid === this.#leaseUid && this.#sharesIdentityWith(other),
+    );
+  }
+
   /** A call may wait for one that is stopping, or for a replica of itself, as tests of failover do. */
   #canWaitFor(other: LocalCandidate): boolean {
-    if (this.#sharesIdentityWith(other)) return false;
     if (other.#signal?.aborted === true) return true;
     const [ours, theirs] = [this.#candidacy, other.#candidacy];
     const isDistinct = ours.client !== theirs.client || ours.identity !== theirs.identity;

@@ -21,7 +21,7 @@ import {
  * after the signal has aborted, when the running calls have ended.
  *
  * @throws ApiError if an informer or the leader election cannot start. See {@link startInformer}.
- * @throws Error if another call in this process uses the Lease. Use {@link runControllers} then.
+ * @throws Error if another call in this process uses the Lease under another identity. Use {@link runControllers} then.
  * @throws Error as soon as the Lease is lost. End the process then, because calls may still run.
  * @example
  *   await runController(client, {

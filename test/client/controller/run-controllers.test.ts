@@ -156,18 +156,38 @@ describe('two calls of runController with one Lease name', () => {
       }),
     );
 
-  it.each([undefined, 'pod-1'])(
-    'reject the second, and leave the Lease to the first, with the identity %s',
-    async (identity) => {
-      await create(kinds.Secret, 'a');
-      void start(kinds.Secret, { identity });
-      await expect(start(configMaps, { identity }, cluster.client())).rejects.toThrow(
-        'already uses the Lease test; pass all controllers to one runControllers(',
-      );
-      await until(() => calls.length === 1);
-      expect((await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity).not.toBe('');
-    },
-  );
+  const readHolder = async () =>
+    (await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity;
+
+  it('reject the second, and leave the Lease to the first', async () => {
+    await create(kinds.Secret, 'a');
+    void start(kinds.Secret);
+    await expect(start(configMaps, {}, cluster.client())).rejects.toThrow(
+      'already uses the Lease test; pass all controllers to one runControllers(',
+    );
+    await until(() => calls.length === 1);
+    expect(await readHolder()).not.toBe('');
+  });
+
+  it('both run with one identity, and the last to stop releases the Lease', async () => {
+    await create(kinds.Secret, 'a');
+    const leaderElection = { name: 'test', identity: 'pod-1' };
+    const stopFirst = new AbortController();
+    const first = runController(client, {
+      for: kinds.Secret,
+      leaderElection,
+      reconcile,
+      signal: stopFirst.signal,
+    });
+    const second = start(kinds.Secret, leaderElection);
+    await until(() => calls.length === 2);
+    stopFirst.abort();
+    await first;
+    expect(await readHolder()).toBe('pod-1');
+    stop.abort();
+    await second;
+    expect(await readHolder()).toBe('');
+  });
 
   it('both run if the Leases are in different namespaces', async () => {
     await create(kinds.Secret, 'a');
