@@ -19,6 +19,8 @@ export interface Slice {
   /** `next` selects the one item at `from`, and `length` the rest of the list. */
   readonly to: number | 'next' | 'length';
   readonly stride: number;
+  /** Whether it is written as `[*]`. */
+  readonly isWildcard: boolean;
 }
 
 export interface Filter {
@@ -30,6 +32,8 @@ export interface Filter {
 
 export type Step =
   | { readonly type: 'field'; readonly name: string }
+  /** A quoted member, as in `['metadata.name']`. Kubernetes reads it as a path. */
+  | { readonly type: 'quoted'; readonly text: string; readonly path: Path }
   | { readonly type: 'wildcard' | 'descendants' }
   | { readonly type: 'union'; readonly paths: readonly Path[] }
   | { readonly type: 'text'; readonly text: string }
@@ -127,14 +131,23 @@ function parseBracket(text: string): Path {
     const members = text.split(',').map((member) => member.replace(/^ +| +$/g, ''));
     return [{ type: 'union', paths: members.map((member) => parsePath(`[${member}]`)) }];
   }
-  // A quoted member is a path, as in `['metadata.name']`, so a dot in a key needs its backslash.
-  if (/^'[^']*'$/.test(text)) return parsePath(`.${text.slice(1, -1)}`);
+  const [, member] = /^'([^']*)'$/.exec(text) ?? [];
+  if (member !== undefined)
+    return [{ type: 'quoted', text: member, path: parsePath(`.${member}`) }];
   const match = /^(-?\d+)?(?:(:)(-?\d+)?(?::(-?\d+)?)?)?$/.exec(text === '*' ? ':' : text);
   if (match === null) return fail(`invalid array index ${text}`);
   // The default of `from` makes `[]` the first item.
   const [, from = '0', colon, to, stride = '1'] = match;
   const end = colon === undefined ? 'next' : to === undefined ? 'length' : Number(to);
-  return [{ type: 'slice', from: Number(from), to: end, stride: Number(stride) }];
+  return [
+    {
+      type: 'slice',
+      from: Number(from),
+      to: end,
+      stride: Number(stride),
+      isWildcard: text === '*',
+    },
+  ];
 }
 
 function parseFilter(text: string): Filter {

@@ -2,7 +2,7 @@
 // `.status.conditions[?(@.type=="Ready")].status`. Each step maps a list of values to the next. A
 // missing field yields nothing, but a step that does not fit a value's type is an error.
 import { ownValue } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { isJsonNumber, isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { compareUtf8 } from '../apimachinery/utf8-compare.js';
 import { goJson, sortedEntries } from '../patch/managed-fields/go-format.js';
 import {
@@ -45,10 +45,19 @@ const plain = (value: Value): Json => (value instanceof FloatLiteral ? value.val
 /** @throws JsonPathError if the path is invalid or too long. */
 export const parseJsonPath = (text: string): JsonPath => compilePath(parsePath(text));
 
+interface Context {
+  readonly budget: JsonPathBudget;
+  /**
+   * A printer column must give the server's result. The commands also give the obvious one where
+   * kubectl fails or loses values, as docs/guides/apply-manifests.md lists.
+   */
+  readonly isLenient: boolean;
+}
+
 export const compilePath =
-  (path: Path): JsonPath =>
+  (path: Path, { isLenient = false } = {}): JsonPath =>
   (root, budget = new JsonPathBudget()) => {
-    const results = evaluate(path, [root], budget);
+    const results = evaluate(path, [root], { budget, isLenient });
     if (budget.remaining < 0) return [];
     return results.map(plain);
   };
@@ -69,40 +78,49 @@ function formatFloat(value: number): string {
   return value.toExponential().replace(/(?<=e[-+])\d$/, '0$&');
 }
 
-function evaluate(path: Path, roots: readonly Value[], budget: JsonPathBudget): readonly Value[] {
+function evaluate(path: Path, roots: readonly Value[], context: Context): readonly Value[] {
   let values = roots;
   for (const step of path) {
-    if (budget.remaining < 0) return [];
-    values = applyStep(step, values, budget);
+    if (context.budget.remaining < 0) return [];
+    values = applyStep(step, values, context);
   }
   return values;
 }
 
-function applyStep(step: Step, values: readonly Value[], budget: JsonPathBudget): Value[] {
+function applyStep(step: Step, values: readonly Value[], context: Context): Value[] {
   const select = (selectFrom: (value: Json) => readonly Value[]): Value[] =>
     values.flatMap((value) => {
-      if (budget.remaining < 0) return [];
+      if (context.budget.remaining < 0) return [];
       const selected = selectFrom(plain(value));
-      budget.remaining -= Math.max(selected.length, 1);
+      context.budget.remaining -= Math.max(selected.length, 1);
       return selected;
     });
   switch (step.type) {
     case 'field':
+      return select((value) =>
+        context.isLenient && step.name === '' ? [value] : memberOf(value, step.name),
+      );
+    case 'quoted':
+      if (!context.isLenient) return [...evaluate(step.path, values, context)];
       return select((value) => {
-        const child = isJsonObject(value) ? ownValue(value, step.name) : undefined;
-        return child === undefined ? [] : [child];
+        const member = memberOf(value, step.text);
+        return member.length > 0 ? member : evaluate(step.path, [value], context);
       });
     case 'wildcard':
-      return select(childrenOf);
+      return select((value) =>
+        context.isLenient && typeof value === 'string' ? [] : childrenOf(value),
+      );
     case 'descendants':
-      return select((value) => collectContainers(value, [], budget));
+      return select((value) => collectContainers(value, [], context));
     case 'slice':
-      return select(createSlicer(step));
+      return select(
+        context.isLenient ? (value) => sliceLeniently(value, step) : createSlicer(step),
+      );
     case 'filter':
-      return select((value) => filterList(value, step, budget));
+      return select((value) => filterList(value, step, context));
     case 'union':
       // `[a,b]` yields the results of `a` for all values, and then those of `b`.
-      return step.paths.flatMap((member) => evaluate(member, values, budget));
+      return step.paths.flatMap((member) => evaluate(member, values, context));
     case 'text':
       return [step.text];
     case 'constant':
@@ -110,6 +128,11 @@ function applyStep(step: Step, values: readonly Value[], budget: JsonPathBudget)
     case 'word':
       throw unknownWordError(step.word);
   }
+}
+
+function memberOf(value: Json, name: string): Json[] {
+  const member = isJsonObject(value) ? ownValue(value, name) : undefined;
+  return member === undefined ? [] : [member];
 }
 
 export const unknownWordError = (word: string): JsonPathError =>
@@ -125,7 +148,7 @@ function childrenOf(value: Json): readonly Json[] {
 }
 
 /** Recursive descent: collects the value and its descendants in pre-order, if they have children. */
-function collectContainers(value: Json, results: Json[], budget: JsonPathBudget): Json[] {
+function collectContainers(value: Json, results: Json[], context: Context): Json[] {
   if (typeof value === 'string') {
     if (value !== '') results.push(value);
     return results;
@@ -133,10 +156,10 @@ function collectContainers(value: Json, results: Json[], budget: JsonPathBudget)
   const children = childrenOf(value);
   if (children.length > 0) results.push(value);
   for (const child of children) {
-    if (budget.remaining < results.length) break;
+    if (context.budget.remaining < results.length) break;
     const count = results.length;
     // The caller counts the results, and this counts the values that are not among them.
-    if (collectContainers(child, results, budget).length === count) budget.remaining--;
+    if (collectContainers(child, results, context).length === count) context.budget.remaining--;
   }
   return results;
 }
@@ -164,21 +187,33 @@ function createSlicer({ from, to, stride }: Slice): (value: Json) => Json[] {
   };
 }
 
-function filterList(list: Json, filter: Filter, budget: JsonPathBudget): Json[] {
+/** Only an index can be out of bounds. `[*]` also yields the values of a map. */
+function sliceLeniently(list: Json, slice: Slice): readonly Json[] {
+  const { from, to, stride, isWildcard } = slice;
+  if (!Array.isArray(list)) return isWildcard && isJsonObject(list) ? childrenOf(list) : [];
+  if (to === 'next' || stride <= 0) return createSlicer(slice)(list);
+  return list
+    .slice(from, to === 'length' ? undefined : to)
+    .filter((_, index) => index % stride === 0);
+}
+
+function filterList(list: Json, filter: Filter, context: Context): Json[] {
+  if (!Array.isArray(list) && context.isLenient) return [];
   if (!Array.isArray(list))
     throw new JsonPathError(`${typeOf(list)} is not array or slice and cannot be filtered`);
   const selected: Json[] = [];
   for (const item of list) {
-    if (--budget.remaining < 0) return [];
-    if (matches(item, filter, budget)) selected.push(item);
+    if (--context.budget.remaining < 0) return [];
+    if ((context.isLenient ? matchesLeniently : matches)(item, filter, context))
+      selected.push(item);
   }
   return selected;
 }
 
-function matches(item: Json, { left, comparison }: Filter, budget: JsonPathBudget): boolean {
-  if (comparison === undefined) return exists(item, left, budget);
+function matches(item: Json, { left, comparison }: Filter, context: Context): boolean {
+  if (comparison === undefined) return exists(item, left, context);
   const operandAt = (path: Path): Value | undefined => {
-    const values = evaluate(path, [item], budget);
+    const values = evaluate(path, [item], context);
     if (values.length > 1) throw new JsonPathError('can only compare one element at a time');
     return values[0];
   };
@@ -188,10 +223,31 @@ function matches(item: Json, { left, comparison }: Filter, budget: JsonPathBudge
   return compare(actual, comparison.operator, expected);
 }
 
+/** An operand without a value matches nothing, and values of two types are unequal. */
+function matchesLeniently(item: Json, { left, comparison }: Filter, context: Context): boolean {
+  const operandAt = (path: Path): Json | undefined => {
+    try {
+      return evaluate(path, [item], context).map(plain)[0];
+    } catch (error) {
+      if (error instanceof JsonPathBoundsError) return undefined;
+      throw error;
+    }
+  };
+  const actual = operandAt(left);
+  if (comparison === undefined || actual === undefined) return actual !== undefined;
+  const expected = operandAt(comparison.right);
+  if (expected === undefined) return false;
+  if (isJsonNumber(actual) && isJsonNumber(expected))
+    return holds(comparison.operator, Number(actual > expected) - Number(actual < expected));
+  if (typeof actual === 'string' && typeof expected === 'string')
+    return compare(actual, comparison.operator, expected);
+  return comparison.operator === (actual === expected ? '==' : '!=');
+}
+
 /** As in kubectl, a path that fails counts as present, such as `@.ports[0]` for an empty list. */
-function exists(item: Json, path: Path, budget: JsonPathBudget): boolean {
+function exists(item: Json, path: Path, context: Context): boolean {
   try {
-    return evaluate(path, [item], budget).length > 0;
+    return evaluate(path, [item], context).length > 0;
   } catch (error) {
     if (error instanceof JsonPathError) return true;
     throw error;
@@ -208,9 +264,13 @@ const operators: Readonly<Record<string, readonly number[]>> = {
   '>=': [0, 1],
 };
 
-function compare(a: Value, operator: string, b: Value): boolean {
+function holds(operator: string, order: number): boolean {
   const accepted = operators[operator];
   if (accepted === undefined) throw new JsonPathError(`unrecognized filter operator ${operator}`);
+  return accepted.includes(order);
+}
+
+function compare(a: Value, operator: string, b: Value): boolean {
   const [x, y] = [plain(a), plain(b)];
   const isOrdering = operator !== '==' && operator !== '!=';
   if (typeof x === 'object' || typeof y === 'object' || (isOrdering && typeof x === 'boolean'))
@@ -221,7 +281,7 @@ function compare(a: Value, operator: string, b: Value): boolean {
     typeof x === 'string' && typeof y === 'string'
       ? Math.sign(compareUtf8(x, y))
       : Number(x > y) - Number(x < y);
-  return accepted.includes(order);
+  return holds(operator, order);
 }
 
 function typeOf(value: Value): string {

@@ -26,17 +26,24 @@ export function compileFlag<T>(flag: string, parse: (text: string) => T, text: s
 
 /** Compiles `{.a.b}`, in which the braces and the first dot are optional. */
 export function parseFieldPath(text: string): FieldPath {
-  const inner = text.replace(/^\{(.*)\}$/s, '$1');
+  const inner = withSingleQuotes(text.replace(/^\{(.*)\}$/s, '$1').trim());
   if (!/^[^{}]+$/.test(inner))
     throw new JsonPathError(`expected a path such as .metadata.name, not ${JSON.stringify(text)}`);
   return compile(parsePath(inner.startsWith('.') ? inner : `.${inner}`));
 }
 
-/** A word is an error for every object, so it is reported before any request is sent. */
-function compile(path: Path): FieldPath {
+/** Turns `["app"]` into `['app']`, which is the only form that kubectl has. */
+const withSingleQuotes = (text: string): string =>
+  text.replaceAll(/(?<=[\w\].*])\["([^"'\]]*)"\]/g, "['$1']");
+
+/** A first word is a field. Any other is an error for every object, so it is reported before any request. */
+function compile(written: Path): FieldPath {
+  const [first, ...rest] = written;
+  const path: Path =
+    first?.type === 'word' ? [{ type: 'field', name: first.word }, ...rest] : written;
   const step = path.find((it) => it.type === 'word');
   if (step !== undefined) throw unknownWordError(step.word);
-  const evaluate = compilePath(path);
+  const evaluate = compilePath(path, { isLenient: true });
   return (root) => evaluate(root, new JsonPathBudget(Infinity));
 }
 
@@ -53,7 +60,7 @@ function splitActions(template: string): Path[] {
   const actions: Path[] = [];
   let rest = template;
   for (let brace = rest.indexOf('{'); brace >= 0; brace = rest.indexOf('{')) {
-    const action = parseAction(rest.slice(brace + 1));
+    const action = parseAction(withSingleQuotes(rest.slice(brace + 1)));
     actions.push([{ type: 'text', text: rest.slice(0, brace) }], action.path);
     rest = action.rest;
   }
@@ -64,54 +71,24 @@ interface Block {
   readonly parts: readonly Template[];
   /** Whether an `{end}` closed the block, and not the end of the template. */
   readonly hasEnd: boolean;
-  /** The parts that follow the block's last nested range. */
-  readonly tail: readonly Template[];
 }
 
-/** Consumes the actions up to the `{end}` of the block. */
+/** Consumes the actions up to the `{end}` of the block. As in kubectl, the last `{end}` is optional. */
 function parseBlock(actions: Path[]): Block {
   const parts: Template[] = [];
-  let tailStart = 0;
   let action = actions.shift();
   for (; action !== undefined && keywordOf(action) !== 'end'; action = actions.shift()) {
     if (keywordOf(action) === 'range') {
-      const body = parseBlock(actions);
-      tailStart = parts.push(compileRange(action.slice(1), concatenate(body.parts)));
-      // As in kubectl, the last `{end}` is optional, and without it the tail also runs for the root.
-      if (!body.hasEnd) parts.push(...body.tail);
+      const select = compile(action.slice(1));
+      const printItem = concatenate(parseBlock(actions).parts);
+      parts.push((root) => select(root).map(printItem).join(''));
     } else {
-      parts.push(compileAction(action));
+      const select = compile(action);
+      parts.push((root) => select(root).map(formatResult).join(' '));
     }
   }
-  return { parts, hasEnd: action !== undefined, tail: parts.slice(tailStart) };
+  return { parts, hasEnd: action !== undefined };
 }
-
-/** As in kubectl, the body of an empty range runs once for null, which can only make it fail. */
-function compileRange(path: Path, printItem: Template): Template {
-  const select = compile(path);
-  return (root) => {
-    if (root === null && (path.length === 0 || startsWithIndex(path))) throw notAListError();
-    const items = select(root);
-    if (items.length === 0) printItem(null);
-    return items.map(printItem).join('');
-  };
-}
-
-/** The root is null only inside a range. kubectl treats that differently from a null field. */
-function compileAction(path: Path): Template {
-  const select = compile(path);
-  return (root) => {
-    if (root === null && path.length === 0) return '<no value>';
-    if (root === null && startsWithIndex(path)) throw notAListError();
-    return select(root).map(formatResult).join(' ');
-  };
-}
-
-const startsWithIndex = ([first]: Path): boolean =>
-  first?.type === 'slice' || (first?.type === 'union' && first.paths.some(startsWithIndex));
-
-const notAListError = (): JsonPathError =>
-  new JsonPathError('the range has no item, or a null one, where its body needs a list');
 
 const keywordOf = ([first]: Path): string | undefined =>
   first?.type === 'word' ? first.word : undefined;
