@@ -1,7 +1,10 @@
 // Reads the manifests of `apply` and `diff`: the files of -f, or what kustomize builds for -k.
 import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import type { LabelSelector } from '../../apiserver/apimachinery/selectors/label-selector.js';
 import {
   readManifestSet,
@@ -43,11 +46,11 @@ async function compileSelector(text: string): Promise<(object: KubeObject) => bo
     const labels = valueAt(object, ['metadata', 'labels']) ?? {};
     // Malformed labels select the object, so that the server rejects it and it is not pruned.
     if (!isJsonObject(labels)) return true;
-    const entries = Object.entries(labels).map(([key, value]): [string, string] => [
-      key,
-      typeof value === 'string' || value === null ? (value ?? '') : stringifyJson(value ?? ''),
-    ]);
-    return selector.matches(Object.fromEntries(entries));
+    const entries = Object.entries(labels).map(([key, value]) => [key, value ?? ''] as const);
+    if (entries.some(([, value]) => typeof value !== 'string')) return true;
+    return selector.matches(
+      Object.fromEntries(entries.map(([key, value]) => [key, stringOrEmpty(value)])),
+    );
   };
 }
 

@@ -14,7 +14,10 @@ export interface ForceContext {
   readonly label: string;
 }
 
-/** Applies client-side. As in kubectl, only a 409 or a 422 leads to a deletion. */
+/**
+ * Applies client-side. A 422 leads to a deletion. So does a 409, but only for the manifest's own
+ * resourceVersion: any other conflict means that another client is writing the object.
+ */
 export async function applyWithForce(
   context: ForceContext,
   manifest: KubeObject,
@@ -22,7 +25,8 @@ export async function applyWithForce(
   try {
     return await applyClientSide(context.endpoint, manifest);
   } catch (error) {
-    const isRefused = error instanceof ServerError && [409, 422].includes(error.code);
+    const refusals = manifest.metadata.resourceVersion === undefined ? [422] : [409, 422];
+    const isRefused = error instanceof ServerError && refusals.includes(error.code);
     const live = isRefused ? await context.endpoint.get() : undefined;
     if (live === undefined) throw error;
     await checkCreation(context, manifest);
@@ -53,8 +57,8 @@ async function checkCreation(
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     // The live object may be what holds the address, the node port or the quota.
-    const mayEndWithDeletion = /is already allocated|exceeded quota/.test(error.message);
-    if (error.code !== 409 && !mayEndWithDeletion) throw error;
+    const mayPassAfterDeletion = /is already allocated|exceeded quota/.test(error.message);
+    if (error.code !== 409 && !mayPassAfterDeletion) throw error;
   }
 }
 

@@ -31,6 +31,13 @@ describe('apply -l', () => {
 });
 
 describe('apply --prune', () => {
+  it('keeps an object whose label has lost its quotes', async () => {
+    await apply([settings('a'), settings('b')]);
+    const unquoted = settings('b', { labels: { app: 1.1 } });
+    expect((await apply([settings('a'), unquoted], '--prune', '-lapp=shop')).code).toBe(1);
+    expect(await stored()).toBe('a b');
+  });
+
   it("deletes what was applied with the selector's labels in the manifests' namespaces", async () => {
     const other = settings('other', { labels: { app: 'blog' } });
     const elsewhere = settings('elsewhere', { namespace: 'kube-public' });
