@@ -111,7 +111,13 @@ const toStatus = (error: unknown): Partial<StatusObject> =>
 
 function checkCaller(deps: PeerListenerDeps, metadata: Metadata): MemberId | undefined {
   const caller = identifyPeer(metadata, deps.self, deps);
-  if ('rejection' in caller) throw new RejectedCallError(caller.rejection);
+  if ('rejection' in caller) {
+    // A member of another history may have the ID of one that this history has removed.
+    const isOfOtherHistory =
+      caller.rejection === removedStatus &&
+      historiesConflict(parseHistoryHeader(metadata), deps.handlers.historyId());
+    throw new RejectedCallError(isOfOtherHistory ? historyConflictStatus : caller.rejection);
+  }
   if (caller.from === undefined) return undefined;
   if (hasStartedHeader(metadata) && deps.handlers.isEmpty()) {
     deps.handlers.lostData();
