@@ -19,7 +19,7 @@ export interface BuildContext {
 
 /** Removing an edit could leave a list empty, which kustomize rejects. */
 const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
-  patch: { kind: 'MatchesNothing' },
+  patch: { kind: 'MatchesNothing', name: 'matches-nothing' },
   replacement: { kind: 'MatchesNothing' },
   image: 'matches-nothing.invalid',
 };

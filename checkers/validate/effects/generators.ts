@@ -20,7 +20,7 @@ export const listEnvFiles = (
 
 /** A shell and Docker Compose remove each of these from a value. */
 const keptParts = [
-  { pattern: /^(["']).*\1(?:\s+#.*)?\s*$/, name: 'the quotes', hint: 'remove them' },
+  { pattern: /^(?:"[^"]*"|'[^']*')(?:\s+#.*)?\s*$/, name: 'the quotes', hint: 'remove them' },
   { pattern: /\s#\s/, name: 'the comment', hint: 'move it to a line of its own' },
 ];
 

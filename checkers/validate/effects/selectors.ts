@@ -44,6 +44,12 @@ export interface SelectorUse extends Selector {
   readonly explain: () => { readonly at: SourceField; readonly choices: readonly string[] };
 }
 
+interface TreeObject extends Candidate {
+  readonly file: string;
+  /** Whether it is the object of the file, and not the built one. */
+  readonly isWritten: boolean;
+}
+
 export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
   const { content } = layer.kustomization;
   const ofType = (type: Selector['type'], holders: SourceField[], path: string): Selector[] =>
@@ -71,10 +77,18 @@ export function listUses(
   const written = tree.resources
     .flatMap((file) => sources.objectsOf(file))
     .flatMap((origin) => (isJsonObject(origin.value) ? { object: origin.value, origin } : []));
-  const all = [...built, ...written].map(({ object, origin }) => ({
+  const toTreeObject = (
+    { object, origin }: Pick<BuiltObject, 'object' | 'origin'>,
+    isWritten: boolean,
+  ): TreeObject => ({
     ...toCandidate(object, origin, tree),
     file: origin.file,
-  }));
+    isWritten,
+  });
+  const all = [
+    ...built.map((it) => toTreeObject(it, false)),
+    ...written.map((it) => toTreeObject(it, true)),
+  ];
   const entries = listImageEntries(tree.layers);
   const unapplied = findUnappliedImages(
     listImageEntries(tree.layers.slice(-1)),
@@ -82,7 +96,7 @@ export function listUses(
     built.map(({ object }) => object),
   );
   return selectors.map((selector) => {
-    const candidates = (): Candidate[] => all.filter(({ file }) => selector.layer.scope.has(file));
+    const candidates = (): TreeObject[] => all.filter(({ file }) => selector.layer.scope.has(file));
     if (selector.type !== 'image') return toTargetUse(selector, candidates);
     const { document, path } = selector.at;
     const entry = memberAt(document.value, path.slice(0, -1));
@@ -123,9 +137,9 @@ function toImageUse(
   };
 }
 
-function toTargetUse(selector: Selector, listCandidates: () => Candidate[]): SelectorUse {
-  const { at } = selector;
-  const listMatches = (target: Json | undefined): Candidate[] =>
+function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): SelectorUse {
+  const { at, layer } = selector;
+  const listMatches = (target: Json | undefined): TreeObject[] =>
     listCandidates().filter((candidate) => isSelected(candidate, target));
   const explain: SelectorUse['explain'] = () => {
     const fields = membersOf(at);
@@ -142,8 +156,27 @@ function toTargetUse(selector: Selector, listCandidates: () => Candidate[]): Sel
       findSimilarName(stringOrEmpty(field.value), choices) !== undefined;
     return blamed.find(hasTypo) ?? blamed[0] ?? { at, choices: [] };
   };
-  return { ...selector, seemsToMatch: () => listMatches(at.value).length > 0, explain };
+  // A layer's own prefix, namespace and labels come after its patches, but the built objects have them.
+  const ownFields = Object.entries(transformersByKey).flatMap(([key, names]) =>
+    names.some((name) => selectFields(layer.kustomization.content, name).length > 0) ? key : [],
+  );
+  const needsOwnField =
+    selector.type === 'patch' && membersOf(at).some((it) => ownFields.includes(keyOf(it)));
+  const matchesAsWritten = (it: TreeObject): boolean =>
+    it.isWritten &&
+    isSelected(toCandidate(it.object, { file: it.file, value: it.object }), at.value);
+  const seemsToMatch = (): boolean =>
+    listMatches(at.value).some((it) => !needsOwnField || matchesAsWritten(it));
+  return { ...selector, seemsToMatch, explain };
 }
+
+/** The fields of a kustomization that change what a field of a target is compared with. */
+const transformersByKey: Readonly<Record<string, readonly string[]>> = {
+  name: ['namePrefix', 'nameSuffix'],
+  namespace: ['namespace'],
+  labelSelector: ['labels', 'commonLabels'],
+  annotationSelector: ['commonAnnotations'],
+};
 
 /** The values that each field of a target could have for an object. */
 const valuesByKey: Readonly<Record<string, (candidate: Candidate) => readonly string[]>> = {

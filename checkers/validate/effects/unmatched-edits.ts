@@ -94,17 +94,34 @@ const messages: Readonly<Record<Selector['type'], string>> = {
   image: 'the images entry matches no container',
 };
 
+function advise(
+  type: Selector['type'],
+  key: string,
+  written: string,
+  choices: readonly string[],
+): string | undefined {
+  // Kustomize applies patches before the prefix and the namespace of their own kustomization.
+  if (type === 'patch' && key !== 'name' && choices.includes(written))
+    return `the patch is applied before this kustomization sets the ${key}`;
+  const lastSegment = (image: string): string => image.slice(image.lastIndexOf('/') + 1);
+  const sameImage = choices.find(
+    (it) => type === 'image' && lastSegment(it) === lastSegment(written),
+  );
+  if (sameImage !== undefined) return `did you mean "${sameImage}"?`;
+  const intro = type === 'image' || key === 'kind' ? undefined : `the ${key} could be`;
+  return suggest(written, choices, intro).replace(/^; /, '') || undefined;
+}
+
 function toFinding(use: SelectorUse): Finding {
   const { at, choices } = use.explain();
   const written = stringOrEmpty(at.value);
   const intended = correctTypo(written, choices);
-  const intro = use.type === 'image' ? undefined : `the ${keyOf(at)} could be`;
   return {
     at,
     severity: 'warning',
     code: 'no-effect',
     message: `${messages[use.type]}, so it has no effect`,
-    hint: suggest(written, choices, intro).replace(/^; /, '') || undefined,
+    hint: advise(use.type, keyOf(at), written, choices),
     changes: intended === undefined ? [] : [setTo(intended)],
   };
 }

@@ -48,6 +48,20 @@ describe('an edit without effect', () => {
       5,
       'did you mean "shop"?',
     ],
+    [
+      'name in patchesJson6902',
+      patchFor('{kind: Pod, name: shopp}').replace('patches', 'patchesJson6902'),
+      4,
+      'did you mean "shop"?',
+    ],
+    ['prefix', `${patchFor('{name: a-shop}')}namePrefix: a-`, 4, 'did you mean "shop"?'],
+    [
+      'time of a namespace',
+      `${patchFor('{namespace: prod}')}namespace: prod`,
+      4,
+      'the patch is applied before this kustomization sets the namespace',
+    ],
+    ['registry', 'images:\n  - {name: shop, newTag: v2}', 3, 'did you mean "example.com/shop"?'],
   ])('is a warning at the wrong %s', async (_, text, line, hint) => {
     useFiles(overlay(text));
     const { ok, diagnostics } = await validate();
@@ -148,7 +162,7 @@ describe('a generator', () => {
     useFiles({
       'kustomization.yaml': 'secretGenerator: [{name: shop, envs: [app.env]}]',
       'app.env':
-        '# "a"\r\nPASSWORD="correct-horse"\r\nLIMIT=5 # a day\r\nCOLOR=#fff\r\nJSON={"a": "b"}\r\n',
+        '# "a"\r\nPASSWORD="correct-horse"\r\nLIMIT=5 # a day\r\nCOLOR=#fff\r\nJSON={"a": "b"}\r\nTWO="a" "b"\r\n',
     });
     expect(await check()).toEqual([
       'app.env:2 literal-env-value warning',
