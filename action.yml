@@ -4,7 +4,7 @@ description: Validates charts and manifests, or installs, upgrades and uninstall
 # Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
 inputs:
   command:
-    description: try, or validate, which takes only path, each-values, kubernetes-version and the inputs after that.
+    description: try or validate. validate takes path, each-values, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
     default: try
   path:
     description: Charts, kustomizations or manifests, with one path or glob on each line. For validate, the default is the working directory.

@@ -22,6 +22,15 @@ import { findRepositoryRoot, isInside, isInWorkTree } from './root.js';
 
 export const settingsFileName = '.frontdesk.yaml';
 
+export class SettingsError extends UsageError {
+  readonly line: number;
+
+  constructor(file: string, line: number, reason: string) {
+    super(printable(`${file}, line ${line}: ${reason}`));
+    this.line = line;
+  }
+}
+
 export class SettingsFile {
   readonly file: string;
   /** A real path. */
@@ -109,7 +118,7 @@ export class SettingsFile {
   errorAt(field: FieldPath, message: string): UsageError {
     const firstLine = this.#document.line;
     const line = findFieldLine(this.#text, firstLine, field) ?? firstLine;
-    return new UsageError(printable(`${this.file}, line ${line}: ${message}`));
+    return new SettingsError(this.file, line, message);
   }
 }
 

@@ -26,7 +26,7 @@ import {
 } from '../../repository/source-files.js';
 import { findSimilarName } from '../../suggest-name.js';
 import { listPatchEntries, readReplacements } from '../kustomize/edits.js';
-import { isSelected, toCandidate, type Candidate } from '../kustomize/target.js';
+import { isSelected, listChangedKeys, toCandidate, type Candidate } from '../kustomize/target.js';
 
 /** The part of an edit that chooses what it changes. */
 export interface Selector {
@@ -157,9 +157,7 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
     return blamed.find(hasTypo) ?? blamed[0] ?? { at, choices: [] };
   };
   // A layer's own prefix, namespace and labels come after its patches, but the built objects have them.
-  const ownFields = Object.entries(transformersByKey).flatMap(([key, names]) =>
-    names.some((name) => selectFields(layer.kustomization.content, name).length > 0) ? key : [],
-  );
+  const ownFields = listChangedKeys([layer]);
   const needsOwnField =
     selector.type === 'patch' && membersOf(at).some((it) => ownFields.includes(keyOf(it)));
   const matchesAsWritten = (it: TreeObject): boolean =>
@@ -169,14 +167,6 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
     listMatches(at.value).some((it) => !needsOwnField || matchesAsWritten(it));
   return { ...selector, seemsToMatch, explain };
 }
-
-/** The fields of a kustomization that change what a field of a target is compared with. */
-const transformersByKey: Readonly<Record<string, readonly string[]>> = {
-  name: ['namePrefix', 'nameSuffix'],
-  namespace: ['namespace'],
-  labelSelector: ['labels', 'commonLabels'],
-  annotationSelector: ['commonAnnotations'],
-};
 
 /** The values that each field of a target could have for an object. */
 const valuesByKey: Readonly<Record<string, (candidate: Candidate) => readonly string[]>> = {

@@ -1,7 +1,12 @@
 // Gives the problems of a tree their positions in the files that the user has written.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js';
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
@@ -14,7 +19,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
+import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   readText,
   selectFields,
@@ -24,7 +29,7 @@ import {
 } from '../../repository/source-files.js';
 import { listEdits, type ScopedEdit } from './edits.js';
 import type { SelectedTree, TreeDelivery } from './select-trees.js';
-import { isSelected, toCandidate } from './target.js';
+import { isSelected, listChangedKeys, toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
@@ -145,26 +150,33 @@ export class Placement {
     const hasOtherPlugin = this.#tree.layers
       .flatMap(({ plugins }) => plugins)
       .some(({ value }) => !/^(?:Patch|Replacement)/.test(stringAt(value, 'kind')));
+    // Without a build, the name and the labels that a layer gives the object are not known.
+    const unknownKeys = listChangedKeys(this.#layersOf(file)).filter((key) => key !== 'namespace');
+    const maySelect = (target: Json | undefined): boolean =>
+      isJsonObject(target) &&
+      isSelected(candidate, {
+        ...target,
+        ...Object.fromEntries(unknownKeys.map((key) => [key, ''])),
+      });
+    return hasOtherPlugin || this.#editsFor(file).some(({ target }) => maySelect(target));
+  }
+
+  /** The labels of a kustomization can give a workload its whole selector, and its template's labels. */
+  mayBeSuppliedByLabels({ path, code }: Problem, object: JsonObject, file: string): boolean {
+    const isAbsent = code === 'missing-field' || isEmpty(memberAt(object, path) ?? null);
+    const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
+      ['commonLabels', 'labels.includeSelectors', 'labels.includeTemplates']
+        .flatMap((name) => selectFields(content, name))
+        .some(({ value }) => value !== false);
     return (
-      hasOtherPlugin ||
-      this.#editsFor(file).some(
-        ({ target }) => target !== undefined && isSelected(candidate, target),
-      )
+      isAbsent &&
+      path.some((key) => key === 'selector' || key === 'labels') &&
+      this.#layersOf(file).some(setsSelectors)
     );
   }
 
-  /** The labels of a kustomization can give a workload its whole selector. */
-  mayBeCuredByLabels({ path, code }: Problem, file: string): boolean {
-    const isAboutLabels = path.some((key) => key === 'selector' || key === 'labels');
-    return (
-      isAboutLabels &&
-      (code === 'missing-field' || code === 'invalid-value') &&
-      this.#tree.layers.some(
-        ({ kustomization: { content }, scope }) =>
-          scope.has(file) &&
-          ['labels', 'commonLabels'].some((it) => selectFields(content, it).length > 0),
-      )
-    );
+  #layersOf(file: string): Layer[] {
+    return this.#tree.layers.filter(({ scope }) => scope.has(file));
   }
 
   /** Kustomize converts the value of each annotation, and reads YAML 1.2, in which `yes` is a string. */

@@ -10,8 +10,13 @@ import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/la
 import { goPattern } from '../../../apiserver/schema/regex/re2.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { selectString, stringAt, type SourceField } from '../../repository/source-files.js';
+import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+import {
+  selectFields,
+  selectString,
+  stringAt,
+  type SourceField,
+} from '../../repository/source-files.js';
 
 export interface Candidate {
   readonly object: JsonObject;
@@ -69,3 +74,21 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
     selects('annotationSelector', 'annotations')
   );
 }
+
+/** The fields of a kustomization that change what a field of a target is compared with. */
+const transformersByKey: Readonly<Record<string, readonly string[]>> = {
+  name: ['namePrefix', 'nameSuffix'],
+  namespace: ['namespace'],
+  labelSelector: ['labels', 'commonLabels'],
+  annotationSelector: ['commonAnnotations'],
+};
+
+/** Returns the fields of a target for which the layers change the objects' values. */
+export const listChangedKeys = (layers: readonly Layer[]): string[] =>
+  Object.entries(transformersByKey).flatMap(([key, names]) =>
+    layers.some(({ kustomization }) =>
+      names.some((it) => selectFields(kustomization.content, it).length > 0),
+    )
+      ? key
+      : [],
+  );

@@ -225,7 +225,8 @@ export class TreeInputs {
         among.every(
           (checked) =>
             checked.placement.mayBeOverridden(problem, object, file) ||
-            (awaitsBuild(checked) && checked.placement.mayBeCuredByLabels(problem, file)) ||
+            (awaitsBuild(checked) &&
+              checked.placement.mayBeSuppliedByLabels(problem, object, file)) ||
             isCompletedByFlux(problem, object, checked),
         );
       const isComplete: FileOptions['isComplete'] = (object) =>

@@ -6,7 +6,7 @@ import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import { findRepositoryRoot, isInside } from '../../repository/root.js';
-import { escapeLeadingDash } from '../../repository/settings-file.js';
+import { escapeLeadingDash, SettingsError } from '../../repository/settings-file.js';
 import { readText, SourceFiles } from '../../repository/source-files.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
@@ -161,7 +161,7 @@ export class Workspace {
     let settingsMistake: Diagnostic | undefined;
     const combined = await applySettingsOf(settingsFile, given).catch((error: unknown) => {
       if (!(error instanceof UsageError) || settingsFile === undefined) throw error;
-      settingsMistake = toSettingsMistake(settingsFile, error.message);
+      settingsMistake = toSettingsMistake(settingsFile, error);
       return applySettingsOf(undefined, given);
     });
     const run: Run = {
@@ -216,9 +216,9 @@ const withoutFixes = (result: FileReport): FileReport => ({
   diagnostics: result.diagnostics.map((it) => ({ ...it, fixes: undefined })),
 });
 
-/** @param message Such as `.frontdesk.yaml, line 2: unknown field "skipp"`. */
-function toSettingsMistake(file: string, message: string): Diagnostic {
-  const line = Number(/\bline (\d+)/.exec(message)?.[1] ?? 1);
+function toSettingsMistake(file: string, error: UsageError): Diagnostic {
+  const { message } = error;
+  const line = error instanceof SettingsError ? error.line : 1;
   const endColumn = (readText(file).split(/\r?\n/)[line - 1]?.length ?? 0) + 1;
   const hint = 'until it is corrected, the files are checked without settings';
   return {

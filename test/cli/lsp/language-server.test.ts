@@ -403,6 +403,8 @@ describe('a missing field under an overlay', () => {
     ['images: [{name: nginx, newTag: v2}]', 'image:', ['missing-field']],
     [patchOf('other'), 'image:', ['missing-field']],
     [patchOf('web'), 'image:', []],
+    [`namePrefix: a-\n${patchOf('a-web')}`, 'image:', []],
+    ['labels: [{pairs: {a: b}}]', 'selector:', ['missing-field']],
     ['namePrefix: a', 'selector:', ['missing-field']],
     ['commonLabels: {a: b}', 'selector:', []],
   ])('with %s and without %s shows %j as it is typed', async (text, key, codes) => {
