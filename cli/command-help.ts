@@ -9,8 +9,9 @@ MEMBER is leader, follower or a name such as member-1.
   pause MEMBER...       Suspend the member's process.
   cut-off MEMBER...     Drop the messages between the member and its peers.
   cut-off-at-write MEMBER
-                        Do so just before the next write enters the log.
-  cut-link A B          Drop the messages between two members. heal-link A B undoes it.
+                        Cut the member off just before kubectl's next write enters the log.
+  cut-link A B          Drop the messages between two members.
+  heal-link A B         Let those messages pass again.
   partition MEMBER...   Cut the links between these members and the others.
   time-out MEMBER...    Make these members, or all "followers", start an election together.
   slow-disk MEMBER...   Add 400 ms to each of the member's log writes.

@@ -230,7 +230,10 @@ export class ControlCommands {
     );
     for (const member of members) this.#heal(member);
     if (this.#cutLinks.set(members, [...this.#links.keys()], false)) unhealthy.push('the links');
-    if (name === 'all' && this.#cutOffAtWrite !== undefined) this.#disarm('disk');
+    if (name === 'all' && this.#cutOffAtWrite !== undefined) {
+      this.#disarm('disk');
+      unhealthy.push('the planned cut-off');
+    }
     if (this.#isLagging && name === 'all') {
       this.#isLagging = false;
       this.#broadcast({ type: 'lag', ms: 0 });

@@ -41,7 +41,11 @@ export function labelsOf({ message, request }: Flight): string[] {
       return appendLabels(message);
     case 'append-reply': {
       const { index, rejected } = message;
-      if (!rejected) return [`ack ${index}`];
+      // It may arrive after a later append, and would then look like a refusal of that one.
+      const answersEmpty =
+        request?.message.type === 'append' && request.message.entries.length === 0;
+      if (!rejected)
+        return [...(answersEmpty ? [`ack ${index} (of an empty append)`] : []), `ack ${index}`];
       const outcome = request?.receipt?.outcome;
       const reasons = [
         ...(outcome === 'missing-entry' ? [`has no entry ${index}`, `no ${index}`] : []),

@@ -150,7 +150,8 @@ export class MessageNarrator {
     if (member === by || !this.#hasHeldReplies) return;
     this.#hasHeldReplies = false;
     for (const step of this.#cursor.schedule.raftSteps)
-      if (step.type === 'flight' && step.heldUntil === Infinity)
+      // An earlier leader may have died without processing those that it held.
+      if (step.type === 'flight' && step.heldUntil === Infinity && step.to === by)
         step.heldUntil = this.#cursor.playbackTime;
     if (this.waitsForMessages) this.#cursor.showFor(displaySeconds.message);
   }

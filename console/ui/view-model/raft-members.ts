@@ -8,7 +8,7 @@ import type { EventStore } from '../state/event-store.js';
 import type { EntryState, Frame, PlaybackData } from './frame.js';
 import { isResponsive, membersAt, type MemberView } from './members.js';
 import { findConflict, lastIndexOf, lastTermOf, termAt } from './raft-log.js';
-import type { Row } from './raft-rows.js';
+import { listArrived } from './raft-rows.js';
 
 export interface LogCell {
   readonly index: number;
@@ -20,6 +20,8 @@ export interface RaftMember extends Omit<MemberView, 'role'> {
   readonly role: MemberRaftState['role'] | undefined;
   /** The last entries of its log. */
   readonly cells: readonly LogCell[];
+  /** The last index in any member's log, by which the logs are aligned. */
+  readonly highestIndex: number;
   /** A short remark, such as its count of votes or of missing entries. */
   readonly note: string;
   /** The time that its disk took for the last entry, if that is known. */
@@ -28,7 +30,7 @@ export interface RaftMember extends Omit<MemberView, 'role'> {
 
 const maxCells = 12;
 
-/** Without `--console-control`, a member reports its entries and its status, but no Raft state. */
+/** Without `--console=control`, a member reports its entries and its status, but no Raft state. */
 function deriveState(eventStore: EventStore, member: MemberView, at: number): MemberRaftState {
   const { received, committed } = eventStore.member(member.name);
   const last = Math.max(member.saved, received.valueAt(at) ?? 0);
@@ -65,36 +67,31 @@ function cellsOf({ log, commit }: MemberRaftState, saved: number, conflict: numb
 
 /** Counts the members from which such a reply has reached the member. */
 function countReplies(
-  rows: readonly Row[],
+  arrived: readonly Flight[],
   member: string,
   isReply: (message: Flight['message']) => boolean,
 ): number {
-  const replies = rows
-    .flatMap((row) => (row.type === 'arrows' && row.hub === member ? row.arrows : []))
-    .filter(
-      ({ flight, fate, progress }) =>
-        fate === 'delivered' && progress === 1 && isReply(flight.message),
-    );
-  return new Set(replies.map(({ flight }) => flight.sender)).size;
+  const replies = arrived.filter(({ to, message }) => to === member && isReply(message));
+  return new Set(replies.map(({ sender }) => sender)).size;
 }
 
 /** Says how far a candidate or a leader is from a quorum. */
 function describeQuorum(
   { name, saved }: MemberView,
   { role, term, log, commit }: MemberRaftState,
-  rows: readonly Row[],
+  arrived: readonly Flight[],
   memberCount: number,
 ): string {
   if (role === 'candidate') {
     const isVote = (it: Flight['message']): boolean =>
       it.type === 'vote-reply' && it.granted && it.term === term;
-    return `votes: ${1 + countReplies(rows, name, isVote)} of ${memberCount}`;
+    return `votes: ${1 + countReplies(arrived, name, isVote)} of ${memberCount}`;
   }
   const last = lastIndexOf(log);
   if (role !== 'leader' || commit >= last) return '';
   const isAck = (it: Flight['message']): boolean =>
     it.type === 'append-reply' && !it.rejected && it.term === term && it.index >= last;
-  return `entry ${last}: ${Number(saved >= last) + countReplies(rows, name, isAck)} of ${memberCount}`;
+  return `entry ${last}: ${Number(saved >= last) + countReplies(arrived, name, isAck)} of ${memberCount}`;
 }
 
 function describeDiskTime(eventStore: EventStore, name: string, index: number, at: number): string {
@@ -105,10 +102,11 @@ function describeDiskTime(eventStore: EventStore, name: string, index: number, a
 }
 
 export function raftMembersAt(
-  { eventStore, schedule }: PlaybackData,
+  data: PlaybackData,
   { playbackTime, realTime }: Pick<Frame, 'playbackTime' | 'realTime'>,
-  rows: readonly Row[],
 ): RaftMember[] {
+  const { eventStore, schedule } = data;
+  const arrived = listArrived(data, playbackTime);
   const members = membersAt(eventStore, realTime);
   const known = members.map((member) => {
     const reported = currentOf(schedule.raftStates.get(member.name) ?? [], playbackTime)?.state;
@@ -123,7 +121,7 @@ export function raftMembersAt(
     const missing = lastIndexOf(newest) - lastIndexOf(raft.log);
     const notes = [
       conflict !== Infinity && `entry ${conflict} conflicts`,
-      reported && isResponsive(member) && describeQuorum(member, raft, rows, members.length),
+      reported && isResponsive(member) && describeQuorum(member, raft, arrived, members.length),
       isResponsive(member) && raft.role === 'follower' && member.silenceMs > 0 && 'no heartbeat',
       missing > 0 && `${missing} behind`,
     ];
@@ -132,6 +130,7 @@ export function raftMembersAt(
       role: reported?.role ?? member.role,
       term: raft.term,
       cells: cellsOf(raft, member.saved, conflict),
+      highestIndex: Math.max(...known.map((it) => lastIndexOf(it.raft.log))),
       note: notes.find((note): note is string => Boolean(note)) ?? '',
       diskTime: describeDiskTime(eventStore, member.name, lastIndexOf(raft.log), realTime),
     };

@@ -121,3 +121,19 @@ export function rowsAt(
   }
   return rows;
 }
+
+/** A quorum is counted from the latest replies, so a frame does not read the earlier steps. */
+const maxCountedSteps = 2000;
+
+/** Returns the latest messages that have arrived, whether or not a row shows them. */
+export function listArrived({ schedule }: PlaybackData, playbackTime: number): Flight[] {
+  const latestAt = schedule.realTimeAt(schedule.end);
+  const end = currentIndexOf(schedule.raftSteps, playbackTime) + 1;
+  return schedule.raftSteps
+    .slice(Math.max(end - maxCountedSteps, 0), end)
+    .filter((step) => step.type === 'flight')
+    .filter(
+      (it) =>
+        playbackTime >= it.from + it.seconds && fateOf(it, playbackTime, latestAt) === 'delivered',
+    );
+}

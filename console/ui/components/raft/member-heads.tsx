@@ -48,6 +48,10 @@ function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { mem
   const isStopped = !isUp && state !== 'cut off';
   const { fontSize, memberWidth } = columns;
   const cellWidth = Math.max(2 * fontSize, widthOf(String(cells.at(-1)?.index), fontSize) + 8);
+  const slotCount = Math.floor((memberWidth - 18) / (cellWidth + 2));
+  // An index has the same slot in each log. A member that is far behind still shows its last entry.
+  const behind = member.highestIndex - (cells.at(-1)?.index ?? 0);
+  const shownCells = cells.slice(-Math.max(slotCount - behind, 1));
   const cutNote =
     cutPeers.length > 0 && `no link to ${cutPeers.join(', ').replaceAll('member-', '')}`;
   const fault = state === 'running' ? cutNote : !isStopped && state;
@@ -71,7 +75,7 @@ function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { mem
         {term > 0 && ` term\u00a0${term}`}
       </p>
       <ol class="log" aria-label={`Log of ${name}`}>
-        {cells.slice(-Math.floor((memberWidth - 18) / (cellWidth + 2))).map((cell) => (
+        {shownCells.map((cell) => (
           <li key={cell.index} class={`cell ${cell.state}`} style={inPixels({ width: cellWidth })}>
             <b>{cell.index}</b>t{cell.term}
           </li>

@@ -26,12 +26,8 @@ export function RaftView({ app, latencies }: RaftViewProps) {
   // The heads show the logs that a selected message met.
   const selected = selection?.type === 'message' ? selection.flight : undefined;
   const members = selected
-    ? raftMembersAt(
-        scheduler,
-        { playbackTime: selected.from, realTime: selected.at },
-        rowsAt(scheduler, selected.from, options),
-      )
-    : raftMembersAt(scheduler, frame, rows);
+    ? raftMembersAt(scheduler, { playbackTime: selected.from, realTime: selected.at })
+    : raftMembersAt(scheduler, frame);
   // The other views shrink with the window. This one undoes the page's scale to stay readable.
   const fontSize = Math.round((app.isProjector.value ? 18 : 13) * Math.max(1, scale));
   const left = pad - 16;
