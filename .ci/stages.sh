@@ -2,7 +2,7 @@
 # because the npm scripts install and build what they need. The GitHub workflow runs each stage as a
 # job.
 
-# The gate takes at most 20 minutes on two cores. It uses fixed seeds, so that only a change can
+# The gate takes at most 30 minutes on two cores. It uses fixed seeds, so that only a change can
 # make it fail. It has all tests of data safety, and a sample of each other slow kind of test.
 gate_stages=(
   lint tests data-safety end-to-end differential browser-sample release-sample examples-sample
