@@ -103,7 +103,8 @@ describe('a three-member cluster', () => {
     await c.start(others[0]!);
     await Promise.all([reading, writing]);
     expect(settled).toContain('written');
-    expect(settled).toContain('StoreError: etcdserver: leader changed');
+    // The read fails if it was in flight at the election, and succeeds if it was waiting to be sent again.
+    expect(settled).toContainEqual(expect.stringMatching(/^read$|leader changed$/));
     expect(read(await c.leader(), 'late')).toBe('x');
   });
 
