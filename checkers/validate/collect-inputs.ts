@@ -14,7 +14,7 @@ import {
 } from './kustomize/select-trees.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes } from './kustomize/tree-outcome.js';
-import type { Run } from './run.js';
+import type { Run } from './prepare-run.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 import type { Diagnostic } from './types.js';

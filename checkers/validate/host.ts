@@ -1,7 +1,21 @@
 // The access of a check to the repository. A command reads the disk once. An editor's workspace
 // (workspace/) adds unsaved text, and keeps its searches between checks.
+import type { GitOpsFiles } from '../repository/gitops-files.js';
+import type { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
+import type { Repository } from '../repository/root.js';
 import { SourceFiles } from '../repository/source-files.js';
-import type { Survey } from './survey.js';
+
+/** What a search of a repository has found. An editor keeps it between checks. */
+export interface Survey {
+  readonly repository: Repository;
+  /** The YAML and JSON files, as the search names them. */
+  readonly files: readonly string[];
+  /** It is undefined if the repository has no kustomization. */
+  readonly index: KustomizationIndex | undefined;
+  /** The real directories of the charts, including subcharts. */
+  readonly charts: readonly string[];
+  readonly gitOps: GitOpsFiles;
+}
 
 export interface Host {
   readonly sources: SourceFiles;

@@ -2,17 +2,14 @@
 // of the kinds that were unknown, and checks the inputs with those kinds again.
 import { setImmediate } from 'node:timers/promises';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { KindCatalog, type KindName } from '../../client/diagnostics/kind-catalog.js';
 import { describeFailure } from '../../client/describe-failure.js';
-import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { listAliases } from '../ignore-pattern.js';
-import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
+import { parseOptions, type OptionNamer } from '../option-table.js';
 import { causesFailure } from '../report.js';
-import { compileExclude, type ExcludeMatcher } from '../repository/find-files.js';
 import { isInside } from '../repository/root.js';
 import { maxParallelRenderers } from '../repository/run-renderer.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
@@ -22,9 +19,10 @@ import type { IgnoreContext, IgnorePattern } from './ignore.js';
 import type { Input, RunOptions } from './input.js';
 import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
+import { prepareRun, type Run } from './prepare-run.js';
 import { searchPaths } from './search-paths.js';
 import { mergeReports, splitBySettings } from './settings-parts.js';
-import { applySettings, applySettingsOf, type CombinedOptions } from './settings.js';
+import { applySettings, applySettingsOf } from './settings.js';
 import {
   countResults,
   dropExplainedBuilds,
@@ -41,18 +39,6 @@ const filesPerStep = 200;
 
 export const keyOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
 
-type Settings = ParsedOptions<typeof validateOptionTable>;
-
-/** The parsed options and their catalog, which an editor keeps for many checks. */
-export interface Run extends CombinedOptions {
-  readonly settings: Settings;
-  readonly catalog: KindCatalog;
-  readonly matchesExclude: ExcludeMatcher;
-  /** An editor has a cache for each open file. */
-  readonly cacheOf?: (name: string) => DocumentCache | undefined;
-  readonly onProgress?: RunObserver['onProgress'];
-}
-
 export interface LoadResult extends LoadProblems {
   /** Why a schema may be missing only for now. Then `ignoreMissingSchemas` does not hide its kind. */
   readonly missingSchemaHint?: string | undefined;
@@ -65,10 +51,8 @@ interface Checked extends LoadResult {
   readonly results: Results;
 }
 
-export interface RunObserver {
+export interface RunObserver extends Pick<Run, 'onProgress'> {
   readonly onInputsFound?: (count: number) => Promise<void>;
-  /** Is called often, with a text such as `rendering apps/web`. */
-  readonly onProgress?: ((activity: string) => void) | undefined;
 }
 
 /** @throws UsageError if an option or a setting is invalid. */
@@ -118,21 +102,6 @@ async function checkPaths(
     return loadNamedSchemas(unknown, run, { signal });
   };
   return reportOn(inputs, run, loadSchemas, signal);
-}
-
-/** @throws UsageError if an option is invalid. */
-export function prepareRun(combined: CombinedOptions, nameOf: OptionNamer): Run {
-  const settings = parseOptions(validateOptionTable, combined.options, nameOf);
-  return {
-    ...combined,
-    warnings: [...combined.warnings, ...findSkipWarnings(settings.skip, nameOf)],
-    settings,
-    catalog: new KindCatalog(
-      releaseWithGates(settings.kubernetesVersion, settings.featureGates),
-      (file) => settings.crds.some((source) => isInside(source, file)),
-    ),
-    matchesExclude: compileExclude(settings.exclude, combined.directories.exclude),
-  };
 }
 
 /** Loads from the options `crds` and `schemaLocation`. */
@@ -272,12 +241,6 @@ const findUnusedGlobs = ({ deployed }: Inputs, { settings }: Run): string[] =>
     .map(
       (glob) => `the values ${glob} match no file; the glob is relative to each chart's directory`,
     );
-
-/** An entry such as `v1/Pod/web` is not an error, because scripts may pass one. */
-const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>
-  skip
-    .filter((entry) => !/^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/.test(entry))
-    .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
 
 /** Returns the inputs that were checked before the catalog had the right CRD or schema for them. */
 function findOutdated(results: Results, catalog: KindCatalog): Input[] {

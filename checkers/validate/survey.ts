@@ -10,25 +10,13 @@ import { findKustomizationFile, isKustomizationFile } from '../repository/kustom
 import { findRepositoryRoot, isInside, type Repository } from '../repository/root.js';
 import type { FileRoles } from './file-roles.js';
 import { listChartsAround } from './file-roles.js';
-import type { Host } from './host.js';
+import type { Host, Survey } from './host.js';
 
 /** The files that one of the user's paths has led to. */
 export interface Search {
   readonly files: readonly string[];
   /** The path, if it is a directory, and not a file or a glob. */
   readonly directory: string | undefined;
-}
-
-/** What a search of a repository has found. An editor keeps it between checks. */
-export interface Survey {
-  readonly repository: Repository;
-  /** The YAML and JSON files, as the search names them. */
-  readonly files: readonly string[];
-  /** It is undefined if the repository has no kustomization. */
-  readonly index: KustomizationIndex | undefined;
-  /** The real directories of the charts, including subcharts. */
-  readonly charts: readonly string[];
-  readonly gitOps: GitOpsFiles;
 }
 
 /** A repository with the files in it that the user has selected. */

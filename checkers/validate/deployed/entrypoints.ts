@@ -14,7 +14,8 @@ import { portablePath } from '../../repository/root.js';
 import type { SourceFiles } from '../../repository/source-files.js';
 import { readText } from '../../repository/source-files.js';
 import { FileRoles, listChartsAround } from '../file-roles.js';
-import { realPathOf, type Survey } from '../survey.js';
+import type { Survey } from '../host.js';
+import { realPathOf } from '../survey.js';
 
 export type Entrypoint = {
   /** A real path. */

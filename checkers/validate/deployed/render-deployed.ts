@@ -38,8 +38,8 @@ import { keyOf, type SourceField } from '../../repository/source-files.js';
 import { ChartChecks } from '../charts/chart-checks.js';
 import { ChartFailures } from '../charts/chart-failures.js';
 import { ChartRenderer } from '../charts/chart-renderer.js';
-import type { InputOptions } from '../collect-inputs.js';
 import type { Host } from '../host.js';
+import type { Run } from '../prepare-run.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
 import { DeliveryChecks } from './delivery-checks.js';
 import { DeployedResults } from './deployed-results.js';
@@ -55,9 +55,14 @@ import {
 import { Provenance } from './provenance.js';
 import { SelectedFiles } from './selected-files.js';
 
-type Options = Pick<InputOptions, 'paths' | 'namedPaths' | 'run' | 'signal'> & {
+interface Options {
+  readonly paths: readonly string[];
+  /** The paths with which the user has asked for a chart. Default: `paths`. */
+  readonly namedPaths?: readonly string[];
+  readonly run: Run;
   readonly host: Host;
-};
+  readonly signal: AbortSignal | undefined;
+}
 
 export async function renderDeployed(
   survey: SurveyedRepository,

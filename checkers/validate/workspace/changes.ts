@@ -1,7 +1,7 @@
 // Decides which changes on the disk concern an editor's checks.
 import { basename, resolve, sep } from 'node:path';
 import { isIgnoredByGit } from '../../repository/find-files.js';
-import type { Survey } from '../survey.js';
+import type { Survey } from '../host.js';
 
 export type DiskChange = 'content' | 'existence';
 

@@ -5,7 +5,8 @@ import type { Download } from '../download-cache.js';
 import { FolderCrds } from '../folder-crds.js';
 import type { Host } from '../host.js';
 import type { LoadProblems } from '../load-schemas.js';
-import { keyOf, loadNamedSchemas, type LoadResult, type Run } from '../run.js';
+import type { Run } from '../prepare-run.js';
+import { keyOf, loadNamedSchemas, type LoadResult } from '../run.js';
 
 /** This only chooses the CRDs to load, so a match in a comment or a description does no harm. */
 const usedGroup = /\bapiVersion["']?\s*:\s*["']?([\w.-]+)\//g;

@@ -1,0 +1,43 @@
+// Turns the options of `validate` into what all its steps share.
+import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
+import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
+import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
+import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
+import { compileExclude, type ExcludeMatcher } from '../repository/find-files.js';
+import { isInside } from '../repository/root.js';
+import { validateOptionTable } from './option-table.js';
+import type { CombinedOptions } from './settings.js';
+
+type Settings = ParsedOptions<typeof validateOptionTable>;
+
+/** The parsed options and their catalog, which an editor keeps for many checks. */
+export interface Run extends CombinedOptions {
+  readonly settings: Settings;
+  readonly catalog: KindCatalog;
+  readonly matchesExclude: ExcludeMatcher;
+  /** An editor has a cache for each open file. */
+  readonly cacheOf?: (name: string) => DocumentCache | undefined;
+  /** Is called often, with a text such as `rendering apps/web`. */
+  readonly onProgress?: ((activity: string) => void) | undefined;
+}
+
+/** @throws UsageError if an option is invalid. */
+export function prepareRun(combined: CombinedOptions, nameOf: OptionNamer): Run {
+  const settings = parseOptions(validateOptionTable, combined.options, nameOf);
+  return {
+    ...combined,
+    warnings: [...combined.warnings, ...findSkipWarnings(settings.skip, nameOf)],
+    settings,
+    catalog: new KindCatalog(
+      releaseWithGates(settings.kubernetesVersion, settings.featureGates),
+      (file) => settings.crds.some((source) => isInside(source, file)),
+    ),
+    matchesExclude: compileExclude(settings.exclude, combined.directories.exclude),
+  };
+}
+
+/** An entry such as `v1/Pod/web` is not an error, because scripts may pass one. */
+const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>
+  skip
+    .filter((entry) => !/^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/.test(entry))
+    .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
