@@ -39,6 +39,7 @@ it.each(['heal', 'mend'])(
         { type: 'heal', member: 'all' },
         '/readyz',
         '/readyz',
+        { type: 'await-recovery' },
       ]);
       expect(write).toHaveBeenCalledWith('Healing member-2.\n');
     } finally {
