@@ -88,6 +88,26 @@ function generateWrites(random) {
   });
 }
 
+/**
+ * Ends a sequence where a manager applies in another version than before, with a field that the
+ * webhook renames. docs/reference/compatibility.md lists that difference.
+ */
+function untilListedDifference(steps) {
+  const isApply = ({ verb }) => verb === 'apply' || verb === 'force';
+  const end = steps.findIndex(
+    ({ kind, step }, index) =>
+      kind === 'Renamed' &&
+      isApply(step) &&
+      steps
+        .slice(0, index)
+        .some(
+          ({ step: it }) =>
+            isApply(it) && it.manager === step.manager && it.version !== step.version,
+        ),
+  );
+  return end < 0 ? steps : steps.slice(0, end);
+}
+
 async function write(api, kind, name, { version, verb, manager, watts, colour }) {
   const path = `/apis/example.com/${version}/${kind.toLowerCase()}s/${name}`;
   const query = `?fieldManager=${manager}`;
@@ -140,7 +160,7 @@ itWithServer(
     expect(real.flat().map(({ result }) => result.code)).toEqual(
       expect.arrayContaining([200, 409, 500]),
     );
-    for (const [index, sequence] of real.entries()) expect(ours[index]).toEqual(sequence);
+    expect(ours.map(untilListedDifference)).toEqual(real.map(untilListedDifference));
   },
   600_000,
 );
