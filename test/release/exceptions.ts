@@ -36,6 +36,16 @@ export const skippedTest = {
  */
 export const inapplicableTests: KnownFailure[] = [
   {
+    title: /is checked against the nearest of two CRDs, as in a run on the whole folder/,
+    message: /by the CRD of b\/crd\.yaml/,
+    reason: "it compares a message of the release's internal language server with the current one",
+  },
+  {
+    title: /has a setting for each option that does not choose the inputs/,
+    message: /Expected {2}- 0\n[^]*\+ +"eachValues"/,
+    reason: "it compares the release's internal table of options with the current schema",
+  },
+  {
     title: /^wait and logs do what kubectl does/,
     message:
       /Expected {2}- 2\n\+ Received {2}\+ 2\n[^]*--all-containers",\n.*\n- +"stdout": .* b:1 /,
