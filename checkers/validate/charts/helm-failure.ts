@@ -8,7 +8,7 @@ import {
   isWithin,
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
-import { shorten } from '../../../client/diagnostics/wording.js';
+import { findMisspelled, shorten } from '../../../client/diagnostics/wording.js';
 import { deliberateFailure } from '../../repository/helm/helm-output.js';
 import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -132,12 +132,32 @@ function explainSchemaFailure(text: string, values: CaseValues): Explanation {
   return { type: 'failed', message, at: value?.locate(), lacksValue: isMissing };
 }
 
+const builtInObjects = [
+  'Values',
+  'Release',
+  'Chart',
+  'Capabilities',
+  'Template',
+  'Files',
+  'Subcharts',
+];
+
+/** An action such as `.Releas.Name` meets nil whatever the values are. */
+function misspellsBuiltInObject(error: string): boolean {
+  const [, name] = /^\$?\.([A-Z]\w+)\./.exec(failedAction.exec(error)?.[1] ?? '') ?? [];
+  return (
+    name !== undefined &&
+    !builtInObjects.includes(name) &&
+    findMisspelled(name, builtInObjects) !== undefined
+  );
+}
+
 function explainTemplateFailure(text: string, line: TemplateLine, values: CaseValues): Explanation {
   const reason = text
     .replace(failedAction, '$1: ')
     .replace(/^(?:parse|execution) error at \S+ /, '');
   const failure = { type: 'failed', message: toMessage(reason), line } as const;
-  if (text.includes('parse error at')) return failure;
+  if (text.includes('parse error at') || misspellsBuiltInObject(text)) return failure;
   // Without a cluster, `lookup` finds nothing.
   const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
   const paths = values.listPathsIn(

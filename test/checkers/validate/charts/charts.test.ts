@@ -37,6 +37,7 @@ describe('a mistake in a chart', () => {
     [pod, 'nindent 4', 'nindent 2', 6, 'unknown-field'],
     [pod, ' | quote', '', 13, 'wrong-type'],
     [pod, '| quote', '| qoute', 13, 'build-failed'],
+    [helpers, '.Release.Name', '.Releas.Name', 2, 'build-failed'],
     [pod, '.Values.image.tag', '.Values.imgae.tag', 10, 'build-failed'],
     [pod, '      env:', '       env:', 11, 'syntax'],
     [helpers, 'tier: front', 'tier: front end', 6, 'invalid-value'],
