@@ -23,9 +23,14 @@ const firstIn = (queue: KeyRange): RangeQuery => ({
 });
 
 /** Yields the first key of the queue, and again after each change of the queue. */
-async function* observe(client: EtcdClient, name: string): AsyncGenerator<EtcdResponse<'range'>> {
+async function* observe(
+  client: EtcdClient,
+  name: string,
+  signal: AbortSignal,
+): AsyncGenerator<EtcdResponse<'range'>> {
   const queue = queueOf(name);
   for (;;) {
+    signal.throwIfAborted();
     const response = await client.call('range', firstIn(queue));
     yield response;
     const startRevision = (response.header?.revision ?? 0) + 1;
@@ -68,7 +73,7 @@ async function whileFirst(
       value: encodeUtf8(value),
       lease,
     });
-    for await (const { kvs = [] } of observe(client.withSignal(sessionSignal), name))
+    for await (const { kvs = [] } of observe(client.withSignal(sessionSignal), name, sessionSignal))
       if (kvs[0]?.lease === lease) break;
     return whenFirst(key, await client.call('range', { key: encodeUtf8(key) }));
   };
@@ -114,7 +119,7 @@ const lock = command({
 
 async function listen(name: string, context: CommandContext): Promise<number> {
   let printed: number | undefined;
-  for await (const response of observe(context.client, name)) {
+  for await (const response of observe(context.client, name, context.signal)) {
     const revision = response.kvs?.[0]?.mod_revision;
     if (revision === undefined || revision === printed) continue;
     printed = revision;
