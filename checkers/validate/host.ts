@@ -5,7 +5,7 @@ import type { KustomizationIndex } from '../repository/kustomize/kustomization-i
 import type { Repository } from '../repository/root.js';
 import { SourceFiles } from '../repository/source-files.js';
 
-/** What a search of a repository has found. An editor keeps it between checks. */
+/** The result of a search of a repository. An editor keeps it between checks. */
 export interface Survey {
   readonly repository: Repository;
   /** The YAML and JSON files, as the search names them. */

@@ -60,7 +60,7 @@ export interface FluxInstallation {
   readonly mergesImages: boolean;
 }
 
-/** What a delivery learns of the cluster that it is meant for. No cluster needs to run. */
+/** The facts about the cluster that a delivery is meant for. No cluster needs to run. */
 export interface DeliveryContext extends RenderContext {
   readonly manifests: KnownManifests;
   readonly flux: FluxInstallation;

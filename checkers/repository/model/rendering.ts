@@ -65,7 +65,7 @@ interface RemoteBases {
 export interface HelmRun {
   /** The chart's directory or archive in the repository. */
   readonly chart: string;
-  /** What Helm gets, which is a copy if dependencies were added or files left out. */
+  /** The path for Helm, which is a copy if dependencies were added or files left out. */
   readonly path: string;
   /** The name of the release, and the flags other than --values. */
   readonly args: readonly string[];

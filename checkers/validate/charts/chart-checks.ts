@@ -55,7 +55,7 @@ interface ChartObject {
   readonly chartCase: ChartCase;
   /** The document in Helm's output. */
   readonly written: SourceField;
-  /** What is applied, which differs if kustomize has changed the object. */
+  /** The applied document, which differs if kustomize has changed the object. */
   readonly document: ParsedDocument;
   /** Returns the edit, or the field of `written`, from which a field of `document` comes. */
   readonly trace?: (path: FieldPath) => Trace;

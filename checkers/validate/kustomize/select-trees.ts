@@ -24,7 +24,7 @@ export interface SelectedTree {
   readonly delivery?: TreeDelivery;
 }
 
-/** What a Flux or Argo CD object has added to a build. */
+/** The additions of a Flux or Argo CD object to a build. */
 export interface TreeDelivery {
   /** Whether `${NAME}` in a built object is certainly sent as it is. */
   readonly isLiteral: boolean;
