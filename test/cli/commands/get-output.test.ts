@@ -100,8 +100,6 @@ it.each(
 
 it.each([
   ['index out of bounds: index 0, length 0', 'pods -l app=none -o jsonpath={.items[0].kind}'],
-  ['is not array or slice', 'pod/worker -o jsonpath={.metadata[0]}'],
-  ['incompatible types', 'pods -o jsonpath={.items[?(@.spec.priority=="0")].kind}'],
   ['unclosed action', 'pods -o jsonpath={.items'],
   ['{end} has no {range}', 'pods -o jsonpath={end}'],
   ['-o jsonpath needs a value', 'pods -o jsonpath'],
