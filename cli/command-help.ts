@@ -66,7 +66,7 @@ export const commandHelp = {
         'frontdesk apply -f manifests/examples/pod.yaml --dry-run=server',
       ],
       [
-        'List the objects of earlier applies that the directory no longer has.',
+        'List the objects of earlier applies that are not in the directory.',
         'frontdesk apply -f manifests/examples --prune --all --dry-run=client',
       ],
     ],

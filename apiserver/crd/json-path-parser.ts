@@ -19,7 +19,7 @@ export interface Slice {
   /** `next` selects the one item at `from`, and `length` the rest of the list. */
   readonly to: number | 'next' | 'length';
   readonly stride: number;
-  /** Whether it is written as `[*]`. */
+  /** True for `[*]`. */
   readonly isWildcard: boolean;
 }
 

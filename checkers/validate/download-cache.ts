@@ -1,5 +1,8 @@
 // Keeps downloaded CRDs and schemas on disk, so that a check is fast and works without a network.
 // An entry is a file that is named after the hash of its URL. An empty entry records a 404.
+//
+// A schema is cached for a day, and a 404 for an hour. After a 404, or a page that is not JSON, the
+// next location is tried. A 429, a 5xx or a lost connection is retried three times.
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir, readFile, rename, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

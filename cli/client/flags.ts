@@ -142,7 +142,7 @@ export const clientFlags = {
   },
   force: switchFlag('Delete and create an object again if the server refuses to update it.'),
   prune: switchFlag(
-    'Delete the objects of earlier applies that the manifests no longer have. Needs -l or --all.',
+    'Delete the objects of earlier applies that are not in the manifests. Needs -l or --all.',
   ),
   'prune-allowlist': {
     value: 'GROUP/VERSION/KIND',

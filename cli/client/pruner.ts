@@ -1,5 +1,5 @@
 // `apply --prune` and `diff --prune`: finds and deletes the objects that an earlier client-side
-// apply created and that the manifests no longer have. The rules are those of kubectl, in
+// apply created and that are not in the manifests. The rules are those of kubectl, in
 // https://kubernetes.io/docs/tasks/manage-kubernetes-objects/declarative-config/#alternative-kubectl-apply-f-directory-prune
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';

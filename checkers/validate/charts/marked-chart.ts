@@ -180,7 +180,7 @@ export function findInsertingAction({ document, index }: OutputLine): TemplateLi
     const actions = Array.from({ length: end - start.line }, (_, offset) =>
       template.at(start.line + offset),
     ).filter((it) => isSameHelper(start, it) && writingAction.test(textOf(it)));
-    // Of several actions, the right one indents by as much as the block that has the line.
+    // Choose the action whose indentation equals that of the line's block.
     const indents = lines
       .slice(above + 1, index + 1)
       .filter((it) => it.trim() !== '')

@@ -1,4 +1,4 @@
-// What the charts and deliveries of one repository add to a run. This file has only the type, so
+// The results of rendering one repository's charts and deliveries. This file has only the type, so
 // that a run without any of them loads no renderer.
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Input } from '../input.js';

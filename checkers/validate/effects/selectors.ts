@@ -46,7 +46,7 @@ export interface SelectorUse extends Selector {
 
 interface TreeObject extends Candidate {
   readonly file: string;
-  /** Whether it is the object of the file, and not the built one. */
+  /** True for the object in the source file, and false for the built object. */
   readonly isWritten: boolean;
 }
 

@@ -1,5 +1,12 @@
 // `frontdesk lsp` beside yaml-language-server. In each round, a new process of each opens a manifest
 // of about 1,000 lines, and each keystroke makes or corrects one mistake in it.
+//
+// A new process of each language server opens a file of 1,000 lines and 51 objects, and each
+// keystroke makes or corrects one mistake and waits for the result. The case reports the mean CPU
+// time of 40 keystrokes after 10 to warm up, and then the RSS. yaml-language-server uses its
+// `kubernetes` setting, and the client supplies strict schemas from frontdesk's OpenAPI document,
+// so nothing is downloaded. frontdesk checks only the document that changed, so a file with one
+// large object costs it more.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';

@@ -231,9 +231,9 @@ describeWithEtcd("the page's etcdctl", () => {
 
   it('runs a command under a lock, and rejects bad arguments as the real one does', async () => {
     await compare([
-      'etcdctl lock door echo inside',
-      'etcdctl lock door false',
-      'etcdctl get door --prefix',
+      'etcdctl lock mutex echo inside',
+      'etcdctl lock mutex false',
+      'etcdctl get mutex --prefix',
       'etcdctl lock',
       'etcdctl elect',
       'etcdctl elect chair',
@@ -243,7 +243,7 @@ describeWithEtcd("the page's etcdctl", () => {
   }, 60_000);
 
   it.each([
-    ['lock door', 'lock door', /^door\/[\da-f]+\r?\n\r?\n/m],
+    ['lock mutex', 'lock mutex', /^mutex\/[\da-f]+\r?\n\r?\n/m],
     ['elect chair anna', 'elect chair bob', /^chair\/[\da-f]+\r?\n(anna|bob)\r?\n/m],
   ])(
     '%s holds until Ctrl-C, and then %s takes over',
