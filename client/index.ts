@@ -34,9 +34,9 @@ export {
   type WatchedKind,
 } from './controller/options.js';
 export { defineController, runController, runControllers } from './controller/run-controllers.js';
+export { keyOf } from '../apiserver/apimachinery/object-key.js';
 export { defineKind, kinds } from './kinds.js';
 export {
-  keyOf,
   startInformer,
   type Informer,
   type InformerEvent,

@@ -1,10 +1,10 @@
 // The disruption controller. It keeps the status of PodDisruptionBudgets, which evictions spend.
+import { keyOf } from '../apiserver/apimachinery/object-key.js';
 import { selectorOf, type ClusterView } from './framework/reconcile/object-cache.js';
 import {
   controllerOf,
   isPodReady,
   isTerminating,
-  keyOf,
   withCondition,
   type Objects,
   type Pod,

@@ -1,9 +1,10 @@
 // Keeps the `Unused` condition of each bound PersistentVolumeClaim (KEP-5541). Its transition time
 // says since when no Pod has needed the claim. It is a part of the PVC protection controller.
+import { keyFor } from '../apiserver/apimachinery/object-key.js';
 import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
 import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { keyFor, withCondition, type Objects } from '../apiserver/kinds/objects.js';
+import { withCondition, type Objects } from '../apiserver/kinds/objects.js';
 import type { InformerEvent } from '../apiserver/storage/informer.js';
 import type { Identity } from './framework/reconcile/reconciler.js';
 import { startReconciler, type Listers } from './framework/reconcile/start-reconciler.js';

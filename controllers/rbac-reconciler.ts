@@ -1,5 +1,6 @@
 // Restores missing rules and subjects of the default RBAC roles and bindings at each start, unless
 // their autoupdate annotation is false. Added rules and subjects are kept.
+import { keyFor } from '../apiserver/apimachinery/object-key.js';
 import { missingRules } from '../apiserver/auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../apiserver/auth/authorization/rbac/policy-rule.js';
 import { rbacAutoUpdateAnnotation, defaultRbac } from '../apiserver/bootstrap/default-rbac.js';
@@ -21,7 +22,6 @@ import {
 } from '../apiserver/bootstrap/simulated-kubelet-binding.js';
 import { anyVersion } from './framework/controller-api.js';
 import { resourceFor } from './framework/listed-kinds.js';
-import { keyFor } from '../apiserver/kinds/objects.js';
 
 /**
  * Runs in the background. Startup need not wait, because an unmodified cluster has all defaults.

@@ -1,11 +1,11 @@
 // Removes Pods from Nodes that cannot run them, which are Nodes with a NoExecute taint and deleted
 // Nodes, and ends the terminating Pods that no kubelet will end.
+import { keyOf } from '../apiserver/apimachinery/object-key.js';
 import { tolerates } from '../controllers/framework/reconcile/node-matching.js';
 import {
   findCondition,
   isPodFinished,
   isTerminating,
-  keyOf,
   withCondition,
   type Node,
   type Pod,

@@ -29,8 +29,8 @@ export function valueAt(parent: Json | undefined, path: readonly string[]): Json
 const read = (parent: Parent, key: string, path: readonly string[]): Json | undefined =>
   path.length === 0 ? parent?.[key] : valueAt(parent?.[key], path);
 
-export const getString = (parent: Parent, key: string, ...path: Path): string =>
-  stringOrEmpty(read(parent, key, path));
+export const getString = (parent: Json | undefined, key: string, ...path: Path): string =>
+  isJsonObject(parent) ? stringOrEmpty(read(parent, key, path)) : '';
 
 export function getOptionalString(parent: Parent, key: string, ...path: Path): string | undefined {
   const value = read(parent, key, path);

@@ -41,7 +41,7 @@ export async function seed(deps: ApiDeps, objects: readonly KubeObject[]): Promi
 /** Like `seed`, but reads first, so that nothing is written to the log if the objects exist. */
 export async function seedMissing(deps: ApiDeps, objects: readonly KubeObject[]): Promise<void> {
   const lookups = objects.map(async (object) => {
-    const key = keyOf(deps, object);
+    const key = storageKeyOf(deps, object);
     if (key === undefined) return [];
     const { kvs } = await mapStoreErrors(deps.store.range({ key, keysOnly: true }));
     return kvs.length === 0 ? [object] : [];
@@ -50,7 +50,10 @@ export async function seedMissing(deps: ApiDeps, objects: readonly KubeObject[])
   if (missing.length > 0) await seed(deps, missing);
 }
 
-function keyOf(deps: ApiDeps, { apiVersion, kind, metadata }: KubeObject): Uint8Array | undefined {
+function storageKeyOf(
+  deps: ApiDeps,
+  { apiVersion, kind, metadata }: KubeObject,
+): Uint8Array | undefined {
   const { group, version } = parseApiVersion(apiVersion);
   const resource = deps.resources.findKind(group, version, kind);
   const { namespace, name = '' } = metadata;

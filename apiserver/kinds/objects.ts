@@ -90,12 +90,6 @@ export const apiVersions: Readonly<Record<Kind, string>> = {
 
 export const isKind = (kind: string): kind is Kind => Object.hasOwn(apiVersions, kind);
 
-/** Returns `namespace/name`, or `name` for a cluster-scoped object. */
-export const keyFor = (namespace: string | undefined, name: string): string =>
-  namespace === undefined || namespace === '' ? name : `${namespace}/${name}`;
-
-export const keyOf = ({ metadata }: Observed): string => keyFor(metadata.namespace, metadata.name);
-
 export const controllerOf = ({ metadata }: Observed): OwnerReference | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true);
 

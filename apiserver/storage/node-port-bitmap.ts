@@ -22,11 +22,11 @@ interface Bitmap {
   readonly bits: bigint;
 }
 
-const keyOf = (root: string): string => `${root}/ranges/servicenodeports`;
+const bitmapKeyOf = (root: string): string => `${root}/ranges/servicenodeports`;
 
 /** Returns undefined if the bitmap is missing or malformed. */
 async function readBitmap(store: KeyValueStore, root: string): Promise<Bitmap | undefined> {
-  const [kv] = (await mapStoreErrors(store.range({ key: encodeKey(keyOf(root)) }))).kvs;
+  const [kv] = (await mapStoreErrors(store.range({ key: encodeKey(bitmapKeyOf(root)) }))).kvs;
   if (kv === undefined) return undefined;
   try {
     // Safe because any other shape throws below or fails the pattern.
@@ -85,7 +85,7 @@ async function updateBitmap(
   const { revision, first, last } = bitmap;
   const bitOf = (port: number): bigint =>
     port < first || port > last ? 0n : 1n << BigInt(port - first);
-  const key = keyOf(root);
+  const key = bitmapKeyOf(root);
   let { bits } = bitmap;
   for (const port of removed) bits &= ~bitOf(port);
   for (const port of added) {

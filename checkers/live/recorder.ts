@@ -78,7 +78,7 @@ interface MutableRecord extends ObjectRecord {
 type WriteListener = (record: ObjectRecord, write: ObjectWrite) => void;
 
 /** Returns a key such as `apps/Deployment/shop/web`. The namespace and the name are optional. */
-const keyOf = ({ group, kind }: GroupKind, ...rest: string[]): string =>
+const objectPathOf = ({ group, kind }: GroupKind, ...rest: string[]): string =>
   [group, kind, ...rest].join('/');
 
 export class ClusterRecorder {
@@ -122,12 +122,16 @@ export class ClusterRecorder {
 
   /** Returns the records of a kind in one namespace, or in all of them. */
   list(kind: GroupKind, namespace?: string): readonly ObjectRecord[] {
-    return this.#index.get(namespace === undefined ? keyOf(kind) : keyOf(kind, namespace)) ?? [];
+    return (
+      this.#index.get(
+        namespace === undefined ? objectPathOf(kind) : objectPathOf(kind, namespace),
+      ) ?? []
+    );
   }
 
   /** Returns one record for each time that an object with this name was created. */
   named(kind: GroupKind, namespace: string | undefined, name: string): readonly ObjectRecord[] {
-    return this.#index.get(keyOf(kind, namespace ?? '', name)) ?? [];
+    return this.#index.get(objectPathOf(kind, namespace ?? '', name)) ?? [];
   }
 
   /** Calls `listener` after each write has been recorded, which is before its response is sent. */
@@ -143,7 +147,7 @@ export class ClusterRecorder {
     for (const { apiVersion, kind } of kinds) {
       const groupKind = groupKindOf({ apiVersion, kind });
       // This is copied first, so that an object created during the list is not marked as gone.
-      const earlierRecords = [...(this.#index.get(keyOf(groupKind)) ?? [])];
+      const earlierRecords = [...(this.#index.get(objectPathOf(groupKind)) ?? [])];
       let items: readonly RecordedObject[] = [];
       try {
         ({ items } = await client.list<RecordedObject>({ apiVersion, kind }));
@@ -205,7 +209,10 @@ export class ClusterRecorder {
     // `refresh` lists the storage version, which works even while a conversion webhook is down.
     const { group, version } = resource.converter?.stored ?? resource;
     const { kind } = resource;
-    this.#writtenKinds.set(keyOf(resource), { apiVersion: apiVersionOf(group, version), kind });
+    this.#writtenKinds.set(objectPathOf(resource), {
+      apiVersion: apiVersionOf(group, version),
+      kind,
+    });
     const objects = objectsOf(reply).filter((object) => object.kind === kind);
     if (objects.length === 0) this.#recordWriteByName(request);
     for (const object of objects) {
@@ -221,7 +228,7 @@ export class ClusterRecorder {
     const { resource, subresource = '', namespace = '', name } = request;
     const affectsObject = isDeletion(request) || indirectSubresources.includes(subresource);
     if (name === undefined || !affectsObject) return;
-    const record = this.#index.get(keyOf(resource, namespace, name))?.at(-1);
+    const record = this.#index.get(objectPathOf(resource, namespace, name))?.at(-1);
     if (record === undefined) return;
     const effect = isDeletion(request) ? 'deleted' : 'indirect';
     this.#addWrite(record, { request, effect, object: record.latest });
@@ -243,9 +250,9 @@ export class ClusterRecorder {
     }
     const record: MutableRecord = { group, kind, uid, writes: [], latest: object, isGone: false };
     this.#byUid.set(uid, record);
-    append(this.#index, keyOf(record), record);
-    append(this.#index, keyOf(record, namespace), record);
-    append(this.#index, keyOf(record, namespace, name), record);
+    append(this.#index, objectPathOf(record), record);
+    append(this.#index, objectPathOf(record, namespace), record);
+    append(this.#index, objectPathOf(record, namespace, name), record);
     return record;
   }
 }

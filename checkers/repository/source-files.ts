@@ -4,11 +4,8 @@ import {
   parseDocuments,
   type ParsedDocument,
 } from '../../apiserver/apimachinery/document-stream.js';
-import {
-  isJsonObject,
-  stringOrEmpty,
-  type Json,
-} from '../../apiserver/apimachinery/kube-object.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { maxDocumentLength } from '../../client/diagnostics/check-file.js';
@@ -44,11 +41,7 @@ export function membersOf(field: SourceField): SourceField[] {
 export const listDescendants = (field: SourceField): SourceField[] =>
   membersOf(field).flatMap((member) => [member, ...listDescendants(member)]);
 
-/** Returns the string at the keys of any value, or an empty one. */
-export const stringAt = (value: Json | undefined, ...keys: FieldPath): string =>
-  stringOrEmpty(memberAt(value, keys));
-
-export const keyOf = ({ path }: SourceField): string => String(path.at(-1));
+export const fieldNameOf = ({ path }: SourceField): string => String(path.at(-1));
 
 /**
  * Returns the fields at a path such as `patches.path`, in any case. A list on the way or at the end
@@ -59,7 +52,7 @@ export function selectFields(parent: SourceField, path: string): SourceField[] {
   for (const key of foldKey(path).split('.'))
     fields = fields
       .flatMap(membersOf)
-      .filter((member) => foldKey(keyOf(member)) === key && member.value !== null)
+      .filter((member) => foldKey(fieldNameOf(member)) === key && member.value !== null)
       .flatMap((member) => (Array.isArray(member.value) ? membersOf(member) : member));
   return fields;
 }
@@ -127,6 +120,6 @@ export const readText = (file: string): string =>
 
 function flattenList(field: SourceField): SourceField[] {
   const items = fieldAt(field, 'items');
-  const isList = stringAt(field.value, 'kind').endsWith('List') && Array.isArray(items.value);
+  const isList = getString(field.value, 'kind').endsWith('List') && Array.isArray(items.value);
   return isList ? membersOf(items).flatMap(flattenList) : [field];
 }

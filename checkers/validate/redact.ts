@@ -7,10 +7,10 @@ import {
 } from '../../apiserver/apimachinery/kube-object.js';
 import type { FieldPath } from '../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
-import { findPaths } from '../../client/diagnostics/problem.js';
+import { findPaths, memberAt } from '../../client/diagnostics/problem.js';
 import { foldName } from '../../client/diagnostics/wording.js';
 import { Redactor } from '../../console/report/redactor.js';
-import { listDescendants, parseFields, stringAt } from '../repository/source-files.js';
+import { listDescendants, parseFields } from '../repository/source-files.js';
 
 /** A shorter value would be a part of many ordinary words. */
 const minSecretLength = 6;
@@ -23,7 +23,7 @@ export function credentialsOf(values: Json[]): JsonObject {
   const isCredential = (value: Json | undefined, path: FieldPath): boolean =>
     typeof value === 'string' && isCredentialKey(String(path.at(-1)));
   const entries = findPaths(values, [], isCredential).map(
-    (path) => [path.join('.'), stringAt(values, ...path)] as const,
+    (path) => [path.join('.'), stringOrEmpty(memberAt(values, path))] as const,
   );
   return { metadata: { name: 'values' }, stringData: Object.fromEntries(entries) };
 }

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
-import { type KindName } from '../../client/diagnostics/kind-catalog.js';
+import type { KindName } from '../../client/diagnostics/kind-catalog.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { inParallel } from '../../runtime/in-parallel.js';
@@ -38,7 +38,7 @@ import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
 /** The event loop runs after this many files, so that a signal can abort the check. */
 const filesPerStep = 200;
 
-export const keyOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
+export const qualifiedKindOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
 
 export interface LoadResult extends LoadProblems {
   /** Why a schema may be missing only for now. Then `ignoreMissingSchemas` does not hide its kind. */
@@ -182,7 +182,9 @@ async function checkInputs(
 ): Promise<Checked> {
   const runOptions: RunOptions = {
     skipsKind: (name) =>
-      skip.some((it) => it === name.kind.toLowerCase() || it === keyOf(name).toLowerCase()),
+      skip.some(
+        (it) => it === name.kind.toLowerCase() || it === qualifiedKindOf(name).toLowerCase(),
+      ),
   };
   const results = new Map<Input, FileResult>();
   const errors: string[] = [];
@@ -201,7 +203,9 @@ async function checkInputs(
 
   await check(inputs.all);
   const unknown = new Map(
-    [...results.values()].flatMap((it) => it.unknownKinds).map((name) => [keyOf(name), name]),
+    [...results.values()]
+      .flatMap((it) => it.unknownKinds)
+      .map((name) => [qualifiedKindOf(name), name]),
   );
   const problems = await loadSchemas([...unknown.values()]);
   errors.push(...problems.errors);
@@ -288,8 +292,8 @@ function dropRepeatedSchemaWarnings(
   const reported = new Set<string>();
   return diagnostics.filter(({ code, object, hint }) => {
     if (code !== 'missing-schema' || object === undefined) return true;
-    const isFirst = !reported.has(keyOf(object));
-    reported.add(keyOf(object));
+    const isFirst = !reported.has(qualifiedKindOf(object));
+    reported.add(qualifiedKindOf(object));
     // A hint names a known kind that is spelled almost the same, or a source that is unavailable.
     return isFirst && (!ignoreMissingSchemas || hint !== undefined);
   });

@@ -93,7 +93,7 @@ export function listDiagnostics(results: Results, { selectedNames }: Inputs): Di
   const counts = new Map<Input, Map<string, number>>();
   // Two rules may fail at one place, so the second mistake of an input joins only another second.
   const identify = ({ diagnostic, input }: Found): string => {
-    const key = keyOf(diagnostic);
+    const key = deduplicationKeyOf(diagnostic);
     const countsOfInput = counts.get(input) ?? new Map<string, number>();
     const count = (countsOfInput.get(key) ?? 0) + 1;
     counts.set(input, countsOfInput.set(key, count));
@@ -120,7 +120,7 @@ export function listDiagnostics(results: Results, { selectedNames }: Inputs): Di
 }
 
 /** The message cannot be the key, because each overlay may give the object another name. */
-function keyOf({ file, range, severity, code, field, message }: Diagnostic): string {
+function deduplicationKeyOf({ file, range, severity, code, field, message }: Diagnostic): string {
   // One warning is enough for all the roots that lack a program. An obstacle is at its own field.
   if (code === 'not-built' && !field) return message;
   if (range === undefined) return [file, code, field, message].join('\n');

@@ -74,7 +74,9 @@ export class Pruner {
     const { selector: labelSelector } = this.#flags;
     // The name also identifies an object that a dry run did not send. The UID also identifies one
     // that two groups serve, such as an Event.
-    const keptNames = new Set(applied.map(({ after, namespace }) => keyOf(after, namespace)));
+    const keptNames = new Set(
+      applied.map(({ after, namespace }) => objectPathOf(after, namespace)),
+    );
     const seenUids = new Set(applied.map(({ after }) => after.metadata.uid));
     const candidates: PruneCandidate[] = [];
     for (const [resource, namespace] of this.#collections(applied)) {
@@ -83,7 +85,7 @@ export class Pruner {
       for (const object of (await readList(this.#client, path, query)).items) {
         const { uid, annotations } = object.metadata;
         if (annotations?.[lastAppliedAnnotation] === undefined || seenUids.has(uid)) continue;
-        if (keptNames.has(keyOf(object, namespace))) continue;
+        if (keptNames.has(objectPathOf(object, namespace))) continue;
         seenUids.add(uid);
         candidates.push({ resource, object });
       }
@@ -115,7 +117,7 @@ export class Pruner {
   }
 }
 
-const keyOf = ({ apiVersion, kind, metadata }: KubeObject, namespace = ''): string =>
+const objectPathOf = ({ apiVersion, kind, metadata }: KubeObject, namespace = ''): string =>
   [parseApiVersion(apiVersion).group, kind, namespace, metadata.name].join('/');
 
 async function resolveEntry(mapper: RestMapper, entry: string): Promise<ServedResource> {

@@ -89,14 +89,14 @@ export function groupFindings(findings: readonly Finding[]): FindingGroup[] {
 }
 
 export function findingLines({ first, otherRuns }: FindingGroup, limits = textLimits): string[] {
-  const shorten = (lines: readonly string[]): readonly string[] =>
+  const condense = (lines: readonly string[]): readonly string[] =>
     limits.groupsRepeats ? groupRepeats(lines) : lines;
   return [
     `FINDING: ${first.summary}`,
     ...withLabel('Fault', [first.fault, ...(first.faultDetails ?? [])]),
     ...withLabel('Difference', truncateLines(first.differences, limits.maxItems)),
-    ...withLabel('Requests', shorten(first.requests)),
-    ...withLabel('Log', excerptLog(shorten(first.log), limits.maxLogLines)),
+    ...withLabel('Requests', condense(first.requests)),
+    ...withLabel('Log', excerptLog(condense(first.log), limits.maxLogLines)),
     ...withLabel('Pods', first.podLog ?? []),
     ...withLabel('Hint', first.hint === undefined ? [] : [first.hint]),
     ...withLabel('Replay', [first.replay]),

@@ -4,9 +4,9 @@
 import { append } from '../../checkers/append.js';
 import { describeObject, type Severity } from '../../checkers/report.js';
 import type { SkippedProject } from '../../checkers/try/cases/types.js';
-import { shorten } from '../../checkers/try/rules/shared/shorten.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
+import { shorten } from '../../runtime/shorten.js';
 import type { Annotation } from '../output/annotation.js';
 import { listDiagnostics, type NamedReport } from './diagnostics.js';
 import { hasCheckedNothing } from './report.js';

@@ -1,11 +1,11 @@
 // The `cache` of one controller: its indexes, and the reads across the informers of a kind.
 import type { ObjectRef, Selectors } from '../../apiserver/apimachinery/local-client-types.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { assertKindRef, nameOf } from '../../apiserver/object-client/target.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { formatOptionValue, strings } from '../../runtime/option-validation.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { inContext } from '../list-watch/errors.js';
-import { keyOf } from '../list-watch/informer.js';
 import { createMatcher, hasSameSelectors, isNarrower } from './cache-selectors.js';
 import { ObjectIndex } from './object-index.js';
 import { checkNotAsync, type ControllerDefinition } from './options.js';

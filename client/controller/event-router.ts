@@ -1,10 +1,10 @@
 // Decides which objects a change reconciles, as controller-runtime's For, Owns and Watches do.
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { formatOptionValue } from '../../runtime/option-validation.js';
 import { forEachInSlices } from '../../runtime/scheduler/time-slice.js';
 import { inContext } from '../list-watch/errors.js';
-import { keyOf } from '../list-watch/informer.js';
 import type { Named } from '../typed-client.js';
 import type { ControllerCache } from './controller-cache.js';
 import {

@@ -26,7 +26,7 @@ import {
 } from './problem.js';
 import { selectRootCauses, type Completeness } from './root-causes.js';
 import { resolvePath, toViolation } from './violation.js';
-import { shorten, type Subject } from './wording.js';
+import { abbreviate, type Subject } from './wording.js';
 import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.js';
 
 export interface ObjectContext {
@@ -165,7 +165,7 @@ const explainWarnings = (
     const path = resolvePath(field, object);
     const value = memberAt(object, path);
     if (hasPlaceholder(text) || hasPlaceholder(value)) return [];
-    const message = subject.field(path) + shorten(rest, 400);
+    const message = subject.field(path) + abbreviate(rest, 400);
     return [
       {
         code: 'server-warning',

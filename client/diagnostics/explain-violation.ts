@@ -5,10 +5,10 @@ import { stringOrEmpty, type Json } from '../../apiserver/apimachinery/kube-obje
 import { memberAt, parentOf, setTo, type Change, type FieldPath, type Problem } from './problem.js';
 import { findUnmatchedLabel, findVolumesOf, type Violation } from './violation.js';
 import {
+  abbreviate,
   findMisspelled,
   listWords,
   quote,
-  shorten,
   templateHint,
   type Subject,
 } from './wording.js';
@@ -21,7 +21,7 @@ function describe({ error, isAtKey }: Violation, field: string, verdict: string)
   // The predicate of a format would only repeat that this is a name or a key.
   if (isAtKey && error.predicate !== undefined) return `${field} is not valid`;
   const [firstLine = ''] = (error.predicate ?? error.detail).split('\n', 1);
-  const words = shorten(firstLine, maxDetailLength);
+  const words = abbreviate(firstLine, maxDetailLength);
   // Most of upstream's details are predicates too.
   const isPredicate =
     error.predicate !== undefined || /^(?:must|may|cannot|can only|should) /.test(words);
@@ -42,7 +42,7 @@ export function explainViolation(violation: Violation, object: Json, subject: Su
     ...adviseValue(violation, subject),
   };
   if (error.celRule !== undefined) {
-    const detail = shorten(error.detail.split('\n', 1).join(), maxDetailLength);
+    const detail = abbreviate(error.detail.split('\n', 1).join(), maxDetailLength);
     const message = `${field} breaks a rule of its CRD${detail && `: ${detail}`}`;
     return { code: 'cel-rule', path, message };
   }

@@ -6,7 +6,7 @@ import { columnAt, LineCounter } from '../../apiserver/apimachinery/yaml/syntax-
 import type { Diagnostic, Fix } from './diagnostic.js';
 import type { FileResult } from './file-result.js';
 import { isError, parentOf, type Change, type FieldPath } from './problem.js';
-import { shorten } from './wording.js';
+import { abbreviate } from './wording.js';
 
 /** Replaces a span of the document's text. */
 interface Splice extends Span {
@@ -109,7 +109,7 @@ export function fixField(
   if (depth < path.length) {
     if (change.type !== 'set') return undefined;
     const entry = `${String(path.at(-1))}: ${formatScalar(change.value, '', source)}`;
-    return fix(`Add ${shorten(entry)}`, insertEntry(text, map, parentOf(path), [entry]));
+    return fix(`Add ${abbreviate(entry)}`, insertEntry(text, map, parentOf(path), [entry]));
   }
   const span = change.type === 'rename' || change.type === 'separate' ? node.key : node.value;
   const old = span === undefined ? '' : text.slice(span.start, span.end);
@@ -118,11 +118,11 @@ export function fixField(
   switch (change.type) {
     case 'set': {
       const written = formatScalar(change.value, old, source);
-      return fix(`Change to ${shorten(written)}`, isScalar ? replace(written) : undefined);
+      return fix(`Change to ${abbreviate(written)}`, isScalar ? replace(written) : undefined);
     }
     case 'rename':
       return fix(
-        `Rename to ${shorten(change.key)}`,
+        `Rename to ${abbreviate(change.key)}`,
         replace(formatScalar(change.key, old, source)),
       );
     case 'separate':
@@ -143,7 +143,7 @@ export function fixField(
 }
 
 const describePlace = (to: FieldPath): string =>
-  shorten(
+  abbreviate(
     String(
       to.findLast((key, index) => index < to.length - 1 && typeof key === 'string') ??
         'the top level',

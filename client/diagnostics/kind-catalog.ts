@@ -40,7 +40,7 @@ interface CrdCopies {
   served: CrdCopy;
 }
 
-const keyOf = (group: string, kind: string): string => `${group} ${kind}`;
+const groupKindKeyOf = (group: string, kind: string): string => `${group} ${kind}`;
 
 function withHighest<T>(items: readonly T[], scoreOf: (item: T) => number): T[] {
   const highest = Math.max(...items.map(scoreOf));
@@ -73,7 +73,10 @@ export class KindCatalog extends OfflineValidator {
     crd: KubeObject,
     { isListed = false, writtenIn = file }: CrdOrigin = {},
   ): void {
-    const key = keyOf(getString(crd, 'spec', 'group'), getString(crd, 'spec', 'names', 'kind'));
+    const key = groupKindKeyOf(
+      getString(crd, 'spec', 'group'),
+      getString(crd, 'spec', 'names', 'kind'),
+    );
     const copy = {
       file,
       writtenIn,
@@ -129,7 +132,7 @@ export class KindCatalog extends OfflineValidator {
   }
 
   #copiesOf({ apiVersion, kind }: KindName): CrdCopies | undefined {
-    return this.#crds.get(keyOf(parseApiVersion(apiVersion).group, kind));
+    return this.#crds.get(groupKindKeyOf(parseApiVersion(apiVersion).group, kind));
   }
 
   #serve(copies: CrdCopies, copy = copies.served): void {

@@ -6,7 +6,7 @@ import type { KindCatalog, KindName } from './kind-catalog.js';
 import type { Problem } from './problem.js';
 import type { Completeness } from './root-causes.js';
 import { classifyKind } from './unknown-kind.js';
-import { quote, shorten } from './wording.js';
+import { abbreviate, quote } from './wording.js';
 
 export type ResolvedKind =
   | { readonly type: 'known'; readonly resource: Resource }
@@ -62,7 +62,7 @@ export function resolveKind(
       const problem = asWarning({
         code: 'missing-schema',
         path: ['kind'],
-        message: `no schema for ${shorten(kind)} in ${shorten(apiVersion)}, so only its metadata is checked`,
+        message: `no schema for ${abbreviate(kind)} in ${abbreviate(apiVersion)}, so only its metadata is checked`,
         hint: unknown.similarKind && `did you mean ${quote(unknown.similarKind)}?`,
       });
       return { type: 'no-schema', resource: catalog.schemaless, problem };

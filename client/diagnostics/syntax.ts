@@ -12,7 +12,7 @@ import type { Diagnostic, DiagnosticRange } from './diagnostic.js';
 import { addsNoText, replaceLines } from './fixes.js';
 import type { Locator } from './locator.js';
 import { guessRepairs, type Repair } from './syntax-repairs.js';
-import { shorten } from './wording.js';
+import { abbreviate } from './wording.js';
 
 const maxRepairs = 10;
 /** The guesses for one error parse no more characters than this in total. */
@@ -176,7 +176,7 @@ function describeError(
   // Some reasons quote the text.
   const reason = locator.holdsSecret
     ? error.reason.replace(/["'\\].{2,}|(?<=: )\S+$/s, '...')
-    : shorten(error.reason, 200);
+    : abbreviate(error.reason, 200);
   return locator.atRange(range, {
     code: 'syntax',
     message: reason,

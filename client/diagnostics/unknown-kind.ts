@@ -6,7 +6,7 @@ import { findKindFeature } from '../../apiserver/releases/release.js';
 import { remedy } from '../../apiserver/rest/release-rules.js';
 import type { KindCatalog } from './kind-catalog.js';
 import { setTo, type Problem } from './problem.js';
-import { findMisspelled, quote, shorten } from './wording.js';
+import { abbreviate, findMisspelled, quote } from './wording.js';
 
 export type UnknownKind =
   /** `intended` is set if the rest of the object can be checked as that resource. */
@@ -30,7 +30,7 @@ const configurationGroup =
 const versionOf = ({ group, version }: Resource): string => apiVersionOf(group, version);
 
 const describeUnserved = (apiVersion: string, kind: string, { release }: KindCatalog): string =>
-  `Kubernetes ${release.name} does not serve ${shorten(kind)} in ${shorten(apiVersion)}`;
+  `Kubernetes ${release.name} does not serve ${abbreviate(kind)} in ${abbreviate(apiVersion)}`;
 
 const mistake = (
   field: string,
@@ -100,7 +100,7 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
   if (sameKind !== undefined) {
     const message =
       sameKind.isCustom === true
-        ? `the CRD of ${kind} does not serve ${shorten(apiVersion)}`
+        ? `the CRD of ${kind} does not serve ${abbreviate(apiVersion)}`
         : unserved;
     // The fields of an alpha or beta version may have been different.
     const hasSameFields = !/alpha|beta/.test(version) && !inGroup.includes(sameKind);

@@ -6,6 +6,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
+import { shorten } from '../../runtime/shorten.js';
 import { closestTo } from '../../runtime/suggest.js';
 import type { FieldPath } from './problem.js';
 import { isPublicField, maskMalformedKey } from './secrets.js';
@@ -13,11 +14,11 @@ import { isPublicField, maskMalformedKey } from './secrets.js';
 const maxQuotedLength = 70;
 const maxListed = 12;
 
-export const shorten = (text: string, maxLength = maxQuotedLength): string =>
-  text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
+export const abbreviate = (text: string, maxLength = maxQuotedLength): string =>
+  shorten(text, maxLength, '...');
 
 export const quote = (value: Json): string =>
-  typeof value === 'string' ? JSON.stringify(shorten(value)) : shorten(stringifyJson(value));
+  typeof value === 'string' ? JSON.stringify(abbreviate(value)) : abbreviate(stringifyJson(value));
 
 /** Returns `a, b or c`. */
 export function listWords(words: readonly string[], conjunction: 'and' | 'or'): string {
@@ -80,7 +81,7 @@ export class Subject {
     const name =
       getString(this.object, 'metadata', 'name') ||
       getString(this.object, 'metadata', 'generateName');
-    return shorten(name === '' ? `the ${kind}` : `${kind} ${name}`, 2 * maxQuotedLength);
+    return abbreviate(name === '' ? `the ${kind}` : `${kind} ${name}`, 2 * maxQuotedLength);
   }
 
   /** Whether a message may repeat the value of the field. */
@@ -89,7 +90,7 @@ export class Subject {
   }
 
   key(key: string): string {
-    return shorten(this.#document.holdsSecret ? maskMalformedKey(key) : key);
+    return abbreviate(this.#document.holdsSecret ? maskMalformedKey(key) : key);
   }
 
   /** Returns the end of a path, which is enough beside a position: `env[1].value`. */

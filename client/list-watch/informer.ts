@@ -5,6 +5,7 @@ import type {
   Stored,
   UntypedObject,
 } from '../../apiserver/apimachinery/local-client-types.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { assertKindRef } from '../../apiserver/object-client/target.js';
 import { forwardAbort } from '../../runtime/any-signal.js';
 import { UsageError } from '../../runtime/flag-parser.js';
@@ -135,14 +136,6 @@ export async function startInformer<T>(
     watch: (watchOptions) => client.watch<T>(kind, watchOptions),
   });
   return informer;
-}
-
-/** Returns `namespace/name`, or the name of a cluster-scoped object. */
-export function keyOf(object: {
-  readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
-}): string {
-  const { namespace, name } = object.metadata;
-  return namespace ? `${namespace}/${name}` : name;
 }
 
 class CachingInformer<T> implements Informer<T> {

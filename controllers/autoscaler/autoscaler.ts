@@ -1,6 +1,7 @@
 // The HorizontalPodAutoscaler controller. Simulated use changes only when a Pod does, so it reacts
 // to watches and needs no sync period.
 import { getObject, semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
 import {
   compileSelector,
   selectorOf,
@@ -8,8 +9,6 @@ import {
   type Index,
 } from '../framework/reconcile/object-cache.js';
 import {
-  keyFor,
-  keyOf,
   withCondition,
   findCondition,
   type Objects,

@@ -1,10 +1,10 @@
 // Finds the Pods behind a Service, for the Endpoints and EndpointSlice controllers.
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { selectorOf, type ClusterView } from '../framework/reconcile/object-cache.js';
 import {
   isPodFinished,
   isPodReady,
   isTerminating,
-  keyOf,
   type Objects,
   type Pod,
 } from '../../apiserver/kinds/objects.js';

@@ -1,11 +1,11 @@
 // The EndpointSlice controller. An endpoint stays in its slice, so one change rewrites one slice.
 import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import type { ClusterView } from '../framework/reconcile/object-cache.js';
 import {
   controllerReference,
   isPodReady,
   isTerminating,
-  keyOf,
   type Objects,
 } from '../../apiserver/kinds/objects.js';
 import {

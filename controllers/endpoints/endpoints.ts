@@ -1,7 +1,8 @@
 // The Endpoints controller. It lists the Pods of each Service that has a selector.
 import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import type { ClusterView } from '../framework/reconcile/object-cache.js';
-import { isTerminating, keyOf } from '../../apiserver/kinds/objects.js';
+import { isTerminating } from '../../apiserver/kinds/objects.js';
 import {
   reconcilerFor,
   warningEvent,

@@ -8,6 +8,7 @@ import {
   type QualifiedResource,
 } from '../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { keyFor } from '../../apiserver/apimachinery/object-key.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import { mapStoreErrors } from '../../apiserver/storage/store-errors.js';
@@ -19,7 +20,6 @@ import { objectRef, type ObjectRef } from './client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ControllerApi } from './controller-api.js';
-import { keyFor } from '../../apiserver/kinds/objects.js';
 
 export interface RemainingObject {
   readonly resource: QualifiedResource;

@@ -8,6 +8,7 @@ import type {
   OwnerReference,
 } from '../../apiserver/apimachinery/kube-object.js';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import { keyFor } from '../../apiserver/apimachinery/object-key.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { InformerEvent } from '../../apiserver/storage/informer.js';
@@ -36,7 +37,6 @@ import { inParallel, defaultConcurrency } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { copyString } from '../../apiserver/apimachinery/json/util.js';
 import type { ControllerApi } from '../framework/controller-api.js';
-import { keyFor } from '../../apiserver/kinds/objects.js';
 
 const controllerName = 'generic-garbage-collector';
 

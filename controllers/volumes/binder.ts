@@ -1,11 +1,12 @@
 // The PersistentVolume binder. It writes a volume's `claimRef` before the claim's `volumeName`, so
 // the volume's resourceVersion decides between claims that compete for it.
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import {
   defaultStorageClassAnnotations,
   findDefaultClass,
 } from '../../apiserver/kinds/default-class.js';
 import type { ClusterView, Index } from '../framework/reconcile/object-cache.js';
-import { isTerminating, keyOf } from '../../apiserver/kinds/objects.js';
+import { isTerminating } from '../../apiserver/kinds/objects.js';
 import {
   normalEvent,
   reconcilerFor,

@@ -1,9 +1,9 @@
 // Creates the PersistentVolumeClaims of a Pod's generic ephemeral volumes.
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import {
   controllerOf,
   controllerReference,
   isTerminating,
-  keyOf,
   type Pod,
 } from '../../apiserver/kinds/objects.js';
 import { reconcilerFor, warningEvent } from '../framework/reconcile/reconciler.js';

@@ -1,4 +1,5 @@
 // Matches PersistentVolumeClaims with PersistentVolumes, for the binder and the scheduler.
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
 import {
   compareQuantities,
   parseQuantity,
@@ -10,7 +11,7 @@ import {
   type ClusterView,
   type Index,
 } from '../framework/reconcile/object-cache.js';
-import { isTerminating, keyFor, keyOf, type Objects } from '../../apiserver/kinds/objects.js';
+import { isTerminating, type Objects } from '../../apiserver/kinds/objects.js';
 
 export type Claim = Objects['PersistentVolumeClaim'];
 export type Volume = Objects['PersistentVolume'];

@@ -32,7 +32,7 @@ const freeHandshakeBytes = 2 * 1024;
 
 type Client = Pick<Socket, 'remoteAddress' | 'remotePort'>;
 
-const keyOf = ({ remoteAddress = '', remotePort = 0 }: Client): string =>
+const remoteEndpointOf = ({ remoteAddress = '', remotePort = 0 }: Client): string =>
   `${remoteAddress} ${remotePort}`;
 
 interface ActiveHandshake {
@@ -100,7 +100,7 @@ export class HandshakeLimiter {
     const network = networkOf(remoteAddress);
     const state = this.#networks.get(network) ?? { handshakes: new Map(), blockedUntilMs: 0 };
     this.#networks.set(network, state);
-    state.handshakes.set(keyOf(client), { socket, sinceMs: this.#clock.monotonic() });
+    state.handshakes.set(remoteEndpointOf(client), { socket, sinceMs: this.#clock.monotonic() });
     if (this.#chargedMs.has(socket)) return;
     this.#chargedMs.set(socket, 0);
     socket.once('close', () => {
@@ -115,9 +115,9 @@ export class HandshakeLimiter {
   #release(client: Client, certificates?: () => number): void {
     const network = networkOf(client.remoteAddress);
     const state = this.#networks.get(network);
-    const handshake = state?.handshakes.get(keyOf(client));
+    const handshake = state?.handshakes.get(remoteEndpointOf(client));
     if (state === undefined || handshake === undefined) return;
-    state.handshakes.delete(keyOf(client));
+    state.handshakes.delete(remoteEndpointOf(client));
     const excessBytes = handshake.socket.bytesRead - freeHandshakeBytes;
     if (excessBytes > 0) {
       const count = certificates?.() ?? freeCertificates + excessBytes / minCertificateBytes;

@@ -1,8 +1,9 @@
 // The default StorageClass, and a provisioner that creates, expands and deletes volumes that hold
 // no data. A simulated CSI driver does no work, so it also stands in for other provisioners.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import { isTerminating, keyOf } from '../../apiserver/kinds/objects.js';
+import { isTerminating } from '../../apiserver/kinds/objects.js';
 import {
   normalEvent,
   reconcilerFor,

@@ -2,7 +2,8 @@
 // would for the attach-detach controller of kube-controller-manager.
 import { getObject, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { isPodFinished, keyFor, type Pod } from '../../apiserver/kinds/objects.js';
+import { keyFor } from '../../apiserver/apimachinery/object-key.js';
+import { isPodFinished, type Pod } from '../../apiserver/kinds/objects.js';
 import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.js';
 import { provisionedByAnnotation } from '../../controllers/volumes/matching.js';
 

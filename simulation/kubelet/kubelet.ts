@@ -1,10 +1,9 @@
 // The kubelet of all simulated Nodes. It decides when to run a Pod's state machine, and allocates
 // Pod addresses.
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
 import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.js';
 import {
   isPodFinished,
-  keyFor,
-  keyOf,
   type Node,
   type Observed,
   type Pod,

@@ -1,9 +1,10 @@
 // Serves pods/log. A simulated container's lines are derived from its plan and status, so none are
 // stored.
 import { badRequest } from '../../apiserver/apimachinery/api-error.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { formatMicroTime } from '../../apiserver/apimachinery/time.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import { keyOf, type Pod } from '../../apiserver/kinds/objects.js';
+import type { Pod } from '../../apiserver/kinds/objects.js';
 import type { TextSink } from '../../apiserver/rest/rest-request.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { ContainerPlan, TimedLine } from '../behaviors/container-plan.js';

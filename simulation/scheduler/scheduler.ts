@@ -1,11 +1,11 @@
 // The default scheduler. It binds pending Pods in priority order, and retries an unschedulable Pod
 // when something changes that could make it fit. Its state is rebuilt from the objects at startup.
+import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { authenticatedGroup } from '../../apiserver/apimachinery/user-info.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import {
   isPodFinished,
   isTerminating,
-  keyOf,
   withCondition,
   type Node,
   type Pod,

@@ -2,10 +2,11 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInWorkTree, type Repository } from '../root.js';
-import { readText, SourceFiles, stringAt, type SourceField } from '../source-files.js';
+import { readText, SourceFiles, type SourceField } from '../source-files.js';
 import { findBase, toKustomization, type Kustomization } from './kustomization.js';
 import { findKustomizationFile } from './program.js';
 import { hasOnlyFields, readTree, type Tree } from './tree.js';
@@ -113,8 +114,8 @@ export class KustomizationIndex {
       .objectsOf(file)
       .filter(isFluxKustomization)
       .map(({ value }) => ({
-        directory: resolve(this.repository.root, `./${stringAt(value, 'spec', 'path')}`),
-        targetNamespace: stringAt(value, 'spec', 'targetNamespace'),
+        directory: resolve(this.repository.root, `./${getString(value, 'spec', 'path')}`),
+        targetNamespace: getString(value, 'spec', 'targetNamespace'),
       }));
   }
 
@@ -173,7 +174,7 @@ function listImplicitResources(path: string, repository: Repository): string[] {
 
 /** Flux's Kustomization is an ordinary object, whose file often has the same name. */
 const isFluxKustomization = ({ value }: SourceField): boolean =>
-  stringAt(value, 'apiVersion').startsWith(fluxGroup);
+  getString(value, 'apiVersion').startsWith(fluxGroup);
 
 export function emptyContent(file: string): SourceField {
   const document = parseDocument({ text: '\n', format: 'yaml', firstLine: 1, firstColumn: 1 });

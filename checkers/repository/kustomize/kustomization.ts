@@ -7,7 +7,13 @@ import { describeType, findMisspelled, quote } from '../../../client/diagnostics
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isIgnoredByGit } from '../find-files.js';
 import { isInside, isInWorkTree, mayRead, type Repository } from '../root.js';
-import { keyOf, membersOf, selectFields, selectString, type SourceField } from '../source-files.js';
+import {
+  fieldNameOf,
+  membersOf,
+  selectFields,
+  selectString,
+  type SourceField,
+} from '../source-files.js';
 import {
   findKustomizationField,
   foldKey,
@@ -158,7 +164,7 @@ function findOtherFiles(at: SourceField): Finding[] {
 
 function checkField(at: SourceField, content: SourceField): Finding[] {
   const { value = null } = at;
-  const name = keyOf(at);
+  const name = fieldNameOf(at);
   const field = findKustomizationField(name);
   if (field === undefined) {
     const intended = findMisspelled(name, Object.keys(kustomizationFields));
@@ -167,7 +173,7 @@ function checkField(at: SourceField, content: SourceField): Finding[] {
     const canRename =
       intended !== undefined &&
       kustomizationFields[intended]?.type === typeOf(value) &&
-      membersOf(content).every((other) => keyOf(other) !== intended);
+      membersOf(content).every((other) => fieldNameOf(other) !== intended);
     const changes: Finding['changes'] = canRename ? [{ type: 'rename', key: intended }] : [];
     return [{ at, isAtKey: true, code: 'unknown-field', message, hint, changes }];
   }
@@ -193,7 +199,7 @@ const wrongType = (at: SourceField, name: string, type: string): Finding => ({
 function checkKind(content: SourceField): Finding[] {
   const mustBe = (name: string, expected: string): Finding[] =>
     membersOf(content)
-      .filter((at) => foldKey(keyOf(at)) === foldKey(name))
+      .filter((at) => foldKey(fieldNameOf(at)) === foldKey(name))
       .map((at) => ({ at, code: 'invalid-value', message: `${name} must be ${expected}` }));
   const kind = selectString(content, 'kind') || 'Kustomization';
   const version = Object.hasOwn(versionsByKind, kind) ? versionsByKind[kind] : undefined;

@@ -16,14 +16,14 @@ import {
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { selectFields, SourceFiles, stringAt, type SourceField } from '../source-files.js';
+import { selectFields, SourceFiles, type SourceField } from '../source-files.js';
 import { findKustomization, findKustomizationFile, renderKustomization } from './program.js';
 import { portablePath } from '../root.js';
 import type { Tree } from './tree.js';
 
 export const originAnnotation = 'config.kubernetes.io/origin';
 
-const keyOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
+const resourceIdOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
   JSON.stringify([apiVersion, kind, metadata.namespace, metadata.name]);
 
 /**
@@ -42,7 +42,10 @@ export async function renderWithPositions(
   const manifests = await renderKustomization(path, signal).finally(() => pendingPositions);
   const positions = await pendingPositions;
   const fallback = { file: findKustomizationFile(path) ?? path };
-  return manifests.map((it) => ({ ...it, position: positions?.get(keyOf(it.object)) ?? fallback }));
+  return manifests.map((it) => ({
+    ...it,
+    position: positions?.get(resourceIdOf(it.object)) ?? fallback,
+  }));
 }
 
 async function findPositions(
@@ -58,7 +61,7 @@ async function findPositions(
     if (file === undefined) continue;
     const origin = findOrigin(object, [file], sources);
     positions.set(
-      keyOf(object),
+      resourceIdOf(object),
       origin === undefined ? { file } : positionOf(object, origin, sources),
     );
   }
@@ -98,7 +101,7 @@ export function findFileInTree(named: string | undefined, { roles }: Tree): stri
 
 /** The name of a written object, or of a generator's entry. */
 export const writtenNameOf = ({ value }: Pick<SourceField, 'value'>): string =>
-  stringAt(value, 'metadata', 'name') || stringAt(value, 'name');
+  getString(value, 'metadata', 'name') || getString(value, 'name');
 
 /** Returns the object in one of the files, or the generator's entry, that a built object comes from. */
 export function findOrigin(
@@ -106,11 +109,11 @@ export function findOrigin(
   files: readonly string[],
   sources: SourceFiles,
 ): SourceField | undefined {
-  const kind = stringAt(object, 'kind');
+  const kind = getString(object, 'kind');
   const generator = `${kind}Generator`;
   const all = files.flatMap((file) => sources.objectsOf(file));
   const sameKind = all.flatMap((it) =>
-    [kind, generator].includes(stringAt(it.value, 'kind')) ? it : selectFields(it, generator),
+    [kind, generator].includes(getString(it.value, 'kind')) ? it : selectFields(it, generator),
   );
   // A patch may have changed the kind.
   return findClosestName(object, sameKind.length === 0 && files.length === 1 ? all : sameKind);
@@ -121,11 +124,11 @@ function findClosestName(
   object: JsonObject,
   candidates: readonly SourceField[],
 ): SourceField | undefined {
-  const name = stringAt(object, 'metadata', 'name');
-  const namespace = stringAt(object, 'metadata', 'namespace');
+  const name = getString(object, 'metadata', 'name');
+  const namespace = getString(object, 'metadata', 'namespace');
   const scoreOf = (candidate: SourceField): number => {
     const written = writtenNameOf(candidate);
-    const isInNamespace = stringAt(candidate.value, 'metadata', 'namespace') === namespace;
+    const isInNamespace = getString(candidate.value, 'metadata', 'namespace') === namespace;
     return (name.includes(written) ? written.length : 0) + (isInNamespace ? 0.5 : 0);
   };
   return candidates.reduce<SourceField | undefined>(
@@ -141,11 +144,11 @@ export function positionOf(
   sources: SourceFiles,
 ): FilePosition {
   const { file, document } = origin;
-  const name = stringAt(object, 'metadata', 'name');
+  const name = getString(object, 'metadata', 'name');
   const fitting = sources
     .documentsOf(file)
     .filter(
-      (it) => stringAt(it.value, 'kind') === object['kind'] && name.includes(writtenNameOf(it)),
+      (it) => getString(it.value, 'kind') === object['kind'] && name.includes(writtenNameOf(it)),
     );
   return { file, line: fitting.length === 1 ? contentLineOf(document) : undefined };
 }

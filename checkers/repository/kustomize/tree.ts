@@ -1,13 +1,13 @@
 // Follows a kustomization to all that kustomize would read for it, without running kustomize.
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { isInside, type Repository } from '../root.js';
 import {
-  keyOf,
+  fieldNameOf,
   membersOf,
   parseFields,
   selectString,
-  stringAt,
   type SourceField,
   type SourceFiles,
 } from '../source-files.js';
@@ -87,7 +87,7 @@ export const hasOnlyFields = (
   ...properties: readonly ('needsNoBuild' | 'keepsObjects')[]
 ): boolean =>
   membersOf(content).every((field) => {
-    const known = findKustomizationField(keyOf(field));
+    const known = findKustomizationField(fieldNameOf(field));
     return field.value === null || properties.some((property) => known?.[property] === true);
   });
 
@@ -145,8 +145,12 @@ class TreeReader {
     this.#addRole(kustomization.file, 'kustomization');
     this.#mistakes.push(...kustomization.mistakes);
     for (const at of membersOf(kustomization.content))
-      if (findKustomizationField(keyOf(at))?.needsHelm === true && membersOf(at).length > 0)
-        this.#obstacles.push({ at, reason: `${keyOf(at)} needs Helm`, failsPlainBuild: true });
+      if (findKustomizationField(fieldNameOf(at))?.needsHelm === true && membersOf(at).length > 0)
+        this.#obstacles.push({
+          at,
+          reason: `${fieldNameOf(at)} needs Helm`,
+          failsPlainBuild: true,
+        });
   }
 
   #follow(reference: Reference, owner: Kustomization, scope: Set<string>): void {
@@ -251,7 +255,7 @@ class TreeReader {
   /** Returns the plugin's paths, which are relative to the kustomization that uses it. */
   #checkPlugin(at: SourceField, { directory }: Kustomization): Reference[] {
     const kind = selectString(at, 'kind');
-    const isBuiltIn = stringAt(at.value, 'apiVersion') === 'builtin';
+    const isBuiltIn = getString(at.value, 'apiVersion') === 'builtin';
     if (kind === 'HelmChartInflationGenerator')
       this.#obstacles.push({ at, reason: `${kind} needs Helm`, failsPlainBuild: true });
     else if (!isBuiltIn)

@@ -3,7 +3,7 @@ import { getObjects, getStrings } from '../../../apiserver/apimachinery/field-ac
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
-import { keyOf, listLive } from './sign.js';
+import { listLive, literalKeyOf } from './sign.js';
 
 const rbacGroup = 'rbac.authorization.k8s.io';
 
@@ -15,7 +15,7 @@ export function adviseOnDenial(request: RequestRecord, snapshot: Snapshot): stri
   );
   if (misplaced === undefined || namespace === '' || namespace === 'default')
     return "Add the permission to the controller's role.";
-  return `${keyOf(misplaced)} has the permission, but not in the namespace ${namespace}. If its manifest names no namespace, pass -n ${namespace}. Otherwise grant the permission there too.`;
+  return `${literalKeyOf(misplaced)} has the permission, but not in the namespace ${namespace}. If its manifest names no namespace, pass -n ${namespace}. Otherwise grant the permission there too.`;
 }
 
 const namesRequest = (role: KubeObject, { verb, resource, subresource }: RequestRecord): boolean =>

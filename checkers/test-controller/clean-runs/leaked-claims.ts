@@ -6,7 +6,7 @@ import { getObjects, getString } from '../../../apiserver/apimachinery/field-acc
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../../group-kind.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { isLive, keyOf, listLive } from './sign.js';
+import { isLive, listLive, literalKeyOf } from './sign.js';
 
 export interface LeakedClaim {
   readonly claim: ObjectHistory;
@@ -61,10 +61,11 @@ const marksOf = ({ latest: { metadata } }: ObjectHistory): Map<string, unknown> 
 /** Returns a list for each template of each deleted StatefulSet. A claim is named `TEMPLATE-SET-ORDINAL`. */
 function listClaimsByTemplate(snapshot: Snapshot): ObjectHistory[][] {
   const claims = snapshot.histories.filter((it) => isKind(it, claimKind));
-  const liveKeys = listLive(snapshot, 'StatefulSet', 'apps').map(keyOf);
+  const liveKeys = listLive(snapshot, 'StatefulSet', 'apps').map(literalKeyOf);
   return snapshot.histories
     .filter(
-      (it) => isKind(it, { group: 'apps', kind: 'StatefulSet' }) && !liveKeys.includes(keyOf(it)),
+      (it) =>
+        isKind(it, { group: 'apps', kind: 'StatefulSet' }) && !liveKeys.includes(literalKeyOf(it)),
     )
     .flatMap(({ latest: set }) =>
       getObjects(set, 'spec', 'volumeClaimTemplates').map((template) => {

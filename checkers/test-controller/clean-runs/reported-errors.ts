@@ -4,7 +4,7 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { groupBy } from '../../append.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { isErrorLine, shapeOfLine } from '../run/evidence.js';
-import { isLive, keyOf, type StepEnd } from './sign.js';
+import { isLive, literalKeyOf, type StepEnd } from './sign.js';
 
 /** The messages of Go, gRPC, Node.js, Python and Java for a connection that could not be opened. */
 export const connectionFailure =
@@ -82,7 +82,7 @@ const listFailingConditions = (history: ObjectHistory): FailingStatus[] =>
     .filter((condition) => failingConditions.has(stateOf(condition)))
     .map((condition) => {
       const reason = getString(condition, 'reason');
-      const text = `${keyOf(history)} has ${stateOf(condition)}${reason && ` (${reason})`}`;
+      const text = `${literalKeyOf(history)} has ${stateOf(condition)}${reason && ` (${reason})`}`;
       return { text, message: getString(condition, 'message') };
     });
 
@@ -94,7 +94,7 @@ function listUnfinishedPhases(history: ObjectHistory): FailingStatus[] {
   return ['phase', 'state']
     .filter((field) => unfinishedPhase.test(read(field)))
     .map((field) => ({
-      text: `${keyOf(history)} has the ${field} ${read(field)}`,
+      text: `${literalKeyOf(history)} has the ${field} ${read(field)}`,
       message: read('message') || read('reason'),
     }));
 }

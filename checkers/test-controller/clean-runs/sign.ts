@@ -64,7 +64,7 @@ export const isLive = ({ exists, latest }: ObjectHistory): boolean =>
 export const listLive = ({ histories }: Snapshot, kind: string, group = ''): ObjectHistory[] =>
   histories.filter((it) => isLive(it) && isKind(it, { group, kind }));
 
-export const keyOf = ({ kindName, latest: { metadata } }: ObjectHistory): ObjectKey => {
+export const literalKeyOf = ({ kindName, latest: { metadata } }: ObjectHistory): ObjectKey => {
   const { namespace, name = '' } = metadata;
   return formatKey(kindName, namespace, name);
 };

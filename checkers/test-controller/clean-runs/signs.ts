@@ -31,8 +31,8 @@ import { adviseOnNotFound, findMissingObjects, namesDeletedSample } from './miss
 import {
   findRepeatedReads,
   isCause,
-  keyOf,
   listLive,
+  literalKeyOf,
   wordsOf,
   type Sign,
   type StepEnd,
@@ -160,7 +160,7 @@ function findRejectedPods(end: StepEnd): Sign[] {
     .map(({ event, history }) => ({
       type: 'pending-pod',
       reason: `the Pods of a ${history.kind} cannot be created`,
-      evidence: `${keyOf(history)} has no Pods: ${getString(event, 'message')}`,
+      evidence: `${literalKeyOf(history)} has no Pods: ${getString(event, 'message')}`,
       advice: adviseOnRejection(getString(event, 'message')),
     }));
 }
@@ -200,7 +200,7 @@ function findPendingPods(end: StepEnd): Sign[] {
         cause: mountFailure ? getString(mountFailure.event, 'message') : podReason,
         advice: `${missingObjectAdvice} ${adviseOnMoreTime(end)}`,
       };
-      const evidence = `${keyOf(history)} is Pending: ${cause}`;
+      const evidence = `${literalKeyOf(history)} is Pending: ${cause}`;
       return { type: 'pending-pod', reason: 'a Pod stays Pending', evidence, advice };
     });
 }

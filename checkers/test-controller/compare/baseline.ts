@@ -6,7 +6,7 @@ import { isWatch, resourceNameOf } from '../model/request-records.js';
 import type { Scenario } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { groupOf, type State } from '../model/state.js';
-import { keyOf, normalize, type NormalizeOptions } from '../normalize/normalize.js';
+import { normalize, normalizedKeyOf, type NormalizeOptions } from '../normalize/normalize.js';
 import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
 import { findConstants, type Constants } from '../normalize/varying-text.js';
 import type { Checkpoint } from './checkpoint.js';
@@ -100,7 +100,7 @@ export class Baseline {
    */
   keyOf(history: ObjectHistory, { timeMs }: Snapshot): ObjectKey {
     const { reduceKey, constants } = this.#normalizeOptions;
-    return reduceKey(keyOf(history, { nowMs: timeMs, constants }));
+    return reduceKey(normalizedKeyOf(history, { nowMs: timeMs, constants }));
   }
 
   normalize(snapshot: Snapshot): State {
@@ -154,7 +154,7 @@ export class Baseline {
 /** Returns the key of each object that has existed in a run, such as `Secret default/db-7f3a`. */
 function listObjectKeys(run: readonly Checkpoint[], constants: Constants): ObjectKey[] {
   const keys = run.flatMap(({ snapshot: { histories, timeMs } }) =>
-    histories.map((history) => keyOf(history, { nowMs: timeMs, constants })),
+    histories.map((history) => normalizedKeyOf(history, { nowMs: timeMs, constants })),
   );
   return [...new Set(keys)];
 }

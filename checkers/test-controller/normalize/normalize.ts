@@ -54,12 +54,15 @@ function groupByKey(
   const context = { nowMs: snapshot.timeMs, constants: options.constants };
   const groups = new Map<ObjectKey, ObjectHistory[]>();
   for (const history of snapshot.histories)
-    append(groups, options.reduceKey(keyOf(history, context)), history);
+    append(groups, options.reduceKey(normalizedKeyOf(history, context)), history);
   return groups;
 }
 
 /** Returns a key such as `Job default/backup-*`, with `*` for a generated suffix, a UID or a time. */
-export function keyOf({ kindName, latest }: ObjectHistory, context: TimeContext): ObjectKey {
+export function normalizedKeyOf(
+  { kindName, latest }: ObjectHistory,
+  context: TimeContext,
+): ObjectKey {
   const { namespace, name = '', generateName } = latest.metadata;
   // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
   const isOrdinal = (suffix: string): boolean => /^\d{1,4}$/.test(suffix);

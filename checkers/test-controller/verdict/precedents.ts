@@ -7,16 +7,16 @@ export class Precedents {
   readonly #runIds = new Map<string, string>();
 
   add(runId: string, confirmed: Suspicion, timeoutMs: number): void {
-    const key = keyOf(confirmed, timeoutMs);
+    const key = precedentKeyOf(confirmed, timeoutMs);
     if (!this.#runIds.has(key)) this.#runIds.set(key, runId);
   }
 
   /** Returns the ID of the run in which these differences have lasted for the timeout. */
   find(suspicion: Suspicion, timeoutMs: number): string | undefined {
-    return this.#runIds.get(keyOf(suspicion, timeoutMs));
+    return this.#runIds.get(precedentKeyOf(suspicion, timeoutMs));
   }
 }
 
 /** A controller that never recovers from a crash may still retry a failed write, as kopf does. */
-const keyOf = (suspicion: Suspicion, timeoutMs: number): string =>
+const precedentKeyOf = (suspicion: Suspicion, timeoutMs: number): string =>
   [signatureOf(suspicion), suspicion.hasFailedWrite, timeoutMs].join(' ');

@@ -11,6 +11,7 @@ import type {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../client/transport/http-transport.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
+import { shorten } from '../../../runtime/shorten.js';
 import type {
   AskedApis,
   ChartValues,
@@ -34,7 +35,6 @@ import {
   sourceNotRenderedRule,
 } from '../rules/installation/source-not-rendered.js';
 import type { ToolError } from '../rules/moments.js';
-import { shorten } from '../rules/shared/shorten.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
 import {

@@ -22,7 +22,14 @@ const stableNameOf = (object: Target | undefined) =>
   object && [object.kind, object.namespace, object.name.replace(generatedSuffix, '')];
 
 /** A problem stays the same if only a value in its field, or the API version of its object, differs. */
-const keyOf = ({ rule, severity, object, target, message, field = message }: RuleProblem): string =>
+const looseIdentityOf = ({
+  rule,
+  severity,
+  object,
+  target,
+  message,
+  field = message,
+}: RuleProblem): string =>
   JSON.stringify([
     rule.name,
     severity,
@@ -75,11 +82,11 @@ export function compareWithBase(
   // Each of these accounts for only one problem.
   const vanishedByKey = new Map<string, RuleProblem[]>();
   for (const [identity, problem] of oldByIdentity)
-    if (!identities.has(identity)) append(vanishedByKey, keyOf(problem), problem);
+    if (!identities.has(identity)) append(vanishedByKey, looseIdentityOf(problem), problem);
   const excused = findExcused(trial, problems);
   return distinct(problems).map((problem) => {
     const match =
-      oldByIdentity.get(identityOf(problem)) ?? vanishedByKey.get(keyOf(problem))?.pop();
+      oldByIdentity.get(identityOf(problem)) ?? vanishedByKey.get(looseIdentityOf(problem))?.pop();
     if (match === undefined) {
       const isOld = excused.has(identityOf(problem)) && isUntouched(problem.object, earlier);
       return isOld ? { ...problem, isInOldVersion: true } : problem;

@@ -3,7 +3,8 @@
 // and when it was deleted. It also has the objects that are gone, such as Helm hooks, so a check
 // can ask whether a Secret existed while a hook's Job needed it.
 import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { controllerOf, isTerminating, keyFor } from '../../../apiserver/kinds/objects.js';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
+import { controllerOf, isTerminating } from '../../../apiserver/kinds/objects.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { append } from '../../append.js';
 import type {

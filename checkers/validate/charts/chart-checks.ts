@@ -2,6 +2,7 @@
 // and only then are those placed in the user's files, because that takes further renderings.
 import { dirname, join } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
@@ -18,10 +19,9 @@ import { portablePath } from '../../repository/root.js';
 import type { SourceFiles } from '../../repository/source-files.js';
 import {
   fieldAt,
-  keyOf,
+  fieldNameOf,
   parseFields,
   selectFields,
-  stringAt,
   toDocument,
   type SourceField,
 } from '../../repository/source-files.js';
@@ -121,7 +121,7 @@ export class ChartChecks {
     owner: KubeObject | undefined,
   ): void {
     const selected = trees.find(({ tree }) =>
-      tree.obstacles.some(({ at }) => keyOf(at) === 'helmCharts'),
+      tree.obstacles.some(({ at }) => fieldNameOf(at) === 'helmCharts'),
     );
     if (selected === undefined) return;
     const placement = new Placement(selected, this.#deps.selected.nameOf);
@@ -148,7 +148,7 @@ export class ChartChecks {
       const { chartCase, written, document } = each;
       this.#markRendered(chartCase);
       // The same object has another name in each release.
-      const key = `${written.file}\n${stringAt(written.value, 'kind')}`;
+      const key = `${written.file}\n${getString(written.value, 'kind')}`;
       counts.set(key, (counts.get(key) ?? 0) + 1);
       const problems = new Map<Diagnostic, Problem>();
       const name = selected.nameOf(realPathOf(written.file));

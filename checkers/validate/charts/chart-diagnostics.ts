@@ -7,7 +7,7 @@ import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
 import { isArchive } from '../../repository/project-format.js';
-import { keyOf, readText, type SourceField } from '../../repository/source-files.js';
+import { fieldNameOf, readText, type SourceField } from '../../repository/source-files.js';
 import { isCredentialKey } from '../redact.js';
 import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
@@ -68,7 +68,8 @@ export function atValue(
   );
   const placed = { file, range, ...withoutPlace(diagnostic) };
   const isSecret =
-    isCredentialKey(keyOf(at)) || (output !== undefined && holdsSecret(output.text, () => false));
+    isCredentialKey(fieldNameOf(at)) ||
+    (output !== undefined && holdsSecret(output.text, () => false));
   if (isSecret) return placed;
   const working = fixes
     .filter(({ title }) => diagnostic.fixes?.some((it) => it.title === title))

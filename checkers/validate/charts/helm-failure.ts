@@ -8,7 +8,7 @@ import {
   isWithin,
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
-import { findMisspelled, shorten } from '../../../client/diagnostics/wording.js';
+import { abbreviate, findMisspelled } from '../../../client/diagnostics/wording.js';
 import { deliberateFailure } from '../../repository/helm/helm-output.js';
 import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -103,7 +103,7 @@ const notRendered = (reason: string): Explanation => ({
 });
 
 const toMessage = (text: string): string =>
-  `helm fails: ${shorten(text.replaceAll(/\s+/g, ' ').trim(), maxMessageLength)}`;
+  `helm fails: ${abbreviate(text.replaceAll(/\s+/g, ' ').trim(), maxMessageLength)}`;
 
 function explainSchemaFailure(text: string, values: CaseValues): Explanation {
   const complaints = Array.from(

@@ -20,7 +20,7 @@ import type { RenderedManifest, RenderError } from '../../repository/model/rende
 import { describeRemoteBase } from '../../repository/overlay/build-inputs.js';
 import { portablePath } from '../../repository/root.js';
 import {
-  keyOf,
+  fieldNameOf,
   listDescendants,
   toDocument,
   type SourceField,
@@ -120,7 +120,7 @@ export class DeliveryChecks {
   /** Reports the parts of a tree that its build has left out. */
   #addGaps({ tree, index }: SelectedTree, { omittedCharts = [] }: Build): void {
     for (const { at, reason } of tree.obstacles) {
-      if (keyOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
+      if (fieldNameOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
       const message = `built only in part, because ${reason}`;
       this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
     }

@@ -24,7 +24,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import type { KnownManifests } from '../../repository/model/known-manifests.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { fieldAt, stringAt, type SourceField } from '../../repository/source-files.js';
+import { fieldAt, type SourceField } from '../../repository/source-files.js';
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
@@ -174,7 +174,7 @@ export class Provenance {
     const last = candidates.findLast(({ object, path }) => memberAt(object, path) !== undefined);
     if (last === undefined) return undefined;
     const { object, path } = last;
-    const text = stringAt(object, ...path);
+    const text = stringOrEmpty(memberAt(object, path));
     const isEncoded = object.kind === 'Secret' && path[0] === 'data';
     const value = isEncoded ? Buffer.from(text, 'base64').toString() : text;
     // A Kustomization may deliver the ConfigMap of its own variables, so the value is not followed.
@@ -202,7 +202,7 @@ export class Provenance {
       ['spec'],
       (value, at) =>
         at.at(-2) === 'parameters' &&
-        stringAt(value, 'name').replaceAll(/\[(\d+)\]/g, '.$1') === name,
+        getString(value, 'name').replaceAll(/\[(\d+)\]/g, '.$1') === name,
     );
     return parameter
       ? this.find(owner, [...parameter, 'value'])

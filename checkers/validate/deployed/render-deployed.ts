@@ -34,7 +34,7 @@ import type { Rendering } from '../../repository/model/rendering.js';
 import { SourceResolver } from '../../repository/model/source-resolver.js';
 import { renderOverlay } from '../../repository/overlay/render-overlay.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
-import { keyOf, type SourceField } from '../../repository/source-files.js';
+import { fieldNameOf, type SourceField } from '../../repository/source-files.js';
 import { ChartChecks } from '../charts/chart-checks.js';
 import { ChartFailures } from '../charts/chart-failures.js';
 import { ChartRenderer } from '../charts/chart-renderer.js';
@@ -358,6 +358,6 @@ const listChartEntries = ({ layers }: Tree): HelmChartEntry[] =>
 function requireOnlyLocalWork({ obstacles, references }: Tree): void {
   const isRemote = (at: SourceField): boolean =>
     references.some((it) => it.at === at && it.target.type === 'remote');
-  const obstacle = obstacles.find(({ at }) => keyOf(at) !== 'helmCharts' && !isRemote(at));
+  const obstacle = obstacles.find(({ at }) => fieldNameOf(at) !== 'helmCharts' && !isRemote(at));
   if (obstacle !== undefined) throw new NotRendered(obstacle.reason);
 }

@@ -7,7 +7,7 @@ import { memberAt } from '../../../client/diagnostics/problem.js';
 import { BuildFailure } from '../../repository/kustomize/program.js';
 import { buildCopy } from '../../repository/overlay/build-copy.js';
 import { isInside } from '../../repository/root.js';
-import { keyOf, type SourceField } from '../../repository/source-files.js';
+import { fieldNameOf, type SourceField } from '../../repository/source-files.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { Selector } from './selectors.js';
 
@@ -65,7 +65,7 @@ function rewrite(
   for (const { type, at } of disabled) {
     const parent = memberAt(copy, at.path.slice(0, -1));
     const isHere = at.file === file && at.document.firstLine === document.firstLine;
-    if (isHere && isJsonObject(parent)) parent[keyOf(at)] = matchingNothing[type];
+    if (isHere && isJsonObject(parent)) parent[fieldNameOf(at)] = matchingNothing[type];
   }
   return stringifyJson(copy);
 }

@@ -1,12 +1,18 @@
 // Finds output of kustomize's generators that is valid, but probably unintended.
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { findPaths, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
+import {
+  findPaths,
+  memberAt,
+  type FieldPath,
+  type Problem,
+} from '../../../client/diagnostics/problem.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Layer } from '../../repository/kustomize/tree.js';
-import { readText, stringAt } from '../../repository/source-files.js';
+import { readText } from '../../repository/source-files.js';
 
 export const listEnvFiles = (
   { references }: Layer,
@@ -51,9 +57,9 @@ const referencePaths: Readonly<Record<string, RegExp>> = {
 };
 
 const hashSuffix = /-[a-z\d]{10}$/;
-const nameOf = ({ object }: BuiltObject): string => stringAt(object, 'metadata', 'name');
-const kindOf = ({ object }: BuiltObject): string => stringAt(object, 'kind');
-const namespaceOf = ({ object }: BuiltObject): string => stringAt(object, 'metadata', 'namespace');
+const nameOf = ({ object }: BuiltObject): string => getString(object, 'metadata', 'name');
+const kindOf = ({ object }: BuiltObject): string => getString(object, 'kind');
+const namespaceOf = ({ object }: BuiltObject): string => getString(object, 'metadata', 'namespace');
 
 const isGenerated = (built: BuiltObject): boolean =>
   String(built.origin.path[0]).endsWith('Generator') &&
@@ -80,7 +86,7 @@ export function findStaleReferences(objects: readonly BuiltObject[]): [BuiltObje
           (referencePaths[kind]?.test(path.join('.')) === true ||
             // As in the `valuesFrom` of a HelmRelease.
             (path.at(-1) === 'name' &&
-              stringAt(user.object, ...path.slice(0, -1), 'kind') === kind));
+              getString(memberAt(user.object, path.slice(0, -1)), 'kind') === kind));
         const hint =
           namespaceOf(user) === namespaceOf(generated)
             ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'

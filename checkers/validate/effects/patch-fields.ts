@@ -1,14 +1,10 @@
 // Finds the unknown fields in the list items of a strategic merge patch. If such a field is a
 // misspelled merge key, kustomize empties the whole list, and the built object shows no mistake.
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import { memberAt } from '../../../client/diagnostics/problem.js';
 import type { Layer } from '../../repository/kustomize/tree.js';
-import {
-  selectFields,
-  stringAt,
-  type SourceField,
-  type SourceFiles,
-} from '../../repository/source-files.js';
+import { selectFields, type SourceField, type SourceFiles } from '../../repository/source-files.js';
 import { resultOf, type Input } from '../input.js';
 import { listPatchEntries, readPatches } from '../kustomize/edits.js';
 
@@ -17,8 +13,8 @@ export const listMergePatches = (layer: Layer, sources: SourceFiles): SourceFiel
   listPatchEntries(layer).flatMap((entry) => {
     const [target] = selectFields(entry, 'target');
     return readPatches(entry, layer, sources).filter(({ path, value }) => {
-      const kind = stringAt(value, 'kind');
-      const hasOwnKind = target === undefined || stringAt(target.value, 'kind') === kind;
+      const kind = getString(value, 'kind');
+      const hasOwnKind = target === undefined || getString(target.value, 'kind') === kind;
       return path.length === 0 && kind !== '' && hasOwnKind;
     });
   });
@@ -39,7 +35,7 @@ export const patchFieldsInput = ({ document }: SourceField, name: string): Input
     });
     // The lists of a custom resource are replaced, and not merged.
     const isBuiltIn =
-      catalog.find(stringAt(document.value, 'apiVersion'), stringAt(document.value, 'kind'))
+      catalog.find(getString(document.value, 'apiVersion'), getString(document.value, 'kind'))
         ?.isCustom !== true;
     return resultOf(diagnostics.filter(({ code }) => isBuiltIn && code === 'unknown-field'));
   },

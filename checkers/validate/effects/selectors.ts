@@ -17,10 +17,9 @@ import {
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
-  keyOf,
+  fieldNameOf,
   membersOf,
   selectFields,
-  stringAt,
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
@@ -145,10 +144,10 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
     const fields = membersOf(at);
     // A field is to blame if the others match without it.
     const blamed = Object.entries(valuesByKey).flatMap(([key, valuesOf]) => {
-      const field = fields.find((it) => keyOf(it) === key);
+      const field = fields.find((it) => fieldNameOf(it) === key);
       const others = fields
         .filter((it) => it !== field)
-        .map((it) => [keyOf(it), it.value ?? null] as const);
+        .map((it) => [fieldNameOf(it), it.value ?? null] as const);
       const choices = listMatches(Object.fromEntries(others)).flatMap(valuesOf);
       return field === undefined || choices.length === 0 ? [] : { at: field, choices };
     });
@@ -159,7 +158,7 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
   // A layer's own prefix, namespace and labels come after its patches, but the built objects have them.
   const ownFields = listChangedKeys([layer]);
   const needsOwnField =
-    selector.type === 'patch' && membersOf(at).some((it) => ownFields.includes(keyOf(it)));
+    selector.type === 'patch' && membersOf(at).some((it) => ownFields.includes(fieldNameOf(it)));
   const matchesAsWritten = (it: TreeObject): boolean =>
     it.isWritten &&
     isSelected(toCandidate(it.object, { file: it.file, value: it.object }), at.value);
@@ -171,8 +170,8 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
 /** The values that each field of a target could have for an object. */
 const valuesByKey: Readonly<Record<string, (candidate: Candidate) => readonly string[]>> = {
   name: ({ writtenName }) => [writtenName],
-  kind: ({ object }) => [stringAt(object, 'kind')],
+  kind: ({ object }) => [getString(object, 'kind')],
   namespace: ({ namespaces }) => namespaces,
-  group: ({ object }) => [parseApiVersion(stringAt(object, 'apiVersion')).group],
-  version: ({ object }) => [parseApiVersion(stringAt(object, 'apiVersion')).version],
+  group: ({ object }) => [parseApiVersion(getString(object, 'apiVersion')).group],
+  version: ({ object }) => [parseApiVersion(getString(object, 'apiVersion')).version],
 };

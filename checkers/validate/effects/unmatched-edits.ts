@@ -9,7 +9,7 @@ import { inParallel } from '../../../runtime/in-parallel.js';
 import { append, uniqueBy } from '../../append.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
-import { keyOf } from '../../repository/source-files.js';
+import { fieldNameOf } from '../../repository/source-files.js';
 import { correctTypo, suggest } from '../../suggest-name.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
@@ -121,7 +121,7 @@ function toFinding(use: SelectorUse): Finding {
     severity: 'warning',
     code: 'no-effect',
     message: `${messages[use.type]}, so it has no effect`,
-    hint: advise(use.type, keyOf(at), written, choices),
+    hint: advise(use.type, fieldNameOf(at), written, choices),
     changes: intended === undefined ? [] : [setTo(intended)],
   };
 }

@@ -1,24 +1,24 @@
 // Turns kustomize's error into a short message at the line that it is about. The error has no
 // position and no code, so this searches its text. That chooses only the words and the place.
 import { sep } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   jsonKind,
   stringOrEmpty,
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { shorten } from '../../../client/diagnostics/wording.js';
+import { abbreviate } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   fieldAt,
-  keyOf,
+  fieldNameOf,
   listDescendants,
   membersOf,
   readText,
   selectFields,
-  stringAt,
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
@@ -85,7 +85,7 @@ export function explainBuildFailure(error: string, tree: Tree, sources: SourceFi
   return {
     at: (layer && findPlace(text, layer, sources)) ?? (layer?.kustomization ?? tree.top).content,
     code: 'build-failed',
-    message: `kustomize fails: ${shorten(redact(hideUrlSecrets(reword(reason))), maxReasonLength)}`,
+    message: `kustomize fails: ${abbreviate(redact(hideUrlSecrets(reword(reason))), maxReasonLength)}`,
   };
 }
 
@@ -145,8 +145,8 @@ function findPlace(text: string, layer: Layer, sources: SourceFiles): SourceFiel
 /** Kustomize's error for such an operation of a JSON patch names neither it nor its file. */
 function findMalformedMember(operation: SourceField): SourceField | undefined {
   const operationNames = ['add', 'remove', 'replace', 'move', 'copy', 'test'];
-  if (!operationNames.includes(stringAt(operation.value, 'op'))) return fieldAt(operation, 'op');
-  return stringAt(operation.value, 'path').includes('/') ? undefined : fieldAt(operation, 'path');
+  if (!operationNames.includes(getString(operation.value, 'op'))) return fieldAt(operation, 'op');
+  return getString(operation.value, 'path').includes('/') ? undefined : fieldAt(operation, 'path');
 }
 
 const nonStringKey = /(?<=^|[\s{,])(?:\d+(?:\.\d+)?|true|false)(?=:\s)/gi;
@@ -161,10 +161,10 @@ export function findNonStringKeys(object: SourceField): SourceField[] {
 /** Finds the field of `unknown field "pth"`, or of `number into Go struct field Image.newTag`. */
 function findMentionedKey(text: string, fields: readonly SourceField[]): SourceField | undefined {
   const [, unknown] = /unknown field "([^"]+)"/.exec(text) ?? [];
-  if (unknown !== undefined) return fields.findLast((field) => keyOf(field) === unknown);
+  if (unknown !== undefined) return fields.findLast((field) => fieldNameOf(field) === unknown);
   const [, type = '', key] = /unmarshal (\w+) into Go struct field \S*?([^.\s]+) /.exec(text) ?? [];
   const hasType = ({ value }: SourceField): boolean => jsonKind(value).startsWith(type);
-  const named = fields.filter((field) => keyOf(field) === key);
+  const named = fields.filter((field) => fieldNameOf(field) === key);
   return named.find(hasType) ?? named.flatMap(membersOf).find(hasType) ?? named[0];
 }
 
@@ -183,7 +183,8 @@ function findMentionedObject(
 ): SourceField | undefined {
   const [, kind, name] = /(\w+)\.[^\s/"]+\/([^\s"]+)\.[^\s."]+(?:[\s"':;]|$)/.exec(text) ?? [];
   const object = objects.findLast(
-    ({ value }) => stringAt(value, 'kind') === kind && stringAt(value, 'metadata', 'name') === name,
+    ({ value }) =>
+      getString(value, 'kind') === kind && getString(value, 'metadata', 'name') === name,
   );
   return object && fieldAt(object, 'metadata', 'name');
 }
@@ -195,7 +196,7 @@ function findNamelessObject(
   if (!/missing metadata\.name|unable to parse SM or JSON patch/.test(text)) return undefined;
   return objects.find(
     ({ value }) =>
-      !['', 'Kustomization', 'Component'].includes(stringAt(value, 'kind')) &&
-      stringAt(value, 'metadata', 'name') === '',
+      !['', 'Kustomization', 'Component'].includes(getString(value, 'kind')) &&
+      getString(value, 'metadata', 'name') === '',
   );
 }

@@ -1,18 +1,18 @@
 // Lists the places in a tree that set fields of objects: patches, replacements, labels and so on.
 // They only tell where a mistake is written. What is built is always kustomize's decision.
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { isSamePath, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   fieldAt,
-  keyOf,
+  fieldNameOf,
   membersOf,
   parseFields,
   selectFields,
   selectString,
-  stringAt,
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
@@ -141,9 +141,9 @@ function toPatchEdits(patch: SourceField, entry: SourceField): Edit[] {
   if (Array.isArray(patch.value))
     return membersOf(patch).flatMap((operation) => toOperationEdit(operation, target));
   const selector = target ?? {
-    kind: stringAt(patch.value, 'kind'),
-    name: stringAt(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
-    namespace: stringAt(patch.value, 'metadata', 'namespace'),
+    kind: getString(patch.value, 'kind'),
+    name: getString(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
+    namespace: getString(patch.value, 'metadata', 'namespace'),
   };
   // These fields of a patch only choose its object.
   const isIdentity = ([first, second]: FieldPath): boolean =>
@@ -157,9 +157,9 @@ function toPatchEdits(patch: SourceField, entry: SourceField): Edit[] {
 
 /** Converts an operation of a JSON patch (RFC 6902). */
 function toOperationEdit(operation: SourceField, target: Json | undefined): Edit[] {
-  const name = stringAt(operation.value, 'op');
+  const name = getString(operation.value, 'op');
   if (name === 'test') return [];
-  const keys = stringAt(operation.value, 'path')
+  const keys = getString(operation.value, 'path')
     .split('/')
     .slice(1)
     .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
@@ -211,7 +211,7 @@ function listMetadataEdits(content: SourceField): Edit[] {
     selectFields(content, name)
       .flatMap(membersOf)
       .map((at) =>
-        setting(at, ({ path }) => path.at(-1) === keyOf(at) && maps.includes(path.at(-2))),
+        setting(at, ({ path }) => path.at(-1) === fieldNameOf(at) && maps.includes(path.at(-2))),
       );
   // A valid affix is not to blame for an invalid name.
   const affixOf = (name: string, valid: RegExp): Edit[] =>

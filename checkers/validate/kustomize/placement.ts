@@ -1,6 +1,6 @@
 // Gives the problems of a tree their positions in the files that the user has written.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -24,7 +24,6 @@ import {
   readText,
   selectFields,
   selectString,
-  stringAt,
   type SourceFiles,
 } from '../../repository/source-files.js';
 import { listEdits, type ScopedEdit } from './edits.js';
@@ -149,7 +148,7 @@ export class Placement {
     const candidate = toCandidate(object, { file, value: object }, this.#tree);
     const hasOtherPlugin = this.#tree.layers
       .flatMap(({ plugins }) => plugins)
-      .some(({ value }) => !/^(?:Patch|Replacement)/.test(stringAt(value, 'kind')));
+      .some(({ value }) => !/^(?:Patch|Replacement)/.test(getString(value, 'kind')));
     // Without a build, the name and the labels that a layer gives the object are not known.
     const unknownKeys = listChangedKeys(this.#layersOf(file)).filter((key) => key !== 'namespace');
     const maySelect = (target: Json | undefined): boolean =>
@@ -206,7 +205,7 @@ export class Placement {
   #listVariables(): string[] {
     return this.#tree.layers
       .flatMap(({ kustomization }) => selectFields(kustomization.content, 'vars'))
-      .map(({ value }) => stringAt(value, 'name'));
+      .map(({ value }) => getString(value, 'name'));
   }
 
   #locatorOf(file: string, document: ParsedDocument): Locator {

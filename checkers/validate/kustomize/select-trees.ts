@@ -1,6 +1,7 @@
 // Finds the kustomizations through which the selected files are checked.
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { describeFailure } from '../../../client/describe-failure.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -9,7 +10,7 @@ import { KustomizationIndex } from '../../repository/kustomize/kustomization-ind
 import { findBase } from '../../repository/kustomize/kustomization.js';
 import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
-import { readText, stringAt, type SourceField } from '../../repository/source-files.js';
+import { readText, type SourceField } from '../../repository/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import type { Trace } from './trace-field.js';
 
@@ -160,4 +161,4 @@ const hasUnknownObjects = (directory: string, trees: readonly Tree[]): boolean =
   );
 
 const kindAndNameOf = ({ value }: SourceField): string =>
-  `${stringAt(value, 'kind')}/${stringAt(value, 'metadata', 'name')}`;
+  `${getString(value, 'kind')}/${getString(value, 'metadata', 'name')}`;

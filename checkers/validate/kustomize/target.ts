@@ -1,6 +1,10 @@
 // Estimates which objects the `target` of a patch, or the `select` of a replacement, chooses. Only
 // the written and the built object are known, so in doubt an object counts as chosen.
-import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObject,
+  getString,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   parseApiVersion,
   type Json,
@@ -11,12 +15,7 @@ import { goPattern } from '../../../apiserver/schema/regex/re2.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
-import {
-  selectFields,
-  selectString,
-  stringAt,
-  type SourceField,
-} from '../../repository/source-files.js';
+import { selectFields, selectString, type SourceField } from '../../repository/source-files.js';
 
 export interface Candidate {
   readonly object: JsonObject;
@@ -37,7 +36,7 @@ export function toCandidate(
     .map(({ kustomization }) => selectString(kustomization.content, 'namespace'))
     .filter((namespace) => namespace !== '');
   const own = [object, origin.value].map(
-    (it) => stringAt(it, 'metadata', 'namespace') || 'default',
+    (it) => getString(it, 'metadata', 'namespace') || 'default',
   );
   return { object, writtenName: writtenNameOf(origin), namespaces: [...own, ...ofLayers] };
 }
@@ -46,7 +45,7 @@ export function toCandidate(
 export function isSelected(candidate: Candidate, target: Json | undefined): boolean {
   const { object, writtenName, namespaces } = candidate;
   const matches = (key: string, text: string): boolean => {
-    const pattern = stringAt(target, key);
+    const pattern = getString(target, key);
     return (
       pattern === '' ||
       pattern === text ||
@@ -55,17 +54,17 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
   };
   const selects = (key: string, map: string): boolean =>
     fallBackOnError(false, () =>
-      parseLabelSelector(stringAt(target, key)).matches(
+      parseLabelSelector(getString(target, key)).matches(
         getStringMap(getObject(object, 'metadata'), map),
       ),
     );
-  const name = stringAt(object, 'metadata', 'name');
-  const literalName = stringAt(target, 'name').replaceAll('\\', '');
+  const name = getString(object, 'metadata', 'name');
+  const literalName = getString(target, 'name').replaceAll('\\', '');
   // An overlay may know the object by the name that it had between two prefixes.
   const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
-  const { group, version } = parseApiVersion(stringAt(object, 'apiVersion'));
+  const { group, version } = parseApiVersion(getString(object, 'apiVersion'));
   return (
-    matches('kind', stringAt(object, 'kind')) &&
+    matches('kind', getString(object, 'kind')) &&
     matches('group', group) &&
     matches('version', version) &&
     (isIntermediateName || matches('name', name) || matches('name', writtenName)) &&

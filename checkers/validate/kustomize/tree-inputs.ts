@@ -2,7 +2,9 @@
 // not built, and the findings about the kustomizations themselves.
 import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   checkDocument,
   checkText,
@@ -11,6 +13,7 @@ import {
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
+import { memberAt } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { append } from '../../append.js';
@@ -18,7 +21,7 @@ import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
 import type { Layer, Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
-import { selectString, stringAt } from '../../repository/source-files.js';
+import { selectString } from '../../repository/source-files.js';
 import { checkEnvFile, findStaleReferences, listEnvFiles } from '../effects/generators.js';
 import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
 import { fileInput, resultOf, skippedInput, type Input } from '../input.js';
@@ -282,9 +285,9 @@ function isCompletedByFlux(
       ? outcome.objects.map((built) => built.object)
       : tree.resources.flatMap((file) => index.sources.objectsOf(file)).map(({ value }) => value);
   const accounts = objects
-    .filter((each) => stringAt(each, 'kind') === 'ServiceAccount')
-    .map((account) => stringAt(account, 'metadata', 'name'));
-  const name = stringAt(object, ...path.slice(0, -1), 'name');
+    .filter((each) => getString(each, 'kind') === 'ServiceAccount')
+    .map((account) => getString(account, 'metadata', 'name'));
+  const name = getString(memberAt(object, path.slice(0, -1)), 'name');
   return ['default', ...accounts].includes(name) && index.hasTargetNamespace(tree.top.directory);
 }
 
@@ -295,11 +298,11 @@ function isUnresolvedSubject(
   { tree }: SelectedTree,
 ): boolean {
   const namePath = [...path.slice(0, -1), 'name'];
-  const name = stringAt(object, ...namePath);
+  const name = stringOrEmpty(memberAt(object, namePath));
   const renames = ['namePrefix', 'nameSuffix'].some(
     (field) => selectString(tree.top.content, field) !== '',
   );
-  return renames && name !== 'default' && name === stringAt(origin.value, ...namePath);
+  return renames && name !== 'default' && name === stringOrEmpty(memberAt(origin.value, namePath));
 }
 
 function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[] {

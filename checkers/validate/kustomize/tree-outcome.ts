@@ -2,6 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
@@ -12,7 +13,6 @@ import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import {
   selectFields,
   selectString,
-  stringAt,
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
@@ -116,7 +116,7 @@ function isUnambiguous({ layers, resources }: Tree, sources: SourceFiles): boole
     contents.every((content) => hasResources(content) && !content.document.overwritesKeys) &&
     namespaces.every((namespace) => validNamespace.test(namespace)) &&
     new Set(ids).size === ids.length &&
-    objects.every(({ value }) => stringAt(value, 'metadata', 'name') !== '') &&
+    objects.every(({ value }) => getString(value, 'metadata', 'name') !== '') &&
     !(setsNamespace && objects.some(lacksNamespaceInReference)) &&
     objects.every((object) => findNonStringKeys(object).length === 0) &&
     !objects.some(({ document }) => ambiguousScalar.test(document.text))
@@ -134,20 +134,20 @@ const namespacedReferences: Readonly<Record<string, string>> = {
 
 const lacksNamespaceInReference = (object: SourceField): boolean =>
   Object.entries(namespacedReferences)
-    .filter(([kind]) => kind === stringAt(object.value, 'kind'))
+    .filter(([kind]) => kind === getString(object.value, 'kind'))
     .flatMap(([, path]) => selectFields(object, path))
-    .filter(({ value }) => !['User', 'Group'].includes(stringAt(value, 'kind')))
-    .some(({ value }) => stringAt(value, 'namespace') === '');
+    .filter(({ value }) => !['User', 'Group'].includes(getString(value, 'kind')))
+    .some(({ value }) => getString(value, 'namespace') === '');
 
 let clusterScopedKinds: ReadonlySet<string> | undefined;
 
 /** Two objects with the same ID may conflict in the build. */
 function idOf({ value }: SourceField, setsNamespace: boolean): string {
-  const kind = stringAt(value, 'kind');
+  const kind = getString(value, 'kind');
   if (setsNamespace && kind === 'Namespace') return kind;
-  const { group } = parseApiVersion(stringAt(value, 'apiVersion'));
+  const { group } = parseApiVersion(getString(value, 'apiVersion'));
   clusterScopedKinds ??= new Set(listClusterScopedKinds());
   const ignoresNamespace = setsNamespace || clusterScopedKinds.has(kind);
-  const namespace = ignoresNamespace ? '' : stringAt(value, 'metadata', 'namespace') || 'default';
-  return [group, kind, namespace, stringAt(value, 'metadata', 'name')].join('/');
+  const namespace = ignoresNamespace ? '' : getString(value, 'metadata', 'namespace') || 'default';
+  return [group, kind, namespace, getString(value, 'metadata', 'name')].join('/');
 }

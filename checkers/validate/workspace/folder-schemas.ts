@@ -6,7 +6,7 @@ import { FolderCrds } from '../folder-crds.js';
 import type { Host } from '../host.js';
 import type { LoadProblems } from '../load-schemas.js';
 import type { Run } from '../prepare-run.js';
-import { keyOf, loadNamedSchemas, type LoadResult } from '../run.js';
+import { loadNamedSchemas, qualifiedKindOf, type LoadResult } from '../run.js';
 
 /** This only chooses the CRDs to load, so a match in a comment or a description does no harm. */
 const usedGroup = /\bapiVersion["']?\s*:\s*["']?([\w.-]+)\//g;
@@ -40,12 +40,12 @@ export class FolderSchemas {
     ]);
     await this.#crds?.load([...groups], this.#run.catalog);
 
-    const wanted = unknown.filter((name) => !this.#askedKinds.has(keyOf(name)));
+    const wanted = unknown.filter((name) => !this.#askedKinds.has(qualifiedKindOf(name)));
     if (wanted.length === 0 && this.#result !== undefined) return this.#result;
     const { mayRunGit } = this.#host;
     const download = this.#download;
     const added = await loadNamedSchemas(wanted, this.#run, { mayRunGit, download });
-    for (const name of wanted) this.#askedKinds.add(keyOf(name));
+    for (const name of wanted) this.#askedKinds.add(qualifiedKindOf(name));
     const { errors = [], warnings = [], hasPendingDownloads = false } = this.#result ?? {};
     const problems = {
       errors: [...new Set([...errors, ...added.errors])],

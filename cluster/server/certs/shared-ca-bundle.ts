@@ -50,7 +50,7 @@ const retryMs = 1000;
 const prefixOf = ({ root, pemType = caCertificates }: SharedPemOptions): string =>
   `${root}/${pemType.keyPrefix}/`;
 
-const keyOf = (options: SharedPemOptions, pem: string): string =>
+const storageKeyOf = (options: SharedPemOptions, pem: string): string =>
   prefixOf(options) + (options.pemType ?? caCertificates).nameOf(pem);
 
 const taskOf = (options: SharedPemOptions): string => `share the keys in ${prefixOf(options)}`;
@@ -87,7 +87,7 @@ async function updateRecord(
     await update({
       ...options,
       dataDir,
-      key: keyOf(options, pem),
+      key: storageKeyOf(options, pem),
       keyType: pemType.keyPrefix.slice(1),
     });
 }
@@ -96,7 +96,7 @@ const publish = (options: SharedPemOptions, pem: string): Promise<void> =>
   publishPem({
     ...options,
     pem,
-    key: keyOf(options, pem),
+    key: storageKeyOf(options, pem),
     isPersistent: options.dataDir !== undefined,
     onError: (error) => {
       reportFailure(options, error);

@@ -1,6 +1,7 @@
 // The parsed objects that all reconcilers share, with indexes. An index is built on first use and
 // is then updated with each change, so that no lookup scans a kind.
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
 import {
   labelSelectorFrom,
   type LabelSelector,
@@ -8,7 +9,6 @@ import {
 import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   controllerOf,
-  keyFor,
   type Kind,
   type Objects,
   type Observed,

@@ -1,13 +1,12 @@
 // The contract of a reconciler: a function from the observed objects and the time to writes, Events
 // and a requeue time. runner.ts runs it.
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.js';
 import type { UserInfo } from '../../../apiserver/apimachinery/user-info.js';
 import type { Event } from './events.js';
 import type { ClusterView } from './object-cache.js';
 import {
   controllerOf,
-  keyFor,
-  keyOf,
   type Kind,
   type Objects,
   type Observed,

@@ -1,6 +1,7 @@
 // Runs one reconciler for one leadership term: it reconciles the keys that its caller or a timer
 // queues, and carries out each Result through the in-process client. A key stays in progress until
 // the cache reflects its writes, so that a reconciler never creates the same Pod twice.
+import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
 import { sleep, systemClock } from '../../../runtime/clock.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import type { WatchCause } from '../../../store/index.js';
@@ -12,7 +13,6 @@ import { controllerUser, isNotFoundOrConflict } from '../client.js';
 import type { ControllerApi } from '../controller-api.js';
 import { stopOnAbort } from '../leader-election.js';
 import { WorkQueue } from '../../../runtime/work-queue.js';
-import { keyFor } from '../../../apiserver/kinds/objects.js';
 import type { Event, Identity, KeyReconciler, Result } from './reconciler.js';
 import { sendWrite, type Write } from './writes.js';
 

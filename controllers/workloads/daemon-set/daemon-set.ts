@@ -1,11 +1,11 @@
 // The DaemonSet controller, which keeps one Pod on each eligible Node.
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
+import { keyOf } from '../../../apiserver/apimachinery/object-key.js';
 import {
   isPodFinished,
   isPodReady,
   isTerminating,
-  keyOf,
   type Node,
   type Objects,
   type Observed,

@@ -1,11 +1,11 @@
 // The Deployment controller. Each pass takes one step of the strategy and reports the status.
 import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
 import {
   controllerOf,
   findCondition,
   isPodFinished,
   isTerminating,
-  keyFor,
 } from '../../../apiserver/kinds/objects.js';
 import {
   normalEvent,

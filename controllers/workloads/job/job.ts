@@ -1,5 +1,6 @@
 // The Job controller, and the cleanup after Jobs: tracking finalizers and `ttlSecondsAfterFinished`.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { keyOf } from '../../../apiserver/apimachinery/object-key.js';
 import type { ClusterView } from '../../framework/reconcile/object-cache.js';
 import {
   controllerOf,
@@ -7,7 +8,6 @@ import {
   isPodFinished,
   isPodReady,
   isTerminating,
-  keyOf,
   withCondition,
   type Pod,
 } from '../../../apiserver/kinds/objects.js';

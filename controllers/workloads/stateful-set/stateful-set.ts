@@ -1,11 +1,10 @@
 // The StatefulSet controller, which keeps one Pod for each ordinal and replaces them in order.
+import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.js';
 import type { ClusterView, Index } from '../../framework/reconcile/object-cache.js';
 import {
   isPodFinished,
   isPodReady,
   isTerminating,
-  keyFor,
-  keyOf,
   type Observed,
   type Pod,
 } from '../../../apiserver/kinds/objects.js';

@@ -24,7 +24,7 @@ export function readRules(role: JsonObject): readonly PolicyRule[] {
     // Mergeable rules are usually adjacent, and building a key costs more than parsing a rule.
     let found = last !== undefined && differsOnlyInNames(last.rule, rule) ? last : undefined;
     if (found === undefined) {
-      const key = keyOf(rule);
+      const key = formatWithoutNames(rule);
       found = byKey.get(key);
       // Different rules can have the same key, because their strings may contain the separators.
       if (found === undefined || !differsOnlyInNames(found.rule, rule)) {
@@ -49,7 +49,7 @@ function mergeNames(merged: MergedRule, names: readonly string[]): void {
   else if (merged.names.size > 0) for (const name of names) merged.names.add(name);
 }
 
-const keyOf = ({ verbs, apiGroups, resources, nonResourceURLs }: PolicyRule): string =>
+const formatWithoutNames = ({ verbs, apiGroups, resources, nonResourceURLs }: PolicyRule): string =>
   `${verbs.join()} ${apiGroups.join()} ${resources.join()} ${nonResourceURLs.join()}`;
 
 const differsOnlyInNames = (a: PolicyRule, b: PolicyRule): boolean =>

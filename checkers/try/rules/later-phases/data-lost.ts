@@ -2,7 +2,8 @@
 // as when it renames a StatefulSet.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
 import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { controllerOf, keyFor, type Pod } from '../../../../apiserver/kinds/objects.js';
+import { keyFor } from '../../../../apiserver/apimachinery/object-key.js';
+import { controllerOf, type Pod } from '../../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
 import { livePods, podOf, runningPods } from '../../snapshot/pods.js';
 import { isLive, labelOf, nameOf, type Entry } from '../../snapshot/snapshot.js';

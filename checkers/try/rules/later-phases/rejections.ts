@@ -3,6 +3,7 @@
 // cannot change`. Exactly one of them reports each write.
 import type { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { shorten } from '../../../../runtime/shorten.js';
 import { isKind } from '../../../group-kind.js';
 import { knownProjects } from '../../../live/known-projects.js';
 import type { RejectedWrite } from '../../snapshot/rejected-writes.js';
@@ -10,7 +11,6 @@ import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
 import type { Moments } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
 import { findChangedFields } from '../shared/changed-fields.js';
-import { shorten } from '../shared/shorten.js';
 
 interface ImmutableFacts {
   readonly stored: AnyObject;

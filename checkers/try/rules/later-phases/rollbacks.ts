@@ -2,7 +2,7 @@
 // that an upgrade has replaced stays as it is. One rule reads that from the annotations, and the
 // other compares the cluster after the phase `rollback` with the old version.
 // https://helm.sh/docs/topics/charts_hooks/#hook-resources-are-not-managed-with-corresponding-releases
-import { keyFor } from '../../../../apiserver/kinds/objects.js';
+import { keyFor } from '../../../../apiserver/apimachinery/object-key.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
 import { hookEventsOf, latestRevisionOf, releaseOf } from '../../snapshot/helm.js';
 import { isLive, nameOf, type Entry } from '../../snapshot/snapshot.js';

@@ -6,7 +6,7 @@ import {
   getObjects,
   getString,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { keyFor } from '../../../../apiserver/kinds/objects.js';
+import { keyFor } from '../../../../apiserver/apimachinery/object-key.js';
 import { isDeletedByHookPolicy } from '../../snapshot/helm.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
