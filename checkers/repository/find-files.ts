@@ -7,6 +7,7 @@ import { describeFailure } from '../../client/describe-failure.js';
 import { expandGlob } from '../../runtime/glob.js';
 import { kustomizationNames } from './kustomize/fields.js';
 import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from './root.js';
+import { workingDirectory } from './working-directory.js';
 
 export interface FoundFiles {
   readonly files: string[];
@@ -136,7 +137,9 @@ function readFilter(directory: string, prefix: string): Filter[] {
 
 /** Returns the `.gitignore` files above a directory, the nearest first. */
 function readFiltersAbove(path: string): Filter[] {
-  const root = findRepositoryRoot(path) ?? (isInside('.', path) ? resolve() : resolve(path));
+  const root =
+    findRepositoryRoot(path) ??
+    resolve(isInside(workingDirectory(), path) ? workingDirectory() : path);
   const filters: Filter[] = [];
   for (let directory = resolve(path); directory !== root;) {
     directory = dirname(directory);

@@ -16,8 +16,9 @@ import {
   readKustomization,
 } from './kustomize/named-files.js';
 import { chartPathOf, formatOf } from './project-format.js';
-import { isInside, isInWorkTree, portablePath } from './root.js';
+import { isInside, isInWorkTree } from './root.js';
 import { listHelmCharts } from './helm/helm-charts.js';
+import { portableNameOf } from './working-directory.js';
 
 /** Whether the paths are the same, or one contains the other. */
 export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
@@ -137,7 +138,7 @@ export async function requireValidKustomizations(project: string): Promise<void>
       (it) => isInside(directory, it) && !isInWorkTree(directory, it),
     );
     if (gitFile !== undefined)
-      throw new ManifestError(`${portablePath('.', gitFile)} leads out of the repository`);
+      throw new ManifestError(`${portableNameOf(gitFile)} leads out of the repository`);
     for (const base of listStrings(kustomization, baseFields)) {
       const path = resolve(directory, base);
       if (existsSync(path)) directories.add(await realpath(path));

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { withAnySignal } from '../../runtime/any-signal.js';
 import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
 import { Command, type CommandEnd } from '../command.js';
+import { workingDirectory } from './working-directory.js';
 
 /** A rendering needs about one core and up to several hundred MiB. */
 export const maxParallelRenderers = Math.min(availableParallelism(), 8);
@@ -26,12 +27,14 @@ export function runRenderer(
   command: readonly string[],
   { env, signal, timeoutMs = defaultTimeoutMs }: RendererOptions,
 ): Promise<RendererEnd> {
+  const cwd = workingDirectory();
   return limiter.run(async () => {
     signal?.throwIfAborted();
     const timeout = AbortSignal.timeout(timeoutMs);
     const end = await withAnySignal(
       [timeout, signal ?? timeout],
-      (either) => new Command(command, { env, signal: either, output: { type: 'capture' } }).ended,
+      (either) =>
+        new Command(command, { env, cwd, signal: either, output: { type: 'capture' } }).ended,
     );
     signal?.throwIfAborted();
     if (!timeout.aborted) return end;

@@ -3,7 +3,7 @@
 // The file may come from an untrusted pull request. So its schema has no field for a command, a URL
 // or an output file, and each of its paths must stay within the repository.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import {
   decodeText,
@@ -19,6 +19,7 @@ import { UsageError, withUsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { findRepositoryRoot, isInside, isInWorkTree } from './root.js';
+import { pathNameOf } from './working-directory.js';
 
 export const settingsFileName = '.frontdesk.yaml';
 
@@ -112,7 +113,7 @@ export class SettingsFile {
 
   /** Turns a path that is relative to the file into one that is relative to the working directory. */
   relativeToCwd(pattern: string): string {
-    return escapeLeadingDash(relative('.', resolve(dirname(this.file), pattern)) || '.');
+    return escapeLeadingDash(pathNameOf(resolve(dirname(this.file), pattern)) || '.');
   }
 
   errorAt(field: FieldPath, message: string): UsageError {

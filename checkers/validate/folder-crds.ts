@@ -1,10 +1,11 @@
 // Gives a few files the CRDs that they would have in a check of their whole folder. Checking every
 // CRD of a large repository takes seconds, so only those of the groups in use are loaded.
-import { relative, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { checkFile } from '../../client/diagnostics/check-file.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { findFiles, type ExcludeMatcher } from '../repository/find-files.js';
 import { readText } from '../repository/source-files.js';
+import { pathNameOf } from '../repository/working-directory.js';
 import { FileRoles } from './file-roles.js';
 import type { Host } from './host.js';
 
@@ -34,14 +35,14 @@ export class FolderCrds {
       if (!groups.some((group) => defined.has(group))) continue;
       this.#files.delete(file);
       // The check adds each valid CRD to the catalog, even one that it skips.
-      checkFile(relative('.', file), this.#read(file), catalog, { skipsKind: () => true });
+      checkFile(pathNameOf(file), this.#read(file), catalog, { skipsKind: () => true });
     }
   }
 
   async #findFiles(): Promise<Map<string, ReadonlySet<string>>> {
     const found = new Map<string, ReadonlySet<string>>();
     // In an absolute path, --exclude would also match the directories above the folder.
-    const start = relative('.', this.#directory) || '.';
+    const start = pathNameOf(this.#directory) || '.';
     const { files } = await findFiles(start, this.#matchesExclude, this.#host.mayRunGit);
     const roles = new FileRoles();
     for (const file of files.map((it) => resolve(it))) {

@@ -1,12 +1,13 @@
 // Combines the options of a run with those under `validate:` in .frontdesk.yaml.
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { findMisspelled } from '../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import type { Option } from '../option-table.js';
 import { findRepositoryRoot, isInside, isInWorkTree } from '../repository/root.js';
 import { SettingsFile, settingsFileName } from '../repository/settings-file.js';
 import { readText } from '../repository/source-files.js';
+import { pathNameOf, workingDirectory } from '../repository/working-directory.js';
 import { validateOptionTable } from './option-table.js';
 import type { ValidateOptions } from './types.js';
 
@@ -86,7 +87,7 @@ export function findNearestFile(
 ): string | undefined {
   for (let directory = start; ; directory = dirname(directory)) {
     const file = join(directory, settingsFileName);
-    if (existsSync(file)) return relative('.', file);
+    if (existsSync(file)) return pathNameOf(file);
     if (directory === top) return undefined;
   }
 }
@@ -97,7 +98,9 @@ const sharedKeys = ['ignore', 'failOnWarning'];
 /** Explains why settings that seem to be for `validate` have no effect. */
 function findMisplacedSettings(file: string | undefined, text: string): string[] {
   if (file === undefined)
-    return existsSync('.frontdesk.yml') ? [`rename .frontdesk.yml to ${settingsFileName}`] : [];
+    return existsSync(join(workingDirectory(), '.frontdesk.yml'))
+      ? [`rename .frontdesk.yml to ${settingsFileName}`]
+      : [];
   return Array.from(text.matchAll(/^\w+(?=:)/gm), ([key]) => key).flatMap((key) => {
     if (findMisspelled(key, ['validate']) !== undefined)
       return `${file} has "${key}"; did you mean "validate"?`;

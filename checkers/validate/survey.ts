@@ -1,13 +1,14 @@
 // Finds the repository of each path that the user has named, and what that repository has:
 // kustomizations, charts, and Flux or Argo CD objects.
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { listYamlFiles } from '../repository/find-files.js';
 import { GitOpsFiles } from '../repository/gitops-files.js';
 import { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
 import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot, isInside, type Repository } from '../repository/root.js';
+import { pathNameOf, workingDirectory } from '../repository/working-directory.js';
 import type { FileRoles } from './file-roles.js';
 import { listChartsAround } from './file-roles.js';
 import type { Host, Survey } from './host.js';
@@ -34,7 +35,9 @@ export const realPathOf = (path: string): string =>
 
 /** Returns the name in the report for a file that the user has not named. */
 export const displayNameOf = (file: string, { root }: Repository): string =>
-  isInside(root, '.') || isInside('.', file) ? relative('.', file) : file;
+  isInside(root, workingDirectory()) || isInside(workingDirectory(), file)
+    ? pathNameOf(file)
+    : file;
 
 export async function surveyRepositories(
   searches: readonly Search[],
@@ -80,7 +83,7 @@ function commonDirectory(files: readonly string[]): string {
 
 /** The working directory's repository comes first, because a path in it may link to another one. */
 export function findGitRoot(directory: string): string | undefined {
-  const workingRoot = findRepositoryRoot('.');
+  const workingRoot = findRepositoryRoot(workingDirectory());
   const isInWorkingRoot = workingRoot !== undefined && isInside(workingRoot, directory);
   const root = isInWorkingRoot ? workingRoot : findRepositoryRoot(directory);
   return root === undefined ? undefined : realPathOf(root);
@@ -93,8 +96,8 @@ export function findGitRoot(directory: string): string | undefined {
 function findRepository(directory: string): Repository {
   const gitRoot = findGitRoot(directory);
   if (gitRoot !== undefined) return { root: gitRoot, trustsBases: false };
-  const isInWorkingDirectory = isInside('.', directory);
-  const start = realPathOf(isInWorkingDirectory ? '.' : directory);
+  const isInWorkingDirectory = isInside(workingDirectory(), directory);
+  const start = realPathOf(isInWorkingDirectory ? workingDirectory() : directory);
   return {
     root: findKustomizationsAbove(start).at(-1) ?? listChartsAround(start).at(-1) ?? start,
     trustsBases: !isInWorkingDirectory,
@@ -134,7 +137,7 @@ async function findSurvey(
   if (known !== undefined) return known;
 
   // In an absolute path, --exclude would also match the directories above the repository.
-  const start = relative('.', root) || '.';
+  const start = pathNameOf(root) || '.';
   // A search finds only regular files, but the user may name a pipe, which can be read only once.
   const listSelected = (): readonly string[] =>
     isSearched ? selected : selected.filter((it) => !isPipe(it));

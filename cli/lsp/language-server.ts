@@ -1,6 +1,6 @@
 // Connects an editor to the workspace of `validate`. It has no rules and no settings of its own.
 // https://microsoft.github.io/language-server-protocol/specifications/lsp/3.17/specification/
-import { join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import {
@@ -28,9 +28,9 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
 import { isInside } from '../../checkers/repository/root.js';
 import { realPathOf } from '../../checkers/validate/survey.js';
+import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import {
   Workspace,
-  type FileReport,
   type OpenFile,
   type WorkspaceOptions,
 } from '../../checkers/validate/workspace/workspace.js';
@@ -53,8 +53,8 @@ const pathOf = (uri: string): string | undefined =>
   fallBackOnError(undefined, () => realPathOf(fileURLToPath(uri)));
 
 /** A buffer without a name is checked as a new file of the first folder. */
-const pathOfUntitled = (uri: string): string | undefined =>
-  uri.startsWith('untitled:') ? resolve(`${encodeURIComponent(uri)}.yaml`) : undefined;
+const pathOfUntitled = (uri: string, folder = '.'): string | undefined =>
+  uri.startsWith('untitled:') ? resolve(folder, `${encodeURIComponent(uri)}.yaml`) : undefined;
 
 export class LanguageServer {
   /** Resolves when the editor has closed the input. */
@@ -177,18 +177,7 @@ export class LanguageServer {
   #setFolders(uris: readonly string[]): void {
     this.#folderUris = uris;
     this.#directories = uris.flatMap((uri) => pathOf(uri) ?? []);
-    this.#enterFirstFolder();
     this.#workspace.setFolders(this.#directories);
-  }
-
-  /**
-   * As for `validate`, names are relative to the working directory, which without git also bounds
-   * what a kustomization may read. A folder that was cloned again is another directory.
-   */
-  #enterFirstFolder(): void {
-    fallBackOnError(undefined, () => {
-      process.chdir(this.#directories[0] ?? '.');
-    });
   }
 
   /** An editor that has opened a folder through a link knows its files only by that name. */
@@ -203,7 +192,7 @@ export class LanguageServer {
 
   #change(document: TextDocument): void {
     const { uri } = document;
-    const file = this.#files.get(uri) ?? pathOf(uri) ?? pathOfUntitled(uri);
+    const file = this.#files.get(uri) ?? pathOf(uri) ?? pathOfUntitled(uri, this.#directories[0]);
     if (file === undefined) return;
     this.#files.set(uri, file);
     const { affectsOthers } = this.#workspace.update({ file, text: document.getText() });
@@ -227,7 +216,6 @@ export class LanguageServer {
 
   /** Each change of a document aborts the signal, so no result is sent for an outdated text. */
   async #check(uris: readonly string[], signal: AbortSignal): Promise<void> {
-    this.#enterFirstFolder();
     const workspace = this.#workspace;
     const documents = uris.flatMap((uri): (OpenFile & CheckedDocument)[] => {
       const [document, file] = [this.#documents.get(uri), this.#files.get(uri)];
@@ -240,6 +228,7 @@ export class LanguageServer {
       pending: Promise<FileReport>,
     ): Promise<void> => {
       const report = await pending.catch((error: unknown) => ({
+        directory: dirname(document.file),
         diagnostics: [],
         errors: [describeFailure(error).line],
       }));

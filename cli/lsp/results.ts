@@ -1,9 +1,9 @@
 // Keeps the last report of each open document, and sends the editor what follows from them.
 import { resolve } from 'node:path';
 import { MessageType, ShowMessageNotification, type Connection } from 'vscode-languageserver/node';
-import { append, groupBy, uniqueBy } from '../../checkers/append.js';
+import { append, uniqueBy } from '../../checkers/append.js';
 import type { Diagnostic } from '../../checkers/validate/types.js';
-import type { FileReport } from '../../checkers/validate/workspace/workspace.js';
+import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import { printable } from '../../runtime/sanitize.js';
 import { toProtocolDiagnostic } from './protocol-types.js';
 
@@ -19,7 +19,7 @@ interface Result extends CheckedDocument {
 }
 
 const listOwn = ({ file, report }: Result): Diagnostic[] =>
-  report.diagnostics.filter((it) => resolve(it.file) === file);
+  report.diagnostics.filter((it) => resolve(report.directory, it.file) === file);
 
 export class Results {
   readonly #connection: Connection;
@@ -70,10 +70,10 @@ export class Results {
   /** A change in an open file may break its root in another file, such as the kustomization. */
   #publishClosedFiles(): void {
     const results = [...this.#byUri.values()];
-    const byFile = groupBy(
-      results.flatMap(({ report }) => report.diagnostics),
-      ({ file }) => resolve(file),
-    );
+    const byFile = new Map<string, Diagnostic[]>();
+    for (const { report } of results)
+      for (const diagnostic of report.diagnostics)
+        append(byFile, resolve(report.directory, diagnostic.file), diagnostic);
     for (const { file } of results) byFile.delete(file);
     for (const file of new Set([...this.#closedFiles, ...byFile.keys()])) {
       const diagnostics = uniqueBy(byFile.get(file) ?? [], ({ range, message }) =>

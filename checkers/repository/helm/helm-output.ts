@@ -8,8 +8,8 @@ import {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { isCrd } from '../../../client/apply/apply-order.js';
 import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.js';
-import { portablePath } from '../root.js';
 import { parseFields, type SourceField } from '../source-files.js';
+import { portableNameOf } from '../working-directory.js';
 import { isTemplateFile, type TemplateFiles } from './template-files.js';
 
 export interface TemplateOutput {
@@ -53,7 +53,7 @@ export function parseTemplateOutput(
   for (const fileOutput of stdout.split(startOfFile)) {
     const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? chartName;
     const position = templates.locate(template);
-    const source = isTemplateFile(position) ? portablePath('.', position.file) : template;
+    const source = isTemplateFile(position) ? portableNameOf(position.file) : template;
     const file = position?.file ?? template;
     try {
       const name = `the output of ${source}`;

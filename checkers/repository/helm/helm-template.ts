@@ -8,8 +8,8 @@ import { findProgram } from '../../../runtime/programs.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { HelmRun } from '../model/rendering.js';
-import { portablePath } from '../root.js';
 import { runRenderer } from '../run-renderer.js';
+import { portableNameOf } from '../working-directory.js';
 import { errorOf } from './helm-output.js';
 
 export interface HelmResult {
@@ -36,7 +36,7 @@ export async function runHelmTemplate(
     const copies = values.map(({ content, file }, index) => {
       const copy = join(directory, `values-${index + 1}.yaml`);
       writeFileSync(copy, content);
-      return { copy, name: file === undefined ? 'the inline values' : portablePath('.', file) };
+      return { copy, name: file === undefined ? 'the inline values' : portableNameOf(file) };
     });
     const env = {
       // Helm runs only briefly, and by default spends a fifth of its time collecting garbage.

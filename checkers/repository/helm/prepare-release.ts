@@ -9,6 +9,7 @@ import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
 import { isArchive, isFile } from '../project-format.js';
+import { portableNameOf } from '../working-directory.js';
 import { addDependencies, unchanged } from './dependencies.js';
 import { findAskedApis } from './asked-apis.js';
 import { getText, readYamlOrEmpty } from './chart-dependencies.js';
@@ -93,7 +94,7 @@ export async function prepareRelease(
   ]);
   const chart = await cache.charts.get(key, () => prepareChart(request, context));
   const { complete, askedApis, mayDefineGroup } = chart;
-  const displayPath = pulled === undefined ? portablePath('.', path) || '.' : path;
+  const displayPath = pulled === undefined ? portableNameOf(path) || '.' : path;
 
   const directory = await mkdtemp(join(context.directory, 'values-'));
   const valuesCopies = await writeValuesFiles(request, directory, context);
@@ -254,7 +255,7 @@ async function writeValuesFiles(
     const isPacked = pulled !== undefined && isPackedIn(pulled, path);
     // `confine` returns the real path, and throws if that is outside the repository.
     const file = isPacked ? path : repository.confine(path);
-    const shownName = portablePath(isPacked ? pulled.directory : '.', file);
+    const shownName = isPacked ? portablePath(pulled.directory, file) : portableNameOf(file);
     const copy = join(directory, `${index}.yaml`);
     const exists = existsSync(file) && statSync(file).isFile();
     if (exists) await copyFile(file, copy);

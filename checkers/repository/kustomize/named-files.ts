@@ -9,7 +9,7 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { portablePath } from '../root.js';
+import { portableNameOf } from '../working-directory.js';
 import {
   builtInPluginPaths,
   foldKey,
@@ -75,7 +75,7 @@ export function listNamedFiles(directory: string, kustomization: JsonObject): st
  * @throws ManifestError
  */
 export function readKustomization(file: string): JsonObject {
-  const name = portablePath('.', file);
+  const name = portableNameOf(file);
   const value = readDocuments(readFileSync(file), name)[0]?.value ?? {};
   if (!isJsonObject(value)) throw new ManifestError(`${name} is not a map`);
   return value;

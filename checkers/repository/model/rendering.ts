@@ -7,8 +7,8 @@ import type {
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Source } from '../../report.js';
 import type { Tree } from '../kustomize/tree.js';
-import { portablePath } from '../root.js';
 import type { SourceField } from '../source-files.js';
+import { portableNameOf } from '../working-directory.js';
 
 /** The object that a reference names. */
 export interface Target {
@@ -98,7 +98,7 @@ export function toSource(position: Position | undefined): Source | undefined {
   const { file, line, template } = position;
   if (!fallBackOnError(false, () => statSync(file).isFile())) return undefined;
   return {
-    file: portablePath('.', file),
+    file: portableNameOf(file),
     ...(line !== undefined && { line }),
     ...(template !== undefined && { template }),
   };

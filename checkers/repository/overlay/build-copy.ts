@@ -7,7 +7,7 @@ import { BuildFailure, renderKustomization } from '../kustomize/program.js';
 import type { RenderContext } from '../model/delivery.js';
 import { digestOf } from '../model/render-cache.js';
 import type { SourceResolver } from '../model/source-resolver.js';
-import { portablePath } from '../root.js';
+import { portableNameOf } from '../working-directory.js';
 import type { BuildInputs } from './build-inputs.js';
 
 export interface Copy extends Pick<BuildInputs, 'links'> {
@@ -54,7 +54,7 @@ export async function buildCopy(
     return manifests.map(({ object }) => object);
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
-    const shownRoot = portablePath('.', repository.root);
+    const shownRoot = portableNameOf(repository.root);
     const message = error.message
       .replaceAll(root + sep, shownRoot === '' ? '' : `${shownRoot}/`)
       .replaceAll(root, shownRoot || '.');

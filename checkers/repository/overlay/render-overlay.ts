@@ -33,7 +33,6 @@ import {
   type RenderError,
   type Rendering,
 } from '../model/rendering.js';
-import { portablePath } from '../root.js';
 import {
   findFileInTree,
   findOrigin,
@@ -50,6 +49,7 @@ import {
 } from '../model/delivery.js';
 import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
+import { portableNameOf } from '../working-directory.js';
 import { buildCopy, digestOfCopy, type Copy } from './build-copy.js';
 import {
   describeRemoteBase,
@@ -90,7 +90,7 @@ export async function readFiles(
   };
   const sets = [];
   for (const file of files.map((it) => repository.confine(it))) {
-    const set = await readManifestSet({ filename: portablePath('.', file) }, inputs).catch(
+    const set = await readManifestSet({ filename: portableNameOf(file) }, inputs).catch(
       (error: unknown) => {
         if (!hasNoObjects(file)) throw error;
       },
@@ -267,7 +267,7 @@ function toManifests(
   { kustomizations: { sources } }: SourceResolver,
 ): RenderedManifest[] {
   const { directory, file: ownFile } = tree.top;
-  const name = portablePath('.', directory) || '.';
+  const name = portableNameOf(directory) || '.';
   return objects.map((built) => {
     const object = withoutBuildAnnotations(built);
     const source = `${name} (${object.kind} ${object.metadata.name ?? ''})`;

@@ -15,7 +15,6 @@ import { isError, type FieldPath, type Problem } from '../../../client/diagnosti
 import type { RenderContext } from '../../repository/model/delivery.js';
 import type { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
-import { portablePath } from '../../repository/root.js';
 import type { SourceFiles } from '../../repository/source-files.js';
 import {
   fieldAt,
@@ -25,6 +24,7 @@ import {
   toDocument,
   type SourceField,
 } from '../../repository/source-files.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
@@ -137,7 +137,7 @@ export class ChartChecks {
   }
 
   caseOfEntry(run: HelmRun, tree: Tree | undefined, owner?: KubeObject): ChartCase {
-    const name = portablePath('.', tree?.top.file ?? run.chart);
+    const name = portableNameOf(tree?.top.file ?? run.chart);
     return { run, name, owner, tree, isRequested: this.#deps.selected.isNamed(run.chart) };
   }
 
@@ -336,7 +336,7 @@ export class ChartChecks {
     reason: NotRendered,
     { isRequested }: Pick<ChartCase, 'isRequested'>,
   ): Diagnostic | undefined {
-    const name = portablePath('.', chart) || '.';
+    const name = portableNameOf(chart) || '.';
     this.#deps.results.addNotRendered('chart', name, join(chart, 'Chart.yaml'), reason);
     if (!isRequested) return undefined;
     return {

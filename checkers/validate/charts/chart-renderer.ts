@@ -20,8 +20,9 @@ import type { FluxRelease, Release, RenderContext } from '../../repository/model
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderedManifest, Rendering } from '../../repository/model/rendering.js';
 import { isFile } from '../../repository/project-format.js';
-import { isInside, isInWorkTree, portablePath } from '../../repository/root.js';
+import { isInside, isInWorkTree } from '../../repository/root.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
@@ -203,7 +204,7 @@ export class ChartRenderer {
           args: ['release-name', '--namespace=default'],
           values,
         };
-        const given = { run, name: file && portablePath('.', file), isRequested, hasUnknownValues };
+        const given = { run, name: file && portableNameOf(file), isRequested, hasUnknownValues };
         const { chartCase, output } = await this.#renderCase(given, prepared, {
           isChecked: isAffected(file),
         });
@@ -243,7 +244,7 @@ export class ChartRenderer {
     { isChecked }: { isChecked: boolean },
   ): Promise<{ chartCase?: ChartCase; output: Output }> {
     const { context, failures } = this.#deps;
-    this.#deps.run.onProgress?.(`rendering ${given.name ?? portablePath('.', given.run.chart)}`);
+    this.#deps.run.onProgress?.(`rendering ${given.name ?? portableNameOf(given.run.chart)}`);
     for (const { file } of given.run.values)
       if (file) this.#deps.results.usedValues.add(realPathOf(file));
     let run = await this.#apis.addTo(given.run, chart.askedApis);

@@ -18,13 +18,13 @@ import {
 import { RemoteSource } from '../../repository/model/not-rendered.js';
 import type { RenderedManifest, RenderError } from '../../repository/model/rendering.js';
 import { describeRemoteBase } from '../../repository/overlay/build-inputs.js';
-import { portablePath } from '../../repository/root.js';
 import {
   fieldNameOf,
   listDescendants,
   toDocument,
   type SourceField,
 } from '../../repository/source-files.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
 import type { ChartFailures } from '../charts/chart-failures.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
@@ -143,7 +143,7 @@ export class DeliveryChecks {
     if (error.type === 'helm') return;
     const { message, manifest, buildFailure, helmFailure } = error;
     const tree =
-      trees.find(({ top }) => error.source?.file === portablePath('.', top.file)) ?? trees[0];
+      trees.find(({ top }) => error.source?.file === portableNameOf(top.file)) ?? trees[0];
     if (helmFailure !== undefined) {
       this.#deps.chartFailures.addFailure(helmFailure, tree);
     } else if (manifest?.written !== undefined) {

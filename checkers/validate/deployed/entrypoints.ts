@@ -10,9 +10,9 @@ import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/gitops-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { portablePath } from '../../repository/root.js';
 import type { SourceFiles } from '../../repository/source-files.js';
 import { readText } from '../../repository/source-files.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import { FileRoles, listChartsAround } from '../file-roles.js';
 import type { Survey } from '../host.js';
 import { realPathOf } from '../survey.js';
@@ -135,7 +135,7 @@ export const readWrittenManifests = (file: string, sources: SourceFiles): Render
   sources.objectsOf(file).flatMap((written) =>
     fallBackOnError([], () => toManifests(written.value ?? null, file)).map(({ object }) => ({
       object,
-      source: portablePath('.', file),
+      source: portableNameOf(file),
       position: { file },
       written,
     })),

@@ -8,7 +8,6 @@ import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resour
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { buildTree, type Build } from '../../repository/kustomize/build-tree.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
-import { portablePath } from '../../repository/root.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import {
   selectFields,
@@ -16,6 +15,7 @@ import {
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import { findNonStringKeys } from './build-failure.js';
 import type { SelectedTree } from './select-trees.js';
 
@@ -49,7 +49,7 @@ export async function findOutcomes(
   const temporaryDirectory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
   const build = async (each: SelectedTree): Promise<void> => {
     const { sources } = each.index;
-    onProgress?.(`building ${portablePath('.', each.tree.top.directory)}`);
+    onProgress?.(`building ${portableNameOf(each.tree.top.directory)}`);
     outcomes.set(
       each,
       await buildTree(each.tree, {

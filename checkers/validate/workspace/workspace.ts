@@ -1,13 +1,14 @@
 // Runs `validate` on the files that an editor has open. The results are those of `validate
 // --ignore-missing-schemas` in the file's folder, with unsaved text in place of the disk's.
 import { existsSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import { findRepositoryRoot, isInside } from '../../repository/root.js';
-import { escapeLeadingDash, SettingsError } from '../../repository/settings-file.js';
+import { SettingsError } from '../../repository/settings-file.js';
 import { readText, SourceFiles } from '../../repository/source-files.js';
+import { runInDirectory } from '../../repository/working-directory.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
 import type { Host } from '../host.js';
@@ -18,6 +19,7 @@ import type { Diagnostic, ValidateReport } from '../types.js';
 import { BackgroundDownloads } from './background-downloads.js';
 import { Builds } from './builds.js';
 import { affectsSearch, listSources, overlaps, type DiskChange } from './changes.js';
+import { toFileReport, type FileReport } from './file-report.js';
 import { FolderSchemas } from './folder-schemas.js';
 
 export interface WorkspaceOptions {
@@ -30,8 +32,6 @@ export interface OpenFile {
   readonly file: string;
   readonly text: string;
 }
-
-export type FileReport = Pick<ValidateReport, 'diagnostics' | 'errors' | 'warnings'>;
 
 /** The settings, kustomizations and schemas of one folder, which are kept until `refresh`. */
 interface Folder {
@@ -50,6 +50,7 @@ export class Workspace {
   readonly #texts = new Map<string, string>();
   readonly #unsavedTexts = new Map<string, string>();
   readonly #caches = new Map<string, DocumentCache>();
+  readonly #startDirectory = process.cwd();
   #editorFolders: readonly string[] = [];
   #folders = new Map<string, Folder>();
 
@@ -107,7 +108,8 @@ export class Workspace {
 
   /** Whether a change on the disk can change a diagnostic. A build may write thousands of files. */
   dependsOn(path: string, change: DiskChange): boolean {
-    if (affectsSearch(path, change) || this.#texts.has(path)) return true;
+    if (this.#texts.has(path)) return true;
+    if (runInDirectory(this.#directoryOf(path), () => affectsSearch(path, change))) return true;
     return [...this.#folders.values()]
       .flatMap(({ run, host }) => [
         run.settings.crds.map((it) => resolve(it)),
@@ -121,30 +123,40 @@ export class Workspace {
   }
 
   /** Checks only the file, in the role that its kustomizations give it, and builds nothing. */
-  async checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
-    const folder = await this.#findFolder(open.file);
-    const inputs = await collect(open, folder, {
-      findOutcomes: (trees) => this.#builds.postpone(trees),
-      isWithoutPrograms: true,
-      signal,
-    });
-    const all = inputs.all.filter(({ name }) => resolve(name) === open.file);
-    const result = await report({ ...inputs, all }, open, folder, signal);
-    return this.isUnsaved(open.file) || isOnDisk(open.file, open.text)
-      ? result
-      : withoutFixes(result);
+  checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
+    return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'file', signal));
   }
 
   /** Checks the roots, deliveries and charts that reach the file, so a diagnostic may be in another one. */
-  async checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
-    const folder = await this.#findFolder(open.file);
+  checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
+    return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'roots', signal));
+  }
+
+  async #check(open: OpenFile, scope: 'file' | 'roots', signal: AbortSignal): Promise<FileReport> {
+    const { file, text } = open;
+    const folder = await this.#findFolder(file);
+    const isUnsaved = this.isUnsaved(file);
+    const isWithoutPrograms = scope === 'file' || !this.#isTrusted || isUnsaved;
     const inputs = await collect(open, folder, {
-      findOutcomes: (trees) => this.#builds.run(trees, signal),
-      isWithoutPrograms: !this.#isTrusted || this.isUnsaved(open.file),
+      findOutcomes: (trees) =>
+        scope === 'file' ? this.#builds.postpone(trees) : this.#builds.run(trees, signal),
+      isWithoutPrograms,
       signal,
     });
-    const result = await report(inputs, open, folder, signal);
-    return isOnDisk(open.file, open.text) ? result : withoutFixes(result);
+    const own = inputs.all.filter(({ name }) => resolve(name) === file);
+    const all = scope === 'file' ? own : inputs.all;
+    const result = await report({ ...inputs, all }, open, folder, signal);
+    const isOutdated = !isUnsaved && !isOnDisk(file, text);
+    return toFileReport(isOutdated ? withoutFixes(result) : result);
+  }
+
+  /** Returns the directory in which the user would run `validate` for a path. */
+  #directoryOf(path: string): string {
+    return (
+      this.#editorFolders.find((it) => isInside(it, path)) ??
+      findRepositoryRoot(dirname(path)) ??
+      this.#startDirectory
+    );
   }
 
   /** A file belongs to the nearest repository or editor's folder around it. */
@@ -191,17 +203,14 @@ const collect = (
   { run, host }: Folder,
   options: Pick<InputOptions, 'findOutcomes' | 'isWithoutPrograms' | 'signal'>,
 ): Promise<Inputs> =>
-  collectInputs({ ...options, paths: [nameOf(file)], namedPaths: [], kustomize: [], run, host });
-
-/** The prefix keeps a file that is named `-` from meaning standard input. */
-const nameOf = (file: string): string => escapeLeadingDash(relative('.', file));
+  collectInputs({ ...options, paths: [file], namedPaths: [], kustomize: [], run, host });
 
 async function report(
   inputs: Inputs,
   { text }: OpenFile,
   { run, schemas, settingsMistake }: Folder,
   signal: AbortSignal,
-): Promise<FileReport> {
+): Promise<ValidateReport> {
   const result = await reportOn(inputs, run, (unknown) => schemas.load(unknown, text), signal);
   if (settingsMistake === undefined) return result;
   return {
@@ -212,7 +221,7 @@ async function report(
 }
 
 /** The edits of a fix are for the disk's text, and would damage an outdated buffer. */
-const withoutFixes = (result: FileReport): FileReport => ({
+const withoutFixes = (result: ValidateReport): ValidateReport => ({
   ...result,
   diagnostics: result.diagnostics.map((it) => ({ ...it, fixes: undefined })),
 });

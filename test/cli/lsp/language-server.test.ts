@@ -248,8 +248,8 @@ spec:
     useFiles(files);
     rmSync('.git', { recursive: true });
     const editor = await Editor.start({ folders: ['a', 'b'] });
-    for (const name of ['web.yaml', '../b/k8s/web.yaml']) editor.open(name);
-    expect(await editor.summary()).toEqual(['web.yaml:6 unknown-field']);
+    for (const name of ['a/web.yaml', 'b/k8s/web.yaml']) editor.open(name);
+    expect(await editor.summary()).toEqual(['a/web.yaml:6 unknown-field']);
   });
 });
 

@@ -1,13 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
+import { chart, edit } from '../../checkers/validate/check.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { program } from '../../support/program.js';
 import { useFiles } from '../../support/use-files.js';
-import { Editor } from './editor.js';
-import { misspelled, overlay } from './manifests.js';
+import { describeShown, describeValidated, Editor } from './editor.js';
+import { crd, misspelled, overlay, widget } from './manifests.js';
+
+putProgramsOnPath();
 
 it('frontdesk lsp --untrusted serves standard input, builds nothing, and exits on request', async () => {
   useFiles({ ...overlay, 'base/web.yaml': misspelled });
@@ -30,6 +34,40 @@ it('frontdesk lsp --untrusted serves standard input, builds nothing, and exits o
   editor.notify('exit');
   expect(await once(child, 'exit')).toEqual([0, null]);
 });
+
+it.each([
+  ['is replaced', 'shop'],
+  ['is elsewhere', '/'],
+])(
+  'frontdesk lsp checks a folder without git if its working directory %s',
+  async (_, cwd) => {
+    const files = {
+      ...overlay,
+      ...edit(chart, 'web/values.yaml', 'ClusterIP', 'Cluster'),
+      'base/web.yaml': misspelled,
+      'crd.yaml': crd('integer'),
+      'widget.yaml': widget,
+    };
+    useFiles(Object.fromEntries(Object.entries(files).map(([name, it]) => [`origin/${name}`, it])));
+    rmSync('.git', { recursive: true });
+    mkdirSync('shop');
+    const child = spawn(process.execPath, [program, 'lsp'], { cwd });
+    onTestFinished(() => child.kill());
+    const editor = new Editor(child.stdout, child.stdin);
+    await editor.initialize(['shop']);
+    rmSync('shop', { recursive: true });
+    renameSync('origin', 'shop');
+    process.chdir('shop');
+    for (const name of ['base/web.yaml', 'web/values.yaml', 'widget.yaml']) {
+      editor.open(name);
+      const shown = (await editor.diagnostics(name)).map(describeShown);
+      expect(shown).toEqual(await describeValidated(name, '.'));
+      expect(shown).toHaveLength(1);
+    }
+    expect(editor.messages).toEqual([]);
+  },
+  60_000,
+);
 
 it('the bundle from which the other commands start has no language server', () => {
   const bundle = readFileSync(join(program, '../../commonjs/all.js'), 'latin1');

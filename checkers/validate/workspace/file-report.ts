@@ -1,0 +1,47 @@
+// The result of an editor's check, with the short names that `validate` prints in the same folder.
+import { isAbsolute, sep } from 'node:path';
+import { portablePath } from '../../repository/root.js';
+import { portableNameOf, workingDirectory } from '../../repository/working-directory.js';
+import type { Diagnostic, ValidateReport } from '../types.js';
+
+export interface FileReport extends Pick<ValidateReport, 'diagnostics' | 'errors' | 'warnings'> {
+  /** The absolute directory to which the names of the files are relative. */
+  readonly directory: string;
+}
+
+/** Must be called in the `runInDirectory` of the check. */
+export function toFileReport({ diagnostics, errors, warnings = [] }: ValidateReport): FileReport {
+  return {
+    directory: workingDirectory(),
+    diagnostics: diagnostics.map(withShortNames),
+    errors: errors.map(shortenPathsIn),
+    warnings: warnings.map(shortenPathsIn),
+  };
+}
+
+function withShortNames(diagnostic: Diagnostic): Diagnostic {
+  const { file, message, hint, template, roots, cases, through } = diagnostic;
+  return {
+    ...diagnostic,
+    file: shortenName(file),
+    message: shortenPathsIn(message),
+    hint: hint && shortenPathsIn(hint),
+    template: template && shortenName(template),
+    roots: roots?.map(shortenName),
+    cases: cases?.map(shortenName),
+    through: through && { ...through, file: shortenName(through.file) },
+  };
+}
+
+/** The name of a case may also be that of an object. */
+const shortenName = (name: string): string =>
+  isAbsolute(name) ? portablePath(workingDirectory(), name) || '.' : name;
+
+/** Only a path that starts a word is shortened, so a quoted value such as a `mountPath` is kept. */
+function shortenPathsIn(text: string): string {
+  const directory = workingDirectory();
+  return ` ${text}`
+    .replaceAll(` ${directory}${sep}`, ' ')
+    .replaceAll(` ${portableNameOf(directory)}/`, ' ')
+    .slice(1);
+}
