@@ -2,7 +2,7 @@
 import { Socket } from 'node:net';
 import { UsageError, type ExitWith } from '../../cluster/flags/config.js';
 import { areAllRunning, findAncestorPids } from './parent-pids.js';
-import { isHeapMonitorWarning } from '../../runtime/heap-monitor.js';
+import { isHeapMonitorWarning } from '../../runtime/process-memory.js';
 
 /**
  * npm forwards the Ctrl-C that the terminal also sends directly. Signals this close count as one.
