@@ -14,7 +14,7 @@ import { withJitter } from '../jitter.js';
 import { withDeadline } from '../list-watch/deadline.js';
 import { inContext } from '../list-watch/errors.js';
 import { statusCodeOf } from '../list-watch/list-and-watch.js';
-import { LocalCandidate, SharedLeaseError } from './local-candidate.js';
+import { LocalCandidate } from './local-candidate.js';
 
 /** The `leaderElection` option of {@link runController} and {@link runControllers}. */
 export interface LeaderElectionOptions {
@@ -40,9 +40,7 @@ interface LeaderElectionDeps {
   /** Called when the leader must stop its work. */
   readonly onLost: (error: Error) => void;
   /** Called once, when this replica first finds that another holds the Lease. */
-  readonly onStandby: (holder: string) => void;
-  /** Describes the controllers. It is equal for the replicas of one program. */
-  readonly work: string;
+  readonly onStandby: (message: string) => void;
 }
 
 export const aDuration: OptionType = {
@@ -104,8 +102,7 @@ export class LeaderElection {
       metadata: { name, namespace },
     };
     this.#identity = identity;
-    const { client, work } = deps;
-    this.#local = new LocalCandidate({ name, identity: options.identity, client, work });
+    this.#local = new LocalCandidate(name, identity);
     this.#leaseDurationMs = leaseDurationMs;
     this.#renewDeadlineMs = renewDeadlineMs;
     this.#retryPeriodMs = retryPeriodMs;
@@ -114,20 +111,19 @@ export class LeaderElection {
   /** Resolves when this replica leads. Rejects with the signal's reason if it aborts first. */
   async acquire(signal: AbortSignal): Promise<void> {
     const { clock, onError, onStandby } = this.#deps;
-    const tryToHold = (): Promise<boolean> => this.#tryToHold(signal);
+    this.#local.join();
     let isStandby = false;
     for (let isFirst = true; ; isFirst = false) {
       let retryAfterMs = 0;
       try {
-        const isHeld = await (isFirst ? this.#local.join(tryToHold, signal) : tryToHold());
+        const isHeld = await this.#tryToHold(signal);
         if (isHeld && this.#remainingMs > 0) return;
         if (!isStandby && this.#rival.identity !== '') {
           isStandby = true;
-          onStandby(this.#rival.identity);
+          onStandby(this.#describeStandby());
         }
       } catch (error) {
         signal.throwIfAborted();
-        if (error instanceof SharedLeaseError) throw error;
         const advice = isFirst ? startFailures.get(statusCodeOf(error)) : undefined;
         if (advice !== undefined) throw inContext(`cannot acquire ${this.#title}`, error, advice);
         onError(inContext(`cannot acquire ${this.#title}, and will try again`, error));
@@ -211,6 +207,15 @@ export class LeaderElection {
   /** As in controller-runtime, a stalled request leaves time for another before the deadline. */
   get #timeoutSeconds(): number {
     return this.#renewDeadlineMs / 2000;
+  }
+
+  /** A holder in this process is right for a test of failover, but wrong for an operator's second controller. */
+  #describeStandby(): string {
+    const { identity } = this.#rival;
+    const message = `waiting for ${this.#title}, which ${identity} holds`;
+    return this.#local.isInThisProcess(identity)
+      ? `${message} in this process; to run both controllers at once, pass them to one runControllers()`
+      : message;
   }
 
   /** `test-controller` recognizes an overloaded machine by client-go's "failed to renew lease". */

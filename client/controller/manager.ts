@@ -9,7 +9,7 @@ import { Controller } from './controller.js';
 import { startHealthServer } from './health-server.js';
 import { LeaderElection } from './leader-election.js';
 import type { ControllerDefinition, ManagerOptions } from './options.js';
-import { collectionKeyOf, SharedInformers } from './shared-informers.js';
+import { SharedInformers } from './shared-informers.js';
 
 export class Manager {
   readonly #options: ManagerOptions;
@@ -42,11 +42,10 @@ export class Manager {
         clock,
         onError,
         onLost: this.#onLeaseLost,
-        onStandby: (holder) => {
+        onStandby: (message) => {
           this.#state = 'standby';
-          console.error(`waiting for the Lease ${leaderElection.name}, which ${holder} holds`);
+          console.error(message);
         },
-        work: definitions.map((definition) => collectionKeyOf(definition.for)).join(),
       });
     this.#controllers = definitions.map(
       (definition) =>

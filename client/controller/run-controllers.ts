@@ -20,8 +20,10 @@ import {
  * owns, or to one that `watches` maps to it. Two calls for one object never overlap. It resolves
  * after the signal has aborted, when the running calls have ended.
  *
+ * A second call for the same Lease waits as a standby, unless both have the same `identity`. To run
+ * several controllers under one Lease, use {@link runControllers}.
+ *
  * @throws ApiError if an informer or the leader election cannot start. See {@link startInformer}.
- * @throws Error if another call in this process uses the Lease under another identity. Use {@link runControllers} then.
  * @throws Error as soon as the Lease is lost. End the process then, because calls may still run.
  * @example
  *   await runController(client, {

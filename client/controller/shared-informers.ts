@@ -119,7 +119,7 @@ export class SharedInformers {
 }
 
 /** An empty namespace or selector is the same as none. */
-export function collectionKeyOf(collection: Collection): string {
+function collectionKeyOf(collection: Collection): string {
   const { apiVersion, kind, namespace = '', labelSelector = '', fieldSelector = '' } = collection;
   return JSON.stringify([apiVersion, kind, namespace, labelSelector, fieldSelector]);
 }

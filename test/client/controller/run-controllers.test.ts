@@ -159,14 +159,37 @@ describe('two calls of runController with one Lease name', () => {
   const readHolder = async () =>
     (await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity;
 
-  it('reject the second, and leave the Lease to the first', async () => {
+  it.each([
+    ['the same controller', kinds.Secret, 'Secret a'],
+    ['another controller', configMaps, 'ConfigMap b'],
+  ])('make %s on the same client wait until the first stops', async (_, kind, call) => {
+    const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    onTestFinished(() => print.mockRestore());
     await create(kinds.Secret, 'a');
-    void start(kinds.Secret);
-    await expect(start(configMaps, {}, cluster.client())).rejects.toThrow(
-      'already uses the Lease test; pass all controllers to one runControllers(',
-    );
+    await create(kinds.ConfigMap, 'b', { labels: { app: 'b' } });
+    const stopFirst = new AbortController();
+    onTestFinished(() => stopFirst.abort());
+    const first = runController(client, {
+      for: kinds.Secret,
+      leaderElection: { name: 'test' },
+      reconcile,
+      signal: stopFirst.signal,
+    });
     await until(() => calls.length === 1);
-    expect(await readHolder()).not.toBe('');
+    const second = start(kind, { retryPeriodMs: 20 });
+    await Promise.race([second, until(() => print.mock.calls.length > 0)]);
+    const holder = await readHolder();
+    expect(calls).toEqual(['Secret a']);
+
+    stopFirst.abort();
+    await first;
+    await until(() => calls.length === 2);
+    expect(calls).toEqual(['Secret a', call]);
+    expect(print.mock.calls).toEqual([
+      [
+        `waiting for the Lease test, which ${holder} holds in this process; to run both controllers at once, pass them to one runControllers()`,
+      ],
+    ]);
   });
 
   it('both run with one identity, and the last to stop releases the Lease', async () => {
@@ -197,12 +220,14 @@ describe('two calls of runController with one Lease name', () => {
     expect(calls).toEqual(['Secret a', 'Secret a']);
   });
 
-  it('are replicas if they run the same controller with different identities', async () => {
+  it('elect one leader if they start together with different identities', async () => {
     const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
     onTestFinished(() => print.mockRestore());
-    for (const identity of ['a', 'b']) void start(kinds.Secret, { identity });
+    for (const identity of ['a', 'b']) void start(kinds.Secret, { identity, retryPeriodMs: 20 });
     await until(() => print.mock.calls.length > 0);
-    expect(print.mock.calls).toEqual([['waiting for the Lease test, which a holds']]);
+    expect(print.mock.calls).toEqual([
+      [expect.stringContaining(`which ${await readHolder()} holds`)],
+    ]);
   });
 });
 
