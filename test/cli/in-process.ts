@@ -63,6 +63,7 @@ export function useCli(options: ClusterOptions = {}) {
     apply: async (manifest: object, ...flags: string[]) =>
       run('apply', '-f', await write('manifest.yaml', manifest), ...flags),
     client: () => cluster.client(),
+    inject: (rule: Parameters<Cluster['inject']>[0]) => cluster.inject(rule),
     kubeconfigPath: () => cluster.kubeconfigPath,
   };
 }

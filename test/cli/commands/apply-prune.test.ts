@@ -195,6 +195,15 @@ describe('apply --force', () => {
     expect(await read()).toEqual(before);
   });
 
+  it("deletes nothing if the update conflicts with another client's write", async () => {
+    await apply([settings('a')]);
+    const before = await read();
+    cli.inject({ match: { verb: 'patch' }, action: { type: 'error', code: 409 } });
+    const { code, stderr } = await apply([frozen({ size: 'large' })], '--force');
+    expect(await read()).toEqual(before);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('the object has been modified')]);
+  });
+
   it('restores the object if its replacement cannot be created', async () => {
     const service = (name: string, clusterIP: string) => ({
       ...settings(name, {}, { spec: { clusterIP, ports: [{ port: 80 }] } }),
