@@ -89,6 +89,27 @@ describe('history IDs', () => {
     expect([await valueOf(a, 'old'), await valueOf(a, 'new')]).toEqual(['original', undefined]);
   });
 
+  it('do not stop a member whose ID the other history has removed', async () => {
+    const { memberId } = nodes.member('c').header();
+    await nodes.stop('c');
+    await retryOn('unhealthy', () => nodes.member('a').cluster.removeMember(memberId));
+    await stopAll();
+    for (const name of ['b', 'c']) rmSync(dataDirOf(name), { recursive: true });
+    const [, c] = await start(['b', 'c']);
+    await put(c, 'new');
+    await (await nodes.leader()).cluster.moveLeader(memberId);
+    const isRefused = (line) => /^c: .*history/.test(line);
+    let isRemoved = false;
+    void c.removed.then(() => (isRemoved = true));
+    const stop = new AbortController();
+    const startOfA = Promise.allSettled([start(['a'], { signal: stop.signal })]);
+    await until(() => isRemoved || nodes.log.some(isRefused));
+    stop.abort();
+    await startOfA;
+    expect(isRemoved).toBe(false);
+    expect(await valueOf(c, 'new')).toBe('v');
+  });
+
   it('stop a member that was left out of a restore with the same token', async () => {
     const file = await saveSnapshot('b');
     await stopAll();
