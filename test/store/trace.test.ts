@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { requestIdKey, Trace, type TraceMark, type Member } from '../../store/index.js';
 import { selectRequestMarks } from '../support/request-marks.js';
-import { fastClock, TestNodes } from './member/test-nodes.js';
+import { TestNodes } from './member/test-nodes.js';
 
 const nodes = new TestNodes();
 afterAll(() => nodes.close());
 
 it('Trace records nothing while it has no listener', () => {
-  const trace = new Trace(fastClock);
+  const trace = new Trace(nodes.clock);
   expect(trace.mark).toBeUndefined();
   const received: TraceMark[] = [];
   const stop = trace.listen((marked) => received.push(marked));
@@ -19,7 +19,7 @@ it('Trace records nothing while it has no listener', () => {
 
 describe('tracing in a three-member cluster', () => {
   const names = ['a', 'b', 'c'];
-  const traces = new Map(names.map((name) => [name, new Trace(fastClock)]));
+  const traces = new Map(names.map((name) => [name, new Trace(nodes.clock)]));
   let members: readonly Member[] = [];
 
   beforeAll(async () => {

@@ -12,7 +12,21 @@ import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { serverOf, sibling, team } from '../../support/ca-hierarchy.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { itSlow } from '../../support/slow.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
+import { until } from '../../support/until.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
+
+/** Puts AbortSignal.timeout() on a fake clock until the test ends. */
+function controlTimeouts() {
+  const clock = new SteppedClock();
+  const spy = jest.spyOn(AbortSignal, 'timeout').mockImplementation((delayMs) => {
+    const controller = new AbortController();
+    clock.after(delayMs, () => controller.abort());
+    return controller.signal;
+  });
+  onTestFinished(() => spy.mockRestore());
+  return clock;
+}
 
 // Tests webhook calls: certificate trust, lost connections, limits and fairness.
 describe('webhook client', () => {
@@ -36,7 +50,7 @@ describe('webhook client', () => {
     name = host,
     signal = new AbortController().signal,
     fairnessKey = '',
-    timeoutMs = 5_000,
+    timeoutMs = 60_000,
     asked = '{}',
   } = {}) =>
     client.call(
@@ -78,7 +92,7 @@ describe('webhook client', () => {
     const { respond } = hook;
     const asked = JSON.stringify({ list: Array(300_000).fill(1), text: '<'.repeat(1_500_000) });
     hook.respond = (review) => JSON.stringify(review).replaceAll('<', '\\u003c');
-    expect(JSON.stringify(await call({ asked, timeoutMs: 25_000 }))).toBe(asked);
+    expect(JSON.stringify(await call({ asked }))).toBe(asked);
     const deepest = `${'['.repeat(1_000)}${']'.repeat(1_000)}`;
     hook.respond = () => `{"response":{"convertedObjects":[${deepest}]}}`;
     expect(JSON.stringify(await call())).toContain(deepest);
@@ -147,18 +161,30 @@ describe('webhook client', () => {
   itSlow('serves a new client while another client saturates the webhook', async () => {
     await whileBusy(async () => {
       hook.respond = () => '{"a":1}';
-      expect(await call({ fairnessKey: 'otto' })).toEqual({ a: 1 });
+      const clock = controlTimeouts();
+      const response = call({ fairnessKey: 'otto' });
+      // The webhook counts as stuck after a second, long before the call would leave the queue.
+      await clock.settle(1_000);
+      expect(await response).toEqual({ a: 1 });
     });
   });
 
   itSlow('does not count queueing time against the timeout', async () => {
     await whileBusy(async () => {
-      const startMs = performance.now();
-      await expect(call({ fairnessKey: 'anna', timeoutMs: 800 })).rejects.toThrow(
-        'deadline exceeded',
+      const clock = controlTimeouts();
+      const hasArrived = () => hook.reviews.some((review) => 'queued' in review);
+      let failure;
+      const queued = call({ fairnessKey: 'anna', timeoutMs: 800, asked: '{"queued":1}' }).catch(
+        (error) => (failure = error),
       );
-      const waitedMs = 400;
-      expect(performance.now() - startMs).toBeGreaterThan(waitedMs + 790);
+      // A call leaves the queue after half of its timeout.
+      await clock.settle(400);
+      await until(hasArrived);
+      await clock.settle(799);
+      expect(failure).toBeUndefined();
+      await clock.settle(1);
+      await queued;
+      expect(failure.message).toContain('deadline exceeded');
     });
   });
 

@@ -3,7 +3,7 @@ import type { ClusterEvent, Member, MemberInfo, MemberOptions } from '../../../s
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { until } from '../../support/until.js';
-import { TestNodes, fastClock, metricValues, retryOn } from './test-nodes.js';
+import { TestNodes, metricValues, retryOn } from './test-nodes.js';
 
 let nodes: TestNodes;
 beforeEach(() => {
@@ -101,7 +101,7 @@ it('a member that the others cannot reach says why it is not ready', async () =>
   await nodes.bootstrap('a', 'b', 'c');
   await nodes.stop('c');
   const stop = new AbortController();
-  const transport = new Peers({ listenUrls: [], clock: fastClock, electionMs: 5_000 });
+  const transport = new Peers({ listenUrls: [], clock: nodes.clock, electionMs: 5_000 });
   const logStart = nodes.log.length;
   const starting = nodes.start('c', { transport, signal: stop.signal });
   const expected = `c: not ready: no leader has contacted this member. Check that the others can reach it at ${nodes.urlOf('c')}`;

@@ -10,28 +10,20 @@ import { hasStarted, memberWrite } from '../../../store/state/members.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { until } from '../../support/until.js';
-import { bytes, fastClock, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
+import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 
 it('followers apply a write through the leader while the clock stands still', async () => {
   const nodes = new TestNodes();
   onTestFinished(() => nodes.close());
-  let isStopped = false;
-  const after = (delayMs: number, task: () => void) =>
-    fastClock.after(delayMs, () => {
-      if (!isStopped) task();
-    });
-  await nodes.allocateUrls('a', 'b', 'c');
-  const options = { initialCluster: nodes.cluster('a', 'b', 'c'), clock: { ...fastClock, after } };
-  const members = await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, options)));
+  const members = await nodes.bootstrap('a', 'b', 'c');
   const leader = await nodes.leader();
   await Promise.all(members.map((member) => put(member, 'connected')));
-  isStopped = true;
+  nodes.clock.pause();
   const { revision } = await put(leader, 'key');
   const revisions = () => members.map((member) => member.header().revision);
   await until(() => Math.min(...revisions()) >= revision);
-  isStopped = false;
   expect(revisions()).toEqual([revision, revision, revision]);
 });
 
@@ -202,7 +194,7 @@ describe('a bootstrapped three-member cluster', () => {
       initialCluster: nodes.cluster('a', 'b', 'c'),
       initialClusterState: 'existing',
       transport: nodes.transport(leaving.name),
-      clock: fastClock,
+      clock: nodes.clock,
       onFatal: (error) => nodes.failures.push(error),
     }).catch((error: unknown) => error);
     expect(String(back)).toMatch(/member count is unequal/);
@@ -270,14 +262,18 @@ describe('a member without its data', () => {
     fs.rmSync(join(nodes.root, name), { recursive: true });
   };
 
+  /** A start waits only for a quorum, so the third member may not have recorded it yet. */
+  async function waitUntilStartsAreRecorded(): Promise<void> {
+    for (const { cluster } of nodes.running.values())
+      await until(async () => (await cluster.members(false)).every(hasStarted));
+  }
+
   /** Starts three members that advertise no client URLs, like API servers. */
   async function startThree(): Promise<Parameters<TestNodes['start']>[1]> {
     await nodes.allocateUrls('a', 'b', 'c');
     const options = { initialCluster: nodes.cluster('a', 'b', 'c'), clientUrls: [] };
-    const members = await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, options)));
-    // A start waits only for a quorum, so the third member may not have recorded it yet.
-    for (const { cluster } of members)
-      await until(async () => (await cluster.members(false)).every(hasStarted));
+    await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, options)));
+    await waitUntilStartsAreRecorded();
     return options;
   }
 
@@ -315,7 +311,8 @@ describe('a member without its data', () => {
   it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
     const options = await startThree();
     const { memberId } = nodes.member('c').header();
-    for (const name of ['a', 'b']) {
+    // An earlier version did not record that c had started. The restart of c records it.
+    for (const name of ['a', 'b', 'c']) {
       await nodes.stop(name);
       const backend = await openLmdbBackend(join(nodes.root, name, 'member', 'snap'));
       const [peerUrls, clientUrls] = [[nodes.urlOf('c')], []];
@@ -325,8 +322,7 @@ describe('a member without its data', () => {
       await backend.close();
       await nodes.start(name, options);
     }
-    await nodes.stop('c');
-    await nodes.start('c', options);
+    await waitUntilStartsAreRecorded();
     await nodes.stop('c');
     loseData('c');
     await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
@@ -341,7 +337,7 @@ describe('a lost leader', () => {
   it('a follower retries a lease renewal with the next leader', async () => {
     await nodes.allocateUrls('a', 'b', 'c');
     const faultInjectors = new Map(
-      ['a', 'b', 'c'].map((name) => [name, new FaultInjector(fastClock)]),
+      ['a', 'b', 'c'].map((name) => [name, new FaultInjector(nodes.clock)]),
     );
     const initialCluster = nodes.cluster('a', 'b', 'c');
     // With equal election timeouts, a split vote can outlast the request's deadline. The deadline

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { until } from '../../support/until.js';
-import { bytes, fastClock, put, TestNodes, valueOf, retryOn } from './test-nodes.js';
+import { bytes, put, TestNodes, valueOf, retryOn } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 
@@ -111,7 +111,7 @@ describe('a cluster that grows from one member', () => {
     // This transport can dial out, but the other member cannot reach it.
     const unreachable = new Peers({
       listenUrls: ['http://127.0.0.1:0'],
-      clock: fastClock,
+      clock: nodes.clock,
       electionMs: 5_000,
     });
     const joining = nodes.start('b', {

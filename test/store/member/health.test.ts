@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
+import { sleep } from '../../../runtime/clock.js';
 import { dataDirStorage } from '../../../store/member/member-storage.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { itSlow } from '../../support/slow.js';
@@ -50,7 +51,10 @@ itSlow(
     hold(leader.name);
     await put(leader, 'before');
 
-    await until(() => leader.healthProblem !== undefined, 40_000);
+    // A commit may take four request timeouts, which are 15 s each here.
+    await sleep(nodes.clock, 55_000);
+    expect(leader.healthProblem).toBeUndefined();
+    await sleep(nodes.clock, 15_000);
     expect(leader.healthProblem.cause).toBe('backend');
     expect(metricValues(leader, 'frontdesk_store_unhealthy')).toEqual([0, 1, 0, 0, 0]);
     expect((await leader.maintenance.status()).errors).toContain(leader.healthProblem.reason);

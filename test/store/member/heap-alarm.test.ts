@@ -16,7 +16,6 @@ it.each(['down', 'removed'])(
       initialCluster: nodes.cluster(...names),
       autoDisarmNoSpace: false,
       strictReconfigCheck: false,
-      electionMs: 20_000,
     };
     await Promise.all(names.map((name, i) => nodes.start(name, { ...options, heap: heaps[i] })));
     const [leader, full] = [await nodes.leader(), await nodes.follower()];
@@ -27,7 +26,11 @@ it.each(['down', 'removed'])(
     // Some of these puts are in flight when the alarm is raised.
     let count = 0;
     const putUntilRejected = async () => {
-      for (;;) await put(leader, `key-${count++}`);
+      for (;;) {
+        await put(leader, `key-${count++}`);
+        // The process is never idle here, so the member's next poll of its heap would not come.
+        nodes.clock.advance(2);
+      }
     };
     for (const { reason } of await Promise.allSettled(Array.from({ length: 16 }, putUntilRejected)))
       expect(reason.message).toContain(`heap of member ${full.name}`);

@@ -1,26 +1,20 @@
-// An in-process cluster with real data directories and connections. Its clock runs ten times
-// faster, so the five seconds until a connection counts as healthy take half a second.
+// An in-process cluster with real data directories and connections, on a fake clock.
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/clock.js';
 import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { freePorts } from '../../support/free-ports.js';
+import { IdleClock } from '../../support/idle-clock.js';
 import { until } from '../../support/until.js';
-
-const speed = 10;
-const startMs = systemClock.now();
-
-export const fastClock: Clock = {
-  now: () => startMs + (systemClock.now() - startMs) * speed,
-  monotonic: () => systemClock.monotonic() * speed,
-  after: (delayMs, task) => systemClock.after(delayMs / speed, task),
-};
 
 export class TestNodes {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-nodes-'));
+  /** Runs from the start of a member until close(). */
+  readonly clock = new IdleClock(systemClock.now());
   readonly running = new Map<string, Member>();
   readonly urls = new Map<string, string>();
   /** The errors passed to onFatal. */
@@ -54,6 +48,7 @@ export class TestNodes {
   }
 
   async start(name: string, options: Partial<MemberOptions> = {}): Promise<Member> {
+    this.clock.resume();
     const member = await openMember({
       name,
       dataDir: join(this.root, name),
@@ -62,7 +57,7 @@ export class TestNodes {
       transport: this.transport(name),
       heartbeatMs: 500,
       electionMs: 5000,
-      clock: fastClock,
+      clock: this.clock,
       onFatal: (error) => {
         this.failures.push(error);
       },
@@ -76,7 +71,7 @@ export class TestNodes {
   }
 
   transport(name: string): Peers {
-    return new Peers({ listenUrls: [this.urlOf(name)], clock: fastClock, electionMs: 5_000 });
+    return new Peers({ listenUrls: [this.urlOf(name)], clock: this.clock, electionMs: 5_000 });
   }
 
   async stop(name: string): Promise<void> {
@@ -106,7 +101,10 @@ export class TestNodes {
   }
 
   async close(): Promise<void> {
+    // A leader waits for the transfer of its leadership, and the test may have paused the clock.
+    this.clock.resume();
     await Promise.all([...this.running.values()].map((member) => member.close()));
+    this.clock.pause();
     fs.rmSync(this.root, { recursive: true, force: true });
   }
 }
@@ -121,8 +119,8 @@ export async function retryOn<T>(code: string, run: () => Promise<T>): Promise<T
       const isRetryable = error instanceof Error && 'code' in error && error.code === code;
       if (!isRetryable || systemClock.monotonic() > deadline) throw error;
     }
-    await until(() => true);
-    await new Promise(setImmediate);
+    // The cluster's clock advances only while the process is idle.
+    await delay(5);
   }
 }
 
