@@ -8,6 +8,9 @@
 //
 // Other long timers are released where a run may need them: while `advanceTime` acts, after a timeout,
 // for an unmet wait of a long run, for a Pod's program that has exited, and for a previous version.
+//
+// Only the timers are held back, and not the clock. If the controller writes to that Job's Pod after
+// the 40 seconds, the kubelet looks at the Pod again, and ends it.
 import { retryLabel } from '../../../controllers/framework/reconcile/runner.js';
 import type { Timer, TimerGate } from '../../../controllers/framework/reconcile/simulated-clock.js';
 
