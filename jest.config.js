@@ -1,10 +1,10 @@
-// Jest selects tests by their paths in test/, and native-runner.mjs loads them from dist/. The npm
-// scripts select a project; `npx jest` runs all.
+// Jest selects tests by their paths in test/, and native-runner.mjs loads them from dist/. Each
+// tier is a project. The npm scripts select tiers; `npx jest` runs all.
 import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fromRoot } from './scripts/project.mjs';
-import { groupTestFiles } from './test/support/jest/projects.mjs';
 import { selectEtcdPrograms } from './test/support/jest/select-etcd.mjs';
+import { groupTestFiles } from './test/tiers.mjs';
 
 // Jest measures only the modules that it loads itself, so it would report 0%.
 if (process.argv.some((arg) => /^--(coverage|collectCoverage)(=true)?$/.test(arg)))
@@ -17,19 +17,29 @@ execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--a
 
 selectEtcdPrograms();
 
-const inProcessProjects = ['unit', 'integration'];
+const projectOf = (tier, files) => ({
+  displayName: tier,
+  roots: ['<rootDir>/test'],
+  testRegex: `/(${files.join('|')})$`,
+  testRunner: '<rootDir>/test/support/jest/native-runner.mjs',
+  transform: {},
+});
+const withBundle = (project) => ({
+  ...project,
+  globalSetup: '<rootDir>/test/support/jest/build-bundle.mjs',
+});
+
+const { quick, gate, full } = groupTestFiles();
+const smokeTest = 'test/e2e/smoke.test.ts';
+const inProcessTests = quick.filter((file) => file !== smokeTest);
 
 export default {
-  projects: Object.entries(groupTestFiles()).map(([name, files]) => ({
-    displayName: name,
-    roots: ['<rootDir>/test'],
-    testRegex: `/(${files.join('|')})$`,
-    testRunner: '<rootDir>/test/support/jest/native-runner.mjs',
-    transform: {},
-    ...(!inProcessProjects.includes(name) && {
-      globalSetup: '<rootDir>/test/support/jest/build-bundle.mjs',
-    }),
-  })),
+  projects: [
+    projectOf('quick', inProcessTests),
+    withBundle(projectOf('quick', [smokeTest])),
+    withBundle(projectOf('gate', gate)),
+    withBundle(projectOf('full', full)),
+  ],
   testTimeout: 30_000,
   testSequencer: '<rootDir>/test/support/jest/sequencer.mjs',
   reporters: ['default', '<rootDir>/test/support/jest/plain-summary.mjs'],

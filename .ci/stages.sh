@@ -3,28 +3,28 @@
 # job.
 
 # The gate takes at most 30 minutes on two cores. It uses fixed seeds, so that only a change can
-# make it fail. It has all tests of data safety, and a sample of each other slow kind of test.
-gate_stages=(
-  lint tests data-safety end-to-end differential browser-sample release-sample examples-sample
-)
+# make it fail. test/tiers.mjs says which test files it has.
+gate_stages=(lint tests gate-tests browser-sample release-sample examples-sample)
 
-# The full tier has everything that the gate has: `all-tests` includes the gate's four stages of
-# Jest tests, and each sample is replaced by the whole.
+# The full tier has everything that the gate has: `all-tests` includes `tests` and `gate-tests`, and
+# each sample is replaced by the whole.
 full_stages=(
   lint all-tests browser editors node-versions release installed examples mutants stress soak chaos
 )
 
 # These stages leave time for `lint`, which runs beside them. The others wait for it, because they
 # would time out or because they rebuild the bundle.
-stages_beside_lint=(tests data-safety end-to-end all-tests)
+stages_beside_lint=(tests gate-tests all-tests)
 
 # Rendering without a GPU takes a whole core, so these tests time out if others run beside them.
 browser_tests=test/browser/
 editor_tests=test/editors/
 
-# run_tests PATH...: runs every test below the paths, including the long and the slow ones. A path
-# may be the start of several file names. Jest ignores one that matches nothing, so a renamed test
-# would be missed without the check.
+gate_programs=(etcd etcdctl haproxy bwrap ip openssl docker-registry faketime curl strace)
+
+# run_tests PATH...: runs every test below the paths, whatever its tier. A path may be the start of
+# several file names. Jest ignores one that matches nothing, so a renamed test would be missed
+# without the check.
 run_tests() {
   local path
   for path in "$@"; do
@@ -32,7 +32,7 @@ run_tests() {
   done
   # Jest takes regular expressions.
   local patterns=("${@//./\\.}")
-  node scripts/test.mjs unit,integration,smoke,e2e,long "${patterns[@]/#//}"
+  npm run --silent test:all -- "${patterns[@]/#//}"
 }
 
 stage_lint() {
@@ -48,46 +48,22 @@ stage_lint() {
 # The README's test command, which needs only Node.js.
 stage_tests() { npm test; }
 
-# Crashes, snapshots, backups, membership changes, and the data and interfaces of earlier releases.
-stage_data-safety() {
-  need_packages etcd etcdctl
-  run_tests \
-    test/store/{crash.,upgrade/,backup/,import-etcd/,consensus/snapshot.} \
-    test/store/member/{different-data,growing-cluster,hash-kv-etcd}. \
-    test/store-simulation/more-seeds. \
-    test/contracts/member. \
-    test/e2e/{durability,serve-cluster}.
-}
-
-# Real clients and processes: all short tests, and a long one of each kind.
-stage_end-to-end() {
-  need_packages etcd etcdctl bwrap ip openssl docker-registry
-  npm run --silent test:e2e -- --testPathIgnorePatterns=/test/store/upgrade/
-  run_tests \
-    test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
-    test/store/etcd-server/differential. \
-    test/checkers/try/downloads/chart-store. \
-    test/checkers/test-controller/programs/pod-programs.
-}
-
-# Generated writes, and some chosen ones, against a real kube-apiserver.
-stage_differential() {
-  need_packages etcd
+# One run of Jest keeps its workers warm, and fills the waits of the long tests with short ones.
+stage_gate-tests() {
+  need_packages "${gate_programs[@]}"
   need_kubernetes
-  run_tests test/differential/{fields/,validation.}
+  node scripts/test.mjs gate --testPathIgnorePatterns="/$browser_tests"
 }
 
 stage_all-tests() {
-  need_packages faketime prometheus curl strace
-  need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
+  need_packages "${gate_programs[@]}" prometheus
   need_kubernetes
   need_flux
   export TEST_STALLED_WATCH=1 TEST_ALL_UPGRADES=1
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
   export FIELD_CASES=${FIELD_CASES:-30000}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
-  # These two paths select every project. The short tests fill the time that the long ones leave.
-  npm test -- test/ .long. --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
+  npm run --silent test:all -- --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
   with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm.long. test/checkers/try/downloads/
 }
 
@@ -109,7 +85,7 @@ stage_editors() {
 stage_browser-sample() {
   need_browser
   need_packages etcdctl
-  run_tests ${browser_tests}{console,playground}.
+  node scripts/test.mjs gate "/$browser_tests"
 }
 
 # The oldest and the newest supported Node.js run `npm test`, and the end-to-end tests that depend
@@ -129,7 +105,7 @@ stage_node-versions() {
 
 # Programs that were written against a release must keep working.
 stage_release() {
-  need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
+  need_packages "${gate_programs[@]}"
   need_flux
   npm run --silent test:release -- --all-releases
 }

@@ -1,7 +1,6 @@
-// Builds what the tests need and runs Jest: `node scripts/test.mjs PROJECT [JEST_ARGUMENT ...]`.
-// The project `default` selects the fast projects. If paths are given, it also selects `e2e`, and
-// `long` if one of them names a long test. Without paths, the fast projects skip the tests that are
-// declared with itSlow().
+// Builds what the tests need and runs Jest: `node scripts/test.mjs TIER,... [JEST_ARGUMENT ...]`.
+// A tier stands for the files that it adds in test/tiers.mjs. `default` selects the quick tier. If
+// paths are given, it also selects the gate, and the full tier if one of them names a long test.
 //
 // Jest's own --watch and --coverage need its module loader, so this script provides them.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -11,12 +10,12 @@ import { join, relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fromRoot, root, sourceDirectories } from './project.mjs';
 
-const [project = 'default', ...args] = process.argv.slice(2);
+const [tierList = 'default', ...args] = process.argv.slice(2);
 
 /** @param {RegExp} flag */
 const commandWithout = (flag) => [
   fromRoot('scripts/test.mjs'),
-  project,
+  tierList,
   ...args.filter((arg) => !flag.test(arg)),
 ];
 
@@ -88,19 +87,17 @@ async function runJest() {
   const { _: positionals, testPathPatterns = [], testTimeout } = await buildArgv(jestArgs);
   const paths = [...positionals, ...testPathPatterns].map(String);
   const defaults = [
-    ...['unit', 'integration', 'smoke'],
-    ...(paths.length > 0 ? ['e2e'] : []),
-    ...(paths.some((path) => path.includes('.long.')) ? ['long'] : []),
+    'quick',
+    ...(paths.length > 0 ? ['gate'] : []),
+    ...(paths.some((path) => path.includes('.long.')) ? ['full'] : []),
   ];
-  const projects = project === 'default' ? defaults : project.split(',');
-  if (paths.length === 0 && ['default', 'unit', 'integration'].includes(project))
-    process.env['FRONTDESK_SKIP_SLOW_TESTS'] = '1';
+  const tiers = tierList === 'default' ? defaults : tierList.split(',');
 
-  // These projects start processes, which can take long while other tests share the cores.
-  const startsProcesses = projects.includes('e2e') || projects.includes('long');
+  // Starting a process can take long while other tests share the cores.
+  const startsProcesses = tiers.some((tier) => tier !== 'quick');
   // Jest turns a repeated flag into an array, with which every asynchronous test times out.
   const timeout = startsProcesses && testTimeout === undefined ? ['--testTimeout=120000'] : [];
-  await run([...timeout, ...jestArgs, '--selectProjects', ...projects]);
+  await run([...timeout, ...jestArgs, '--selectProjects', ...tiers]);
 }
 
 function build() {

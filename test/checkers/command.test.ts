@@ -1,8 +1,7 @@
-import { expect } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { Command } from '../../checkers/command.js';
-import { itSlow } from '../support/slow.js';
 
-itSlow('Command cuts off a line that is longer than the longest string', async () => {
+it('Command cuts off a line that is longer than the longest string', async () => {
   const lines = [];
   const output = { type: 'lines', onLine: (line) => lines.push(line) } as const;
   const script = `head -c ${2 ** 29 + 1} /dev/zero; echo; echo next`;

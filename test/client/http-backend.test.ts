@@ -4,7 +4,6 @@ import { createServer } from 'node:http';
 import { expect, it } from '@jest/globals';
 import { connect, startInformer } from '../../client/index.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { itSlow } from '../support/slow.js';
 import { ManualClock } from './list-watch/manual-clock.js';
 
 const pods = { apiVersion: 'v1', kind: 'Pod' };
@@ -62,7 +61,7 @@ it.each([
   await expect(client.create(pod)).rejects.toThrow(message);
 });
 
-itSlow('retries a read whose connection is lost', async () => {
+it('retries a read whose connection is lost', async () => {
   const { client } = await connectToMock([reset], { maxRetries: 1 });
   expect((await client.list(pods)).items).toEqual([]);
 });

@@ -4,7 +4,6 @@ import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { StoreError } from '../../store/index.js';
 import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn } from '../../store/index.js';
-import { itSlow } from '../support/slow.js';
 import { ModelStore } from './model-store.js';
 import { all, bytes, collect, plainBatch, plainRange, plainTxn, put } from './operations.js';
 import type { RegisterCase } from './register-case.js';
@@ -161,7 +160,7 @@ export function randomCases(
   it: RegisterCase,
   { numRuns, isOldEtcd }: RandomOptions,
 ): void {
-  itSlow('matches the model on random histories', async () => {
+  it('matches the model on random histories', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 40 }), async (steps) => {
         const [store, model] = [await open(), new ModelStore()];
@@ -184,7 +183,7 @@ export function randomCases(
     );
   });
 
-  itSlow('delivers the same events as the model to watches opened at random points', async () => {
+  it('delivers the same events as the model to watches opened at random points', async () => {
     const watched = fc.record({
       keys,
       prevKv: fc.boolean(),

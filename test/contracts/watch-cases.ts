@@ -2,7 +2,6 @@
 // order. Numbers in titles are etcd issues that the case detects.
 import { expect } from '@jest/globals';
 import type { KeyValueStore, WatchBatch, WatchQuery } from '../../store/index.js';
-import { itSlow } from '../support/slow.js';
 import {
   all,
   between,
@@ -210,7 +209,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await pending).toBe('stopped');
   });
 
-  itSlow('loses nothing for a consumer that falls far behind (#17529)', async () => {
+  it('loses nothing for a consumer that falls far behind (#17529)', async () => {
     const stop = new AbortController();
     const watch = store().watch({ ...range('k'), prevKv: true }, stop.signal);
     const count = 1_500;

@@ -2,20 +2,19 @@
 // defines a run and checkers/ the invariants. A failure prints the command that reproduces it, and
 // README.md explains how to interpret it.
 import { describe, expect, it } from '@jest/globals';
-import { itSlow } from '../support/slow.js';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runMajorityWipe } from './majority-wipe.js';
 import { runSimulation, shortRun } from './run.js';
 import { openInMemoryStore } from '../support/in-memory-store.js';
 
 describe('a cluster under faults', () => {
-  itSlow.each(firstSeeds(1, 4))(
+  it.each(firstSeeds(1, 4))(
     'satisfies every invariant for seeds starting at %d',
     runFixedSeeds,
     60_000,
   );
 
-  itSlow('keeps the survivors apart from a wiped majority, with their data intact', async () => {
+  it('keeps the survivors apart from a wiped majority, with their data intact', async () => {
     const outcomes = new Set();
     for (let seed = 1; seed <= 25; seed++) outcomes.add(await runMajorityWipe(seed));
     expect([...outcomes].sort()).toEqual(['survivors stopped', 'wiped members stopped']);

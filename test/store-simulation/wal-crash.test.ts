@@ -2,7 +2,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '../../store/consensus/raft/message.js';
 import { Wal } from '../../store/consensus/wal/wal.js';
-import { itSlow } from '../support/slow.js';
 import { SimulatedDisk } from './disk.js';
 import { Process } from './process.js';
 import type { Random } from './random.js';
@@ -57,7 +56,7 @@ class LogMachine {
 }
 
 describe('the WAL after a power loss', () => {
-  itSlow('recovers every saved entry, with a commit index within the log', async () => {
+  it('recovers every saved entry, with a commit index within the log', async () => {
     for (let seed = 1; seed <= 60; seed++) {
       const machine = new LogMachine(seed);
       let savedIndex = bootstrap.index;

@@ -8,7 +8,6 @@ import { getInt } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../support/until-object.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { itSlow } from '../../support/slow.js';
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -141,7 +140,7 @@ it('evaluates a chain of 500 dependent variables', async () => {
   await expect(admin.create(configMap('a'))).rejects.toThrow('failed expression: variables.v499');
 });
 
-itSlow('shares one cost budget among all validations', async () => {
+it('shares one cost budget among all validations', async () => {
   const admin = cluster.client();
   const expression = 'lists.range(300).all(x, lists.range(300).all(y, x + y >= 0))';
   await admin.create(policy({ validations: Array.from({ length: 40 }, () => ({ expression })) }));

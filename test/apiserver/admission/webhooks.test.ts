@@ -3,7 +3,6 @@ import { Socket } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { configMap } from '../../support/objects.js';
-import { itSlow } from '../../support/slow.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
@@ -89,7 +88,7 @@ it('does not call a webhook if a delete precondition fails', async () => {
   expect(hook.reviews).toEqual([]);
 });
 
-itSlow('queues webhook calls fairly between users', async () => {
+it('queues webhook calls fairly between users', async () => {
   const admin = cluster.client();
   await admin.create({
     apiVersion: 'rbac.authorization.k8s.io/v1',

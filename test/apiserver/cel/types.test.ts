@@ -2,7 +2,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { listOf, mapOf, types } from '../../../apiserver/cel/checker/types.js';
 import { compile, CompileError } from '../../../apiserver/cel/environment.js';
-import { itSlow } from '../../support/slow.js';
 
 const variables = {
   self: types.dyn,
@@ -125,7 +124,7 @@ describe('the checker terminates quickly on pathological input', () => {
     expect(compileErrors(text)).toEqual(errors);
   });
 
-  itSlow('reports at most 100 errors', () => {
+  it('reports at most 100 errors', () => {
     expect(compileErrors(`[${'x,'.repeat(40_000)}]`)).toHaveLength(100);
   });
 });

@@ -7,7 +7,6 @@ import {
   type WatchEvent,
 } from '../../../cluster/index.js';
 import { converted, host, hostCrd, startConverter } from '../../support/converted-hosts.js';
-import { itSlow } from '../../support/slow.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
@@ -21,7 +20,7 @@ afterAll(async () => {
   await hook.close();
 });
 
-itSlow('queues conversions fairly, so that one user cannot starve others', async () => {
+it('queues conversions fairly, so that one user cannot starve others', async () => {
   const before = hook.reviews.length;
   const admin = cluster.client();
   const rules = [{ apiGroups: ['example.com'], resources: ['hosts'], verbs: ['create', 'delete'] }];
@@ -128,7 +127,7 @@ it('fails a write that cannot be converted for an admission webhook', async () =
   await admin.delete(configuration);
 });
 
-itSlow('lists more objects than fit in one ConversionReview', async () => {
+it('lists more objects than fit in one ConversionReview', async () => {
   const admin = cluster.client();
   const namespace = 'large';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });

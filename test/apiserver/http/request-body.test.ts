@@ -8,7 +8,6 @@ import { connect } from 'node:tls';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { configMap } from '../../support/objects.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
-import { itSlow } from '../../support/slow.js';
 
 // Tests requests for a custom resource whose CRD is deleted while the body is being uploaded.
 describe('a CRD that is deleted during an upload', () => {
@@ -148,7 +147,7 @@ describe('stalled clients', () => {
     expect(lists.map(({ code }) => code)).toEqual([200, 200, 200, 200]);
   }
 
-  itSlow('a client with many stalled uploads does not block others', async () => {
+  it('a client with many stalled uploads does not block others', async () => {
     const sockets = await Promise.all(
       Array.from({ length: 100 }, async () => {
         const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
@@ -163,7 +162,7 @@ describe('stalled clients', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  itSlow('a client that reads none of its responses does not block others', async () => {
+  it('a client that reads none of its responses does not block others', async () => {
     const session = connectHttp2(`https://127.0.0.1:${server.port}`, {
       ca: server.authority,
       settings: { initialWindowSize: 0 },

@@ -6,7 +6,6 @@ import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 import { expectFailure } from '../../support/failure.js';
 import { ownMapsOnly } from '../../support/flags.js';
 import { TestServer } from '../../support/running-server.js';
-import { itSlow } from '../../support/slow.js';
 import type { ReceivedEvent, WatchStream } from '../../support/watch-stream.js';
 
 const clock = new DeferredTimerClock();
@@ -107,7 +106,7 @@ describe('a watch', () => {
     }
   });
 
-  itSlow('gives a hundred watchers the same sequence', async () => {
+  it('gives a hundred watchers the same sequence', async () => {
     const [first] = await setUp();
     const query = `resourceVersion=${versionOf(first ?? {})}`;
     const early = await Promise.all(Array.from({ length: 50 }, () => watch(query)));

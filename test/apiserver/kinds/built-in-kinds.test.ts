@@ -11,7 +11,6 @@ import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling
 import { defaultRelease } from '../../../apiserver/releases/release.js';
 import { certificateRequest } from '../../support/certificate-request.js';
 import { kinds } from '../../support/kinds.js';
-import { itSlow } from '../../support/slow.js';
 import { clusterCases } from './cluster-rules.js';
 import { namespacedCases } from './namespaced-rules.js';
 import {
@@ -210,7 +209,7 @@ describe('malformed input', () => {
     return copy;
   }
 
-  itSlow('strategies do not throw on malformed input', async () => {
+  it('strategies do not throw on malformed input', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.constantFrom(...names),

@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import * as jsonPatch from '../../../apiserver/patch/json-patch.js';
 import { findLocation } from '../../../apiserver/patch/json-pointer.js';
-import { itSlow } from '../../support/slow.js';
 import { statusOf } from './kubernetes-types.js';
 import { runToCompletion } from './script.js';
 
@@ -232,7 +231,7 @@ describe('a JSON patch', () => {
     });
   });
 
-  itSlow('cannot grow an object without bound by copying', () => {
+  it('cannot grow an object without bound by copying', () => {
     const wide = Array.from({ length: 40 }, () => ({ op: 'copy', from: '/a', path: '/a/-' }));
     expect(statusOf(() => applyJsonPatch({ a: ['x'] }, wide)).code).toBe(422);
     const deep = Array.from({ length: 1100 }, () => ({ op: 'copy', from: '/a', path: '/a/a' }));

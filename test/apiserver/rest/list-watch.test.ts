@@ -5,7 +5,6 @@ import {
   type TestResponse,
   type WatchLog,
 } from '../../support/rest-fixture.js';
-import { itSlow } from '../../support/slow.js';
 
 describe('list watch', () => {
   const maps = { resource: 'configmaps' };
@@ -297,7 +296,7 @@ describe('list watch', () => {
       expect(ended).toBe(1);
     });
 
-    itSlow('sends a large initial state in chunks, with backpressure', async () => {
+    it('sends a large initial state in chunks, with backpressure', async () => {
       for (let i = 0; i < 1200; i++) await make(`m${i}`);
       const reply = await fixture.handle('watch', maps);
       if (reply.type !== 'watch') throw new Error('no watch');

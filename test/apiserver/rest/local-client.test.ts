@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import { RestFixture } from '../../support/rest-fixture.js';
-import { itSlow } from '../../support/slow.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
@@ -39,7 +38,7 @@ it('a binding changes no field ownership', async () => {
 
 // Checks that concurrent local client writes to one object are not lost and do not deadlock.
 describe('writes of one object', () => {
-  itSlow('all succeed under high concurrency', async () => {
+  it('all succeed under high concurrency', async () => {
     const counter = await client.create(map('counter', { count: '0' }));
     const changed = Array.from({ length: 150 }, () =>
       client.change<typeof counter>(counter, ({ data }) => {

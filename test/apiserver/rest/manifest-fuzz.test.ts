@@ -1,11 +1,10 @@
 // Fuzzes the REST layer with mutated manifests. Every response must be an object or an ApiError
 // below 500, and every stored object must be readable.
-import { afterAll, beforeAll, describe, expect } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
-import { itSlow } from '../../support/slow.js';
 
 type Value = null | boolean | number | string | Value[] | { [key: string]: Value };
 
@@ -155,51 +154,48 @@ describe('a mutated manifest', () => {
     }
   };
 
-  itSlow(
-    'is rejected with a 4xx or stored so that it can be read, patched and deleted',
-    async () => {
-      const steps = fc.array(fc.nat({ max: 8 }), { maxLength: 6 });
-      await fc.assert(
-        fc.asyncProperty(
-          fc.nat(),
-          fc.array(fc.tuple(steps, junk), { minLength: 1, maxLength: 3 }),
-          async (pick, mutations) => {
-            const manifest = manifests[pick % manifests.length]!;
-            const target = {
-              resource: manifest.resource,
-              ...(manifest.group === undefined ? {} : { group: manifest.group }),
-            };
-            const body = mutations.reduce<Value>(
-              (value, [path, what]) => mutate(value, path, what),
-              manifest.body,
-            );
-            const name = await attempt('create', { ...target, body });
-            if (name !== undefined) {
-              expect((await fixture.get({ ...target, name })).metadata.name).toBe(name);
-            }
-            await fixture
-              .request('create', { ...target, body: manifest.body })
-              .catch(() => undefined);
-            for (const contentType of [
-              'application/merge-patch+json',
-              'application/strategic-merge-patch+json',
-            ]) {
-              await attempt('patch', { ...target, name: 'x', body, contentType });
-            }
-            await attempt('update', { ...target, name: 'x', body });
-            for (const stored of new Set([name ?? 'x', 'x'])) {
-              await attempt('patch', {
-                ...target,
-                name: stored,
-                body: [{ op: 'remove', path: '/metadata/finalizers' }],
-                contentType: 'application/json-patch+json',
-              });
-              await attempt('delete', { ...target, name: stored, query: 'gracePeriodSeconds=0' });
-            }
-          },
-        ),
-        { numRuns: 250 },
-      );
-    },
-  );
+  it('is rejected with a 4xx or stored so that it can be read, patched and deleted', async () => {
+    const steps = fc.array(fc.nat({ max: 8 }), { maxLength: 6 });
+    await fc.assert(
+      fc.asyncProperty(
+        fc.nat(),
+        fc.array(fc.tuple(steps, junk), { minLength: 1, maxLength: 3 }),
+        async (pick, mutations) => {
+          const manifest = manifests[pick % manifests.length]!;
+          const target = {
+            resource: manifest.resource,
+            ...(manifest.group === undefined ? {} : { group: manifest.group }),
+          };
+          const body = mutations.reduce<Value>(
+            (value, [path, what]) => mutate(value, path, what),
+            manifest.body,
+          );
+          const name = await attempt('create', { ...target, body });
+          if (name !== undefined) {
+            expect((await fixture.get({ ...target, name })).metadata.name).toBe(name);
+          }
+          await fixture
+            .request('create', { ...target, body: manifest.body })
+            .catch(() => undefined);
+          for (const contentType of [
+            'application/merge-patch+json',
+            'application/strategic-merge-patch+json',
+          ]) {
+            await attempt('patch', { ...target, name: 'x', body, contentType });
+          }
+          await attempt('update', { ...target, name: 'x', body });
+          for (const stored of new Set([name ?? 'x', 'x'])) {
+            await attempt('patch', {
+              ...target,
+              name: stored,
+              body: [{ op: 'remove', path: '/metadata/finalizers' }],
+              contentType: 'application/json-patch+json',
+            });
+            await attempt('delete', { ...target, name: stored, query: 'gracePeriodSeconds=0' });
+          }
+        },
+      ),
+      { numRuns: 250 },
+    );
+  });
 });

@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
-import { itSlow } from '../../support/slow.js';
 import { countLoopIterationsUntil } from './loop-iterations.js';
 
 let fixture: RestFixture;
@@ -50,7 +49,7 @@ async function countWriteIterations(count: number): Promise<Record<string, numbe
 }
 
 describe('a write', () => {
-  itSlow('of a large object yields between its steps', async () => {
+  it('of a large object yields between its steps', async () => {
     const small = await countWriteIterations(2);
     await fixture.request('delete', { ...maps, name: 'a' });
     const large = await countWriteIterations(2_000);
@@ -58,7 +57,7 @@ describe('a write', () => {
       expect([write, (large[write] ?? 0) - iterations >= 5]).toEqual([write, true]);
   });
 
-  itSlow('yields for a large merge patch and for a short JSON Patch with many copies', async () => {
+  it('yields for a large merge patch and for a short JSON Patch with many copies', async () => {
     await fixture.request('create', { ...maps, body: { metadata: { name: 'a' } } });
     const iterations = (type: string, body: unknown): Promise<number> =>
       countIterations('patch', { ...maps, name: 'a', body, contentType: `application/${type}` });
@@ -78,7 +77,7 @@ describe('a write', () => {
     expect(await iterations('json-patch+json', copies)).toBeGreaterThan(12);
   });
 
-  itSlow('with too many fields to store is rejected before it is parsed', async () => {
+  it('with too many fields to store is rejected before it is parsed', async () => {
     const body = (entries: Record<string, string>): TestRequest => ({
       ...maps,
       name: 'a',
@@ -133,7 +132,7 @@ describe('reads of the scale of a large object', () => {
 });
 
 describe('an eviction', () => {
-  itSlow('yields while it checks many PodDisruptionBudgets', async () => {
+  it('yields while it checks many PodDisruptionBudgets', async () => {
     const evict = async (name: string): Promise<number> => {
       const pod = { resource: 'pods', name };
       const spec = { containers: [{ name: 'main', image: 'main' }] };

@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { clearImmediate, setImmediate } from 'node:timers';
 import { parseLargeYaml } from '../../../apiserver/rest/yaml-worker-client.js';
 import { decodeValue, type Decoded } from '../../../apiserver/schema/decode.js';
-import { itSlow } from '../../support/slow.js';
 
 const header = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
 const long = `${header}data:\n${'  a: "1"\n'.repeat(10_000)}`;
@@ -51,7 +50,7 @@ describe('parseLargeYaml', () => {
     expect(rejection).toMatchObject({ code: 400, reason: 'BadRequest' });
   });
 
-  itSlow('rejects YAML that is too large when converted to JSON', async () => {
+  it('rejects YAML that is too large when converted to JSON', async () => {
     const keys = Array.from({ length: 200_000 }, (_, i) => i.toString(36));
     const rejection = await read(`${header}data: {${keys.join()}}`)?.catch(
       (error: unknown) => error,
@@ -89,7 +88,7 @@ describe('parseLargeYaml', () => {
     expect(first).toEqual(third);
   });
 
-  itSlow('serves users round-robin', async () => {
+  it('serves users round-robin', async () => {
     const ends: string[] = [];
     const reading = async (userName: string): Promise<void> => {
       await read(long, signal, userName);

@@ -1,5 +1,5 @@
 // Fuzzes request decoding: every input must produce an object or a 4xx ApiError.
-import { describe, expect } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { cloneJson, setKey, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -9,7 +9,6 @@ import {
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { validateObjectMeta } from '../../../apiserver/apimachinery/validation/object-meta.js';
-import { itSlow } from '../../support/slow.js';
 import { deployment, read, validator } from './reading.js';
 
 const valid: JsonObject = {
@@ -109,7 +108,7 @@ function generator(seed: number): () => number {
 }
 
 describe('reading mutated manifests', () => {
-  itSlow('gives an object that reads back as itself, or an ApiError', () => {
+  it('gives an object that reads back as itself, or an ApiError', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 5 }), (seed, times) => {
         const random = generator(seed);
@@ -121,7 +120,7 @@ describe('reading mutated manifests', () => {
     );
   });
 
-  itSlow('gives an ApiError for damaged text and for garbage, as JSON and as YAML', () => {
+  it('gives an ApiError for damaged text and for garbage, as JSON and as YAML', () => {
     const text = stringifyJson(valid);
     fc.assert(
       fc.property(

@@ -11,7 +11,6 @@ import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { serverOf, sibling, team } from '../../support/ca-hierarchy.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { itSlow } from '../../support/slow.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 import { until } from '../../support/until.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
@@ -158,7 +157,7 @@ describe('webhook client', () => {
     }
   }
 
-  itSlow('serves a new client while another client saturates the webhook', async () => {
+  it('serves a new client while another client saturates the webhook', async () => {
     await whileBusy(async () => {
       hook.respond = () => '{"a":1}';
       const clock = controlTimeouts();
@@ -169,7 +168,7 @@ describe('webhook client', () => {
     });
   });
 
-  itSlow('does not count queueing time against the timeout', async () => {
+  it('does not count queueing time against the timeout', async () => {
     await whileBusy(async () => {
       const clock = controlTimeouts();
       const hasArrived = () => hook.reviews.some((review) => 'queued' in review);

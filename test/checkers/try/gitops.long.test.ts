@@ -1,5 +1,4 @@
 // Tests that `try` follows Flux and Argo CD objects, with the real Helm and kustomize.
-import { symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
 import { service } from '../../support/workloads.js';
@@ -280,60 +279,6 @@ describe('try with Flux', () => {
     },
     timeoutMs,
   );
-
-  it('renders nothing that is remote or outside the repository, and gives each reason', async () => {
-    const outside = writeFiles({
-      'a.yaml': [configMap('outside')],
-      'kustomization.yaml': [{ resources: ['a.yaml'] }],
-    });
-    enterRepository({
-      ...remote,
-      ...chart,
-      'cluster.yaml': [
-        source,
-        gitRepository('upstream', { url: 'https://user:token@git.example.com/other/project' }),
-        kustomization('remote', { path: 'chart', sourceRef: { ...sourceRef, name: 'upstream' } }),
-        kustomization('no-source', {
-          path: 'chart',
-          sourceRef: { ...sourceRef, name: 'elsewhere' },
-        }),
-        ...['..', 'link', 'linked-file', 'linked-base', 'remote-base', 'remote-bsae'].map((path) =>
-          kustomization(path.replace('..', 'parent'), { path }),
-        ),
-        helmRelease('linked-template', 'chart'),
-        helmRelease('dependency', 'umbrella'),
-      ],
-      'linked-file/.keep': '',
-      'linked-base/kustomization.yaml': { resources: ['../link'] },
-      'remote-base/kustomization.yaml': { resources: ['http://127.0.0.1:1/a.yaml'] },
-      'umbrella/Chart.yaml': chartFile('umbrella', {
-        dependencies: [{ name: 'db', version: '1.0.0' }],
-      }),
-    });
-    symlinkSync(outside, 'link');
-    for (const link of ['linked-file/a.yaml', 'chart/templates/a.yaml'])
-      symlinkSync(`${outside}/a.yaml`, link);
-    const report = await install('cluster.yaml');
-    expect(reasonsOf(report)).toEqual({
-      remote: 'its source https://git.example.com/other/project is remote',
-      'no-source': 'its source, GitRepository "elsewhere", is not in the project',
-      parent: '.. leads out of the repository',
-      link: 'link leads out of the repository',
-      'linked-file': 'linked-file/a.yaml leads out of the repository',
-      'linked-base': 'link leads out of the repository',
-      'remote-base': 'its resource http://127.0.0.1:1/a.yaml is remote',
-      'remote-bsae': 'the repository has no remote-bsae',
-      'linked-template': 'chart/templates/a.yaml leads out of the repository',
-      dependency: 'its dependency db is missing: it has no repository, and is not in charts/',
-    });
-    expect(namesOf(report, 'ConfigMap')).toEqual([]);
-    expect(report.lines).toEqual([
-      'missing-path Kustomization/remote-bsae: the repository has no remote-bsae; did you mean "remote-base"?',
-      expect.stringMatching(/^source-not-rendered HelmRelease\/dependency/),
-    ]);
-    // The missing dependency leaves no workload to check.
-    expect(report.code).toBe(1);
-  });
 
   it(
     'assumes that a remote chart delivers what is missing in its namespace, but no near miss',

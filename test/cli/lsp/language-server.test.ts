@@ -3,7 +3,6 @@ import { delimiter, dirname, resolve } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { startBackend } from '../../support/backend-server.js';
 import { findProgram } from '../../support/kubectl.js';
-import { itSlow } from '../../support/slow.js';
 import { until } from '../../support/until.js';
 import { useFiles } from '../../support/use-files.js';
 import { describeShown, describeValidated, Editor, uriOf } from './editor.js';
@@ -123,7 +122,7 @@ describe('a manifest', () => {
     expect(await editor.summary()).toEqual(['link/web.yaml:6 unknown-field']);
   });
 
-  itSlow.each([
+  it.each([
     ['a document above 16 MiB', `${deployment}#${'a'.repeat(16 << 20)}\n`, 'too-large'],
     ['deep nesting', `${deployment}a: ${'['.repeat(50_000)}\n`, 'syntax'],
   ])('gets one diagnostic for %s', async (_, text, code) => {
@@ -322,7 +321,7 @@ describe('a kustomization', () => {
     ]);
   });
 
-  itSlow('is built after a save, and its errors have the fixes of the written file', async () => {
+  it('is built after a save, and its errors have the fixes of the written file', async () => {
     const editor = await edit(overlay, ['prod/patch.yaml']);
     editor.replace('prod/patch.yaml', '- name: web', '- name: wbe');
     editor.replace('prod/patch.yaml', 'Always', 'always');
@@ -334,7 +333,7 @@ describe('a kustomization', () => {
     expect(await editor.fixes('prod/patch.yaml')).toMatchObject([{ title: 'Change to Always' }]);
   });
 
-  itSlow('shows a failed build in a file that is not open, until the cause is gone', async () => {
+  it('shows a failed build in a file that is not open, until the cause is gone', async () => {
     const editor = await edit(overlay, ['prod/patch.yaml']);
     editor.writeToDisk('base/web.yaml', deployment.replace('name: web', 'name: other'));
     expect(await editor.summary()).toEqual([expect.stringMatching(/build-failed$/)]);

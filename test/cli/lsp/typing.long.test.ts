@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { inputNames, readInput } from '../../client/diagnostics/inputs.js';
-import { itSlow } from '../../support/slow.js';
 import { useFiles } from '../../support/use-files.js';
 import { describeShown, describeValidated, Editor, uriOf } from './editor.js';
 
@@ -92,46 +91,37 @@ it('each result during random edits is that of validate for its version', async 
   expect(await type(4)).toBeGreaterThan(4);
 });
 
-itSlow(
-  'each result during 1,000 random edits is that of validate for its version',
-  async () => {
-    expect(await type(100)).toBeGreaterThan(100);
-  },
-  300_000,
-);
+it('each result during 1,000 random edits is that of validate for its version', async () => {
+  expect(await type(100)).toBeGreaterThan(100);
+}, 300_000);
 
-itSlow(
-  'each quick fix removes an error and keeps comments and CRLF',
-  async () => {
-    useFiles({});
-    const editor = await Editor.start();
-    const countErrors = async () =>
-      (await editor.diagnostics('a.yaml')).filter(({ severity }) => severity === 1).length;
-    const documents = inputNames
-      .filter((name) => /^[\w-]+\.yaml$/.test(name))
-      .flatMap((name) => readInput(name).split(/^---\n/m));
-    let count = 0;
-    for (const document of documents) {
-      const text = `# 😀\n${document}`.replaceAll('\n', '\r\n');
-      editor.open('a.yaml', text);
-      const before = await editor.diagnostics('a.yaml');
-      const errorsBefore = await countErrors();
-      for (const fix of await editor.fixes('a.yaml')) {
-        editor.splice('a.yaml', 0, Infinity, text);
-        editor.apply('a.yaml', fix);
-        const fixed = editor.textOf('a.yaml');
-        const countLike = (all) =>
-          all.filter(({ code }) => code === fix.diagnostics[0].code).length;
-        const isRemoved = countLike(await editor.diagnostics('a.yaml')) < countLike(before);
-        expect({ fixed, isRemoved }).toEqual({ fixed, isRemoved: true });
-        expect(await countErrors()).toBeLessThanOrEqual(errorsBefore);
-        expect(fixed.match(/# .*/g)).toEqual(expect.arrayContaining(text.match(/# .*/g)));
-        expect(fixed).not.toMatch(/[^\r]\n/);
-        count++;
-      }
-      editor.close('a.yaml');
+it('each quick fix removes an error and keeps comments and CRLF', async () => {
+  useFiles({});
+  const editor = await Editor.start();
+  const countErrors = async () =>
+    (await editor.diagnostics('a.yaml')).filter(({ severity }) => severity === 1).length;
+  const documents = inputNames
+    .filter((name) => /^[\w-]+\.yaml$/.test(name))
+    .flatMap((name) => readInput(name).split(/^---\n/m));
+  let count = 0;
+  for (const document of documents) {
+    const text = `# 😀\n${document}`.replaceAll('\n', '\r\n');
+    editor.open('a.yaml', text);
+    const before = await editor.diagnostics('a.yaml');
+    const errorsBefore = await countErrors();
+    for (const fix of await editor.fixes('a.yaml')) {
+      editor.splice('a.yaml', 0, Infinity, text);
+      editor.apply('a.yaml', fix);
+      const fixed = editor.textOf('a.yaml');
+      const countLike = (all) => all.filter(({ code }) => code === fix.diagnostics[0].code).length;
+      const isRemoved = countLike(await editor.diagnostics('a.yaml')) < countLike(before);
+      expect({ fixed, isRemoved }).toEqual({ fixed, isRemoved: true });
+      expect(await countErrors()).toBeLessThanOrEqual(errorsBefore);
+      expect(fixed.match(/# .*/g)).toEqual(expect.arrayContaining(text.match(/# .*/g)));
+      expect(fixed).not.toMatch(/[^\r]\n/);
+      count++;
     }
-    expect(count).toBeGreaterThan(70);
-  },
-  120_000,
-);
+    editor.close('a.yaml');
+  }
+  expect(count).toBeGreaterThan(70);
+}, 120_000);

@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
 import { formatSarifLog } from '../../../cli/output/sarif.js';
-import { itSlow } from '../../support/slow.js';
 
 const annotationOf = (severity) => ({
   rule: 'a',
@@ -16,7 +15,7 @@ it('formatSarifLog states the unit of its columns', () => {
   expect(runOf([annotationOf('error')]).columnKind).toBe('utf16CodeUnits');
 });
 
-itSlow('formatSarifLog keeps the errors among 25,000 results, and counts the omitted ones', () => {
+it('formatSarifLog keeps the errors among 25,000 results, and counts the omitted ones', () => {
   const warnings = Array.from({ length: 25_000 }, () => annotationOf('warning'));
   const { results } = runOf([...warnings, annotationOf('error')]);
   expect(results).toHaveLength(25_000);

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { isError } from '../../../client/diagnostics/problem.js';
-import { itSlow } from '../../support/slow.js';
 import { checkInput, inputNames, readInput } from './inputs.js';
 
 /** Applies a fix to the text of a file, as an editor does. */
@@ -20,7 +19,7 @@ function apply(text, { edits }) {
 const catalog = new KindCatalog();
 const commentsOf = (text) => text.match(/# .*/g) ?? [];
 
-itSlow('each fix removes its mistake, adds no error, and keeps comments and CRLF', () => {
+it('each fix removes its mistake, adds no error, and keeps comments and CRLF', () => {
   let count = 0;
   for (const name of inputNames)
     for (const document of readInput(name).split(/^---\n/m)) {

@@ -1,11 +1,10 @@
 // A rule that depends on another field must say so in its error. These tests find one that does not.
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import { checkFile } from '../../../client/diagnostics/check-file.js';
 import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { findPaths, isError, memberAt, parentOf } from '../../../client/diagnostics/problem.js';
-import { itSlow } from '../../support/slow.js';
 
 const objectsDir = new URL('../../../../test/differential/fields/objects/', import.meta.url);
 const catalog = new KindCatalog();
@@ -35,12 +34,12 @@ function changeEachField(matches, value, completeness) {
   );
 }
 
-itSlow('a valid object without any one of its fields is a valid partial object', () => {
+it('a valid object without any one of its fields is a valid partial object', () => {
   const isField = (_, path) => typeof path.at(-1) === 'string';
   expect(changeEachField(isField, undefined, 'partial')).toEqual([]);
 });
 
-itSlow('a valid object stays valid with a variable in place of any one value', () => {
+it('a valid object stays valid with a variable in place of any one value', () => {
   const isScalar = (value) => typeof value !== 'object';
   expect(changeEachField(isScalar, '${VALUE}', 'complete')).toEqual([]);
 });

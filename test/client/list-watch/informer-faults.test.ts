@@ -2,13 +2,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { connect, startInformer } from '../../../client/index.js';
 import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { freePorts } from '../../support/free-ports.js';
-import { itSlow } from '../../support/slow.js';
 import { until } from '../../support/until.js';
 import { ManualClock } from './manual-clock.js';
 
@@ -37,7 +36,7 @@ function replay(events) {
   return cache;
 }
 
-itSlow('after random faults, the cache equals a list and the replay of its events', async () => {
+it('after random faults, the cache equals a list and the replay of its events', async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-informer-'));
   onTestFinished(() => rm(dataDir, { recursive: true }));
   const [securePort] = await freePorts(1);

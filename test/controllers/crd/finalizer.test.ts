@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { coreControllers, startControllers } from '../../../controllers/registry.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { prefixEnd } from '../../../store/index.js';
-import { itSlow } from '../../support/slow.js';
 import { withStoreLatency } from '../../support/store-latency.js';
 import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.js';
 import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
@@ -90,7 +89,7 @@ describe('the APIService of a group version', () => {
 });
 
 describe('two overlapping leaders', () => {
-  itSlow('never accept the same name for two CRDs', async () => {
+  it('never accept the same name for two CRDs', async () => {
     const body = (plural: string) => crd([{}], { plural, kind: 'Widget' });
     for (let round = 0; round < 18; round++) {
       const names = ['wardens.example.com', 'widgets.example.com'];

@@ -4,7 +4,6 @@ import { download } from '../../../runtime/net/download.js';
 import { startBackend } from '../../support/backend-server.js';
 import { root, serverOf } from '../../support/ca-hierarchy.js';
 import { startForwardProxy } from '../../support/forward-proxy.js';
-import { itSlow } from '../../support/slow.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 import { until } from '../../support/until.js';
 
@@ -42,7 +41,7 @@ describe('download', () => {
     expect(await read((await serve(fail, ok)).url)).toBe('ok');
   });
 
-  itSlow('gives up after three retries', async () => {
+  it('gives up after three retries', async () => {
     const { url, requests } = await serve(reply(500));
     await expect(download(url)).rejects.toThrow('the server returned 500');
     expect(requests).toHaveLength(4);
@@ -60,7 +59,7 @@ describe('download', () => {
     expect(requests).toHaveLength(count);
   });
 
-  itSlow('rejects a body above 128 MiB', async () => {
+  it('rejects a body above 128 MiB', async () => {
     const body = gzipSync(Buffer.alloc(129 << 20), { level: 1 });
     const { url } = await serve(reply(200, { 'content-encoding': 'gzip' }, body));
     await expect(download(url)).rejects.toThrow('it is larger than 128 MiB');

@@ -7,7 +7,6 @@ import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
 import { bufferSource } from './buffer-source.js';
 import { BackupDamagedError } from '../../../store/backup/errors.js';
 import type { BucketEntry } from '../../../store/backend/backend.js';
-import { itSlow } from '../../support/slow.js';
 
 type Buckets = Readonly<Record<string, readonly BucketEntry[]>>;
 
@@ -85,7 +84,7 @@ describe('a bbolt file', () => {
     expect(textOf(entriesIn(await fileOf(buckets, 512)))).toBe(textOf(buckets));
   });
 
-  itSlow('is written in bounded memory', async () => {
+  it('is written in bounded memory', async () => {
     // Entries are generated lazily. If the writer retained them, they would take 100 MB.
     const entries = function* (): Iterable<BucketEntry> {
       for (let i = 0; i < 20_000; i++)
@@ -155,7 +154,7 @@ describe('a corrupt bbolt file without a checksum', () => {
     expect(() => entriesIn(rooted(rootPage - 1))).toThrow(BackupDamagedError);
   });
 
-  itSlow('is either read or reported as damaged after a single bit flip', async () => {
+  it('is either read or reported as damaged after a single bit flip', async () => {
     const file = await fileOf(buckets, 512);
     let rejected = 0;
     let tries = 0;

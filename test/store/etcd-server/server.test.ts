@@ -13,7 +13,6 @@ import {
   createServerCertificate,
 } from '../../../apiserver/pki/certificates.js';
 import { bytes, put, putOp, text, txnOf } from '../../contracts/operations.js';
-import { itSlow } from '../../support/slow.js';
 import { RawClient } from './raw-client.js';
 import { base64, post, runApi } from './running-api.js';
 import { runEtcd, type RunningEtcd } from './running-etcd.js';
@@ -72,7 +71,7 @@ describe('the response header', () => {
 });
 
 describe('a response that spans several read slices', () => {
-  itSlow('is complete over gRPC and the gateway', async () => {
+  it('is complete over gRPC and the gateway', async () => {
     const keys = Array.from({ length: 3_000 }, (_, index) => `k${1_000 + index}`);
     const api = await runApi({ maxTxnOps: keys.length });
     closers.push(() => api.close());

@@ -6,45 +6,41 @@ import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
 import { expect, it } from '@jest/globals';
 import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
-import { itSlow } from '../../support/slow.js';
 import { runEtcd } from './running-etcd.js';
 import { maxStreamsPerIteration, StreamGate } from '../../../store/etcd-server/stream-gate.js';
 
-itSlow(
-  'spreads a burst of streams over several event-loop iterations, even if some are reset',
-  async () => {
-    const begun = [0];
-    const etcd = await runEtcd({
-      http: (request, response) => {
-        begun[begun.length - 1] = (begun.at(-1) ?? 0) + 1;
-        request.pipe(response);
-      },
-    });
-    let isOver = false;
-    const count = (): void => {
-      begun.push(0);
-      if (!isOver) setImmediate(count);
-    };
-    count();
-    const session = connect(etcd.url);
-    const responses = Array.from({ length: 2_000 }, async (_, i) => {
-      const stream = session.request({ ':path': '/', ':method': 'POST' });
-      stream.on('error', () => undefined);
-      if (i % 4 === 0) {
-        stream.close(constants.NGHTTP2_CANCEL);
-        return undefined;
-      }
-      stream.end(String(i));
-      return (await buffer(stream)).toString();
-    });
-    const texts = await Promise.all(responses);
-    isOver = true;
-    expect(texts.filter((text, i) => i % 4 !== 0 && text !== String(i))).toEqual([]);
-    expect(Math.max(...begun)).toBeLessThanOrEqual(maxStreamsPerIteration);
-    session.close();
-    await etcd.close();
-  },
-);
+it('spreads a burst of streams over several event-loop iterations, even if some are reset', async () => {
+  const begun = [0];
+  const etcd = await runEtcd({
+    http: (request, response) => {
+      begun[begun.length - 1] = (begun.at(-1) ?? 0) + 1;
+      request.pipe(response);
+    },
+  });
+  let isOver = false;
+  const count = (): void => {
+    begun.push(0);
+    if (!isOver) setImmediate(count);
+  };
+  count();
+  const session = connect(etcd.url);
+  const responses = Array.from({ length: 2_000 }, async (_, i) => {
+    const stream = session.request({ ':path': '/', ':method': 'POST' });
+    stream.on('error', () => undefined);
+    if (i % 4 === 0) {
+      stream.close(constants.NGHTTP2_CANCEL);
+      return undefined;
+    }
+    stream.end(String(i));
+    return (await buffer(stream)).toString();
+  });
+  const texts = await Promise.all(responses);
+  isOver = true;
+  expect(texts.filter((text, i) => i % 4 !== 0 && text !== String(i))).toEqual([]);
+  expect(Math.max(...begun)).toBeLessThanOrEqual(maxStreamsPerIteration);
+  session.close();
+  await etcd.close();
+});
 
 it('survives a protocol error that closes a stream before it starts', async () => {
   const etcd = await runEtcd({ http: (_, response) => response.end() });

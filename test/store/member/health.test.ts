@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { sleep } from '../../../runtime/clock.js';
 import { dataDirStorage } from '../../../store/member/member-storage.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { itSlow } from '../../support/slow.js';
 import { until } from '../../support/until.js';
 import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
 
@@ -43,30 +42,26 @@ async function startCluster() {
   return { nodes, notices, hold, release: () => release() };
 }
 
-itSlow(
-  'a leader whose database commit hangs reports it, transfers its leadership and recovers',
-  async () => {
-    const { nodes, notices, hold, release } = await startCluster();
-    const leader = await nodes.leader();
-    hold(leader.name);
-    await put(leader, 'before');
+it('a leader whose database commit hangs reports it, transfers its leadership and recovers', async () => {
+  const { nodes, notices, hold, release } = await startCluster();
+  const leader = await nodes.leader();
+  hold(leader.name);
+  await put(leader, 'before');
 
-    // A commit may take four request timeouts, which are 15 s each here.
-    await sleep(nodes.clock, 55_000);
-    expect(leader.healthProblem).toBeUndefined();
-    await sleep(nodes.clock, 15_000);
-    expect(leader.healthProblem.cause).toBe('backend');
-    expect(metricValues(leader, 'frontdesk_store_unhealthy')).toEqual([0, 1, 0, 0, 0]);
-    expect((await leader.maintenance.status()).errors).toContain(leader.healthProblem.reason);
-    await until(() => !leader.isLeader);
+  // A commit may take four request timeouts, which are 15 s each here.
+  await sleep(nodes.clock, 55_000);
+  expect(leader.healthProblem).toBeUndefined();
+  await sleep(nodes.clock, 15_000);
+  expect(leader.healthProblem.cause).toBe('backend');
+  expect(metricValues(leader, 'frontdesk_store_unhealthy')).toEqual([0, 1, 0, 0, 0]);
+  expect((await leader.maintenance.status()).errors).toContain(leader.healthProblem.reason);
+  await until(() => !leader.isLeader);
 
-    release();
-    await until(() => leader.healthProblem === undefined);
-    expect(await valueOf(leader, 'before')).toBe('v');
-    expect(notices).toEqual([
-      `${leader.name}: this member cannot serve`,
-      `${leader.name}: this member can serve again`,
-    ]);
-  },
-  60_000,
-);
+  release();
+  await until(() => leader.healthProblem === undefined);
+  expect(await valueOf(leader, 'before')).toBe('v');
+  expect(notices).toEqual([
+    `${leader.name}: this member cannot serve`,
+    `${leader.name}: this member can serve again`,
+  ]);
+}, 60_000);

@@ -10,7 +10,6 @@ import {
   type WatchBatch,
 } from '../../../store/index.js';
 import { all, bytes, deleteOp, putOp, range, txnOf } from '../../contracts/operations.js';
-import { itSlow } from '../../support/slow.js';
 
 const keyValue = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(value) });
 
@@ -54,21 +53,18 @@ describe('Member.reset', () => {
     expect(kvs.map(({ modRevision }) => modRevision)).toEqual([before, revision - 1]);
   });
 
-  itSlow(
-    'accepts a seed of any size in memory, but applies the request limit on disk',
-    async () => {
-      const kvs = Array.from({ length: 40 }, (_, i) => ({
-        key: bytes(`k${i}`),
-        value: Buffer.alloc(1 << 20, i),
-      }));
-      const member = await open();
-      await member.store.txn(txnOf([putOp('a')]));
-      await member.reset(kvs);
-      expect((await member.store.range({ ...all, countOnly: true })).count).toBe(40);
-      const durable = await open(dir);
-      await expect(durable.reset(kvs)).rejects.toMatchObject({ code: 'request-too-large' });
-    },
-  );
+  it('accepts a seed of any size in memory, but applies the request limit on disk', async () => {
+    const kvs = Array.from({ length: 40 }, (_, i) => ({
+      key: bytes(`k${i}`),
+      value: Buffer.alloc(1 << 20, i),
+    }));
+    const member = await open();
+    await member.store.txn(txnOf([putOp('a')]));
+    await member.reset(kvs);
+    expect((await member.store.range({ ...all, countOnly: true })).count).toBe(40);
+    const durable = await open(dir);
+    await expect(durable.reset(kvs)).rejects.toMatchObject({ code: 'request-too-large' });
+  });
 
   it('restores the full capacity of a store that reached its quota', async () => {
     const member = await open(undefined, { quotaBytes: 4 << 20 });

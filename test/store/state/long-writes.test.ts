@@ -3,7 +3,6 @@ import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, deleteOp, putOp, text } from '../../contracts/operations.js';
-import { itSlow } from '../../support/slow.js';
 import { apply, command, openMachine } from './machines.js';
 import { fill, keys, openSlow } from './slow-machine.js';
 
@@ -118,7 +117,7 @@ describe('an entry that writes many keys', () => {
     await closed;
   });
 
-  itSlow('is read from the backend in several steps by a watch that starts before it', async () => {
+  it('is read from the backend in several steps by a watch that starts before it', async () => {
     const backend = memoryBackend();
     const machine = openMachine(backend);
     const many = Array.from({ length: 20_000 }, (_, index) => `k${10_000 + index}`);

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/api-client.js';
-import { itSlow } from '../../../support/slow.js';
 import { startWebhook, type WebhookServer } from '../../../support/webhook-server.js';
 
 // Checks that a client cannot bypass a webhook with `failurePolicy: Ignore` by overloading it or by
@@ -46,7 +45,7 @@ describe('a slow webhook', () => {
     });
   });
 
-  itSlow('calls the webhook even when the same user has many slow calls in flight', async () => {
+  it('calls the webhook even when the same user has many slow calls in flight', async () => {
     const admin = cluster.client();
     hook.respond = ({ request }) =>
       request.name === 'bad' ? { allowed: false, status: { message: 'never' } } : undefined;

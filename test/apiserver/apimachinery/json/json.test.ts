@@ -14,7 +14,6 @@ import {
 } from '../../../../apiserver/apimachinery/json/json.js';
 import { JsonParser } from '../../../../apiserver/apimachinery/json/parser.js';
 import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { itSlow } from '../../../support/slow.js';
 
 const parseExactly = (text: string): Json => new JsonParser(text, maxJsonDepth, undefined).parse();
 
@@ -40,7 +39,7 @@ describe('parseJson', () => {
     );
   });
 
-  itSlow('rejects exactly the inputs that JSON.parse rejects', () => {
+  it('rejects exactly the inputs that JSON.parse rejects', () => {
     const pieces = ['{', '}', '[', ']', ',', ':', '"', 'a', '\\', '1', '-', '.', 'e', 'true', ' '];
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), (parts) => {

@@ -5,7 +5,6 @@ import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import { plainStrings, resolvedScalars } from '../yaml-cases.js';
-import { itSlow } from '../../../support/slow.js';
 
 const readBack = (value: Json): unknown =>
   readDocuments(Buffer.from(stringifyYaml(value)))[0]?.value;
@@ -76,7 +75,7 @@ spec:
     expect(readBack(value)).toEqual(value);
   });
 
-  itSlow('writes values that read back the same in YAML 1.1 and 1.2', () => {
+  it('writes values that read back the same in YAML 1.1 and 1.2', () => {
     const syntax = fc.constantFrom(
       ...Array.from('\n\n  \t#:-?"\'\\|>[]{},&*!%a\r\x85\u2028\ufeff'),
       '---',

@@ -8,7 +8,6 @@ import { connect, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { configmaps, TestServer } from '../../../support/running-server.js';
-import { itSlow } from '../../../support/slow.js';
 import { startWebhook } from '../../../support/webhook-server.js';
 
 let server: TestServer;
@@ -19,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 describe('malformed input', () => {
-  itSlow('never causes a 5xx on any path', async () => {
+  it('never causes a 5xx on any path', async () => {
     const segment = fc.oneof(
       fc.constantFrom(
         'api',

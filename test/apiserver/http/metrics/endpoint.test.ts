@@ -3,7 +3,6 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { configMap, crd } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
-import { itSlow } from '../../../support/slow.js';
 import { until } from '../../../support/until.js';
 import { startWebhook } from '../../../support/webhook-server.js';
 
@@ -135,7 +134,7 @@ it('has no duplicate series', async () => {
   expect(new Set(series).size).toBe(series.length);
 });
 
-itSlow('does not add a series for each unknown path', async () => {
+it('does not add a series for each unknown path', async () => {
   await server.request('/apis/none/v1/things');
   const before = (await lines('apiserver_request')).length;
   await Promise.all(

@@ -4,7 +4,6 @@ import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
-import { itSlow } from '../../../support/slow.js';
 
 let server: TestServer;
 
@@ -95,7 +94,7 @@ describe('a watch', () => {
     watch.close();
   });
 
-  itSlow('delivers initial and live events that exceed the queue size', async () => {
+  it('delivers initial and live events that exceed the queue size', async () => {
     const big = 'x'.repeat(1_000_000);
     const make = (names: readonly string[]): Promise<unknown> =>
       Promise.all(names.map((name) => server.post(configmaps, configMap(name, { big }))));

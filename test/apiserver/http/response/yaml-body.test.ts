@@ -12,7 +12,6 @@ import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { ListPage } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import { decodeBody } from '../../../../apiserver/schema/decode.js';
-import { itSlow } from '../../../support/slow.js';
 
 const bytes = (value: JsonObject): Uint8Array => Buffer.from(JSON.stringify(value));
 const throughYaml = (value: JsonObject): JsonObject =>
@@ -39,7 +38,7 @@ describe('YAML', () => {
     }
   });
 
-  itSlow('round-trips any object', () => {
+  it('round-trips any object', () => {
     const odd = fc.constantFrom('\x7f', '\x85', '\u2028', '\ufeff', '\ufffe', '\n', ' ', '#', ': ');
     const text = fc.string({ unit: fc.oneof(fc.string({ unit: 'binary', maxLength: 1 }), odd) });
     const { tree } = fc.letrec((tie) => ({

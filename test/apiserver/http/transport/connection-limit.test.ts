@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { expect } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { itSlow } from '../../../support/slow.js';
 import { until } from '../../../support/until.js';
 
 const maxConnections = 20;
@@ -37,41 +36,35 @@ async function statusOf(session, path) {
   return headers[':status'];
 }
 
-itSlow(
-  'at the limit of HTTP/2 streams, a watch gets 429 and other requests are served',
-  async () => {
-    const { connectHttp2, logged } = await start();
-    const watcher = connectHttp2();
-    for (let i = 0; i < maxConnections; i++) expect(await statusOf(watcher, watchPath)).toBe(200);
-    expect(logged).toEqual([]);
+it('at the limit of HTTP/2 streams, a watch gets 429 and other requests are served', async () => {
+  const { connectHttp2, logged } = await start();
+  const watcher = connectHttp2();
+  for (let i = 0; i < maxConnections; i++) expect(await statusOf(watcher, watchPath)).toBe(200);
+  expect(logged).toEqual([]);
 
-    const other = connectHttp2();
-    expect(await statusOf(other, watchPath)).toBe(429);
-    expect(await statusOf(other, '/livez')).toBe(200);
-    expect(await statusOf(other, '/api/v1/namespaces')).toBe(200);
-    expect(logged).toEqual(['connection limit reached']);
+  const other = connectHttp2();
+  expect(await statusOf(other, watchPath)).toBe(429);
+  expect(await statusOf(other, '/livez')).toBe(200);
+  expect(await statusOf(other, '/api/v1/namespaces')).toBe(200);
+  expect(logged).toEqual(['connection limit reached']);
 
-    watcher.destroy();
-    await until(async () => (await statusOf(other, watchPath)) === 200);
-  },
-);
+  watcher.destroy();
+  await until(async () => (await statusOf(other, watchPath)) === 200);
+});
 
-itSlow(
-  'at the limit of connections, a spare one serves a request but no watch, and closes',
-  async () => {
-    const { api, connectHttp2, logged } = await start();
-    for (let i = 0; i < maxConnections; i++) await api.watch(watchPath);
+it('at the limit of connections, a spare one serves a request but no watch, and closes', async () => {
+  const { api, connectHttp2, logged } = await start();
+  for (let i = 0; i < maxConnections; i++) await api.watch(watchPath);
 
-    const refused = await api.get(watchPath);
-    expect(refused).toMatchObject({
-      code: 429,
-      headers: { 'retry-after': '5', connection: 'close' },
-    });
-    expect(await api.get('/readyz')).toMatchObject({ code: 200, headers: { connection: 'close' } });
-    const spare = connectHttp2();
-    const closed = once(spare, 'close');
-    expect(await statusOf(spare, '/api/v1/namespaces')).toBe(200);
-    await closed;
-    expect(logged).toEqual(['connection limit reached']);
-  },
-);
+  const refused = await api.get(watchPath);
+  expect(refused).toMatchObject({
+    code: 429,
+    headers: { 'retry-after': '5', connection: 'close' },
+  });
+  expect(await api.get('/readyz')).toMatchObject({ code: 200, headers: { connection: 'close' } });
+  const spare = connectHttp2();
+  const closed = once(spare, 'close');
+  expect(await statusOf(spare, '/api/v1/namespaces')).toBe(200);
+  await closed;
+  expect(logged).toEqual(['connection limit reached']);
+});

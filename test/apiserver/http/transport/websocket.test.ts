@@ -9,7 +9,6 @@ import { WebSocket } from 'ws';
 import type { Cluster } from '../../../../cluster/index.js';
 import { credentialsOf, start } from '../../../support/cluster-in-process.js';
 import { configMap, pod } from '../../../support/objects.js';
-import { itSlow } from '../../../support/slow.js';
 
 const watchPath = '/api/v1/namespaces/default/configmaps?watch=true&fieldSelector=metadata.name=a';
 const upgrade = {
@@ -228,7 +227,7 @@ it('responds in plain HTTP to forbidden, cross-origin and non-WebSocket upgrade 
   agent.destroy();
 });
 
-itSlow('survives unauthenticated clients that disconnect before the response', async () => {
+it('survives unauthenticated clients that disconnect before the response', async () => {
   const cluster = await start();
   const { port } = new URL(cluster.url);
   const lines = Object.entries(upgrade).map(([name, value]) => `${name}: ${value}\r\n`);

@@ -15,7 +15,6 @@ import { KeyLayout, encodeKey } from '../../../../apiserver/storage/keys.js';
 import type { KeyValueStore } from '../../../../store/index.js';
 import { openInMemoryStore } from '../../../support/in-memory-store.js';
 import { collectGarbage } from '../../../support/garbage.js';
-import { itSlow } from '../../../support/slow.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
 const configMaps: CachedResource = {
@@ -177,7 +176,7 @@ describe('a watch', () => {
     expect(client.lines.at(-1)).toBe(`ADDED last ${revision}`);
   });
 
-  itSlow('among thousands is notified over several event-loop iterations', async () => {
+  it('among thousands is notified over several event-loop iterations', async () => {
     const clients = Array.from({ length: 2_000 }, () => new SlowClient(Infinity));
     await Promise.all(clients.map((client) => open(client, { type: 'now' })));
     const deliveredCount = (): number => clients.reduce((sum, { lines }) => sum + lines.length, 0);
@@ -200,25 +199,18 @@ describe('a watch', () => {
     for (const { lines } of clients) expect(lines).toEqual(expected);
   });
 
-  itSlow(
-    'limits selector evaluations per event-loop iteration for an object with many labels',
-    async () => {
-      const clients = Array.from({ length: 200 }, () => new SlowClient(Infinity));
-      await Promise.all(clients.map((client) => open(client, { type: 'now' }, 'yes')));
-      const many = Array.from({ length: 3_000 }, (_, index) => [`label-${index}`, ''] as const);
-      selectorCalls = 0;
-      let maxPerIteration = 0;
-      const revision = await put(['a'], 'yes', '', Object.fromEntries(many));
-      for (
-        let before = 0;
-        clients.some(({ lines }) => lines.length === 0);
-        before = selectorCalls
-      ) {
-        await turn();
-        maxPerIteration = Math.max(maxPerIteration, selectorCalls - before);
-      }
-      expect(maxPerIteration).toBeLessThan(100);
-      for (const { lines } of clients) expect(lines).toEqual([`ADDED a ${revision}`]);
-    },
-  );
+  it('limits selector evaluations per event-loop iteration for an object with many labels', async () => {
+    const clients = Array.from({ length: 200 }, () => new SlowClient(Infinity));
+    await Promise.all(clients.map((client) => open(client, { type: 'now' }, 'yes')));
+    const many = Array.from({ length: 3_000 }, (_, index) => [`label-${index}`, ''] as const);
+    selectorCalls = 0;
+    let maxPerIteration = 0;
+    const revision = await put(['a'], 'yes', '', Object.fromEntries(many));
+    for (let before = 0; clients.some(({ lines }) => lines.length === 0); before = selectorCalls) {
+      await turn();
+      maxPerIteration = Math.max(maxPerIteration, selectorCalls - before);
+    }
+    expect(maxPerIteration).toBeLessThan(100);
+    for (const { lines } of clients) expect(lines).toEqual([`ADDED a ${revision}`]);
+  });
 });

@@ -6,7 +6,6 @@ import type { MemberInfo } from '../../../../store/index.js';
 import { ReadRetryStore } from '../../../../cluster/server/storage-backend/read-retry-store.js';
 import { bytes, put, TestNodes, valueOf } from '../../../store/member/test-nodes.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { itSlow } from '../../../support/slow.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 import { until } from '../../../support/until.js';
 
@@ -88,36 +87,32 @@ describe('a cluster without a leader', () => {
   });
 });
 
-itSlow(
-  'a write that was only queued when it failed is not proposed to the next leader',
-  async () => {
-    const nodes = new TestNodes();
-    onTestFinished(() => nodes.close());
-    const names = ['a', 'b', 'c'];
-    await nodes.allocateUrls(...names);
-    const initialCluster = nodes.cluster(...names);
-    // The write in the queue of `a` must outlast an election, which `b` starts much sooner.
-    const [a] = await Promise.all([
-      nodes.start('a', { initialCluster, electionMs: 30_000 }),
-      nodes.start('b', { initialCluster }),
-      nodes.start('c', { initialCluster }),
-    ]);
-    await nodes.stop('b');
-    await nodes.stop('c');
-    await until(() => !a.hasLeader);
-    const clock = new SteppedClock(0);
-    const store = new ReadRetryStore(a.store, new NoLeaderTimeout(a, clock, 1_000));
-    const success = [{ type: 'put', key: bytes('late'), value: bytes('v') }];
-    const failed = expect(store.txn({ compare: [], success, failure: [] })).rejects.toMatchObject({
-      code: 'no-leader',
-    });
-    const control = put(a, 'waiting');
-    clock.advance(3_000);
-    await failed;
+it('a write that was only queued when it failed is not proposed to the next leader', async () => {
+  const nodes = new TestNodes();
+  onTestFinished(() => nodes.close());
+  const names = ['a', 'b', 'c'];
+  await nodes.allocateUrls(...names);
+  const initialCluster = nodes.cluster(...names);
+  // The write in the queue of `a` must outlast an election, which `b` starts much sooner.
+  const [a] = await Promise.all([
+    nodes.start('a', { initialCluster, electionMs: 30_000 }),
+    nodes.start('b', { initialCluster }),
+    nodes.start('c', { initialCluster }),
+  ]);
+  await nodes.stop('b');
+  await nodes.stop('c');
+  await until(() => !a.hasLeader);
+  const clock = new SteppedClock(0);
+  const store = new ReadRetryStore(a.store, new NoLeaderTimeout(a, clock, 1_000));
+  const success = [{ type: 'put', key: bytes('late'), value: bytes('v') }];
+  const failed = expect(store.txn({ compare: [], success, failure: [] })).rejects.toMatchObject({
+    code: 'no-leader',
+  });
+  const control = put(a, 'waiting');
+  clock.advance(3_000);
+  await failed;
 
-    await Promise.all([nodes.start('b'), nodes.start('c')]);
-    await control;
-    expect(await valueOf(a, 'late')).toBeUndefined();
-  },
-  30_000,
-);
+  await Promise.all([nodes.start('b'), nodes.start('c')]);
+  await control;
+  expect(await valueOf(a, 'late')).toBeUndefined();
+}, 30_000);

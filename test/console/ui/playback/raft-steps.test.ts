@@ -11,7 +11,6 @@ import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js'
 import { EventStore } from '../../../../console/ui/state/event-store.js';
 import { membersAt } from '../../../../console/ui/view-model/members.js';
 import { rowsAt } from '../../../../console/ui/view-model/raft-rows.js';
-import { itSlow } from '../../../support/slow.js';
 import { nameOf, ObservedCluster } from './observed-cluster.js';
 
 const comparedFields = {
@@ -164,14 +163,10 @@ it.each([3, 5])(
   60_000,
 );
 
-itSlow(
-  'draws what the members exchanged with more seeds and delays',
-  async () => {
-    for (let seed = 2; seed < 12; seed++)
-      await expectTrueDrawing(seed, seed % 2 === 0 ? 3 : 5, 500 * (seed % 5));
-  },
-  240_000,
-);
+it('draws what the members exchanged with more seeds and delays', async () => {
+  for (let seed = 2; seed < 12; seed++)
+    await expectTrueDrawing(seed, seed % 2 === 0 ? 3 : 5, 500 * (seed % 5));
+}, 240_000);
 
 it('draws how a new leader replaces the conflicting entry of an old one, and says why', async () => {
   const observed = new ObservedCluster(1, 3, 0);

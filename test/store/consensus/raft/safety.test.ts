@@ -1,8 +1,7 @@
 // Checks Raft's five safety properties (fig. 3) and linearizable reads over seeded random runs
 // (simulation.ts). A failure reports its seed; set SEED=n to run only that one.
 
-import { describe, expect } from '@jest/globals';
-import { itSlow } from '../../../support/slow.js';
+import { describe, expect, it } from '@jest/globals';
 import { Simulation } from './simulation.js';
 import type { Scenario } from './simulation.js';
 
@@ -32,7 +31,7 @@ function runSeeds(scenario: Scenario): number {
 }
 
 describe("random runs preserve Raft's safety properties and recover", () => {
-  itSlow.each(scenarios)('%s', (_name, scenario) => {
+  it.each(scenarios)('%s', (_name, scenario) => {
     expect(runSeeds(scenario)).toBeGreaterThan(0);
   });
 });

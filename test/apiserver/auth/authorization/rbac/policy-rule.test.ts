@@ -7,7 +7,6 @@ import {
   readRules,
 } from '../../../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { itSlow } from '../../../../support/slow.js';
 
 const user = { name: 'anna', uid: '', groups: [], extra: {} };
 const rulesOf = (...rules: JsonObject[]) => readRules({ rules });
@@ -162,7 +161,7 @@ describe('the escalation check', () => {
     expect(missing([pods], [{ ...pods, verbs }]).join().length).toBeLessThan(250_000);
   });
 
-  itSlow('yields often when it compares against many held rules', () => {
+  it('yields often when it compares against many held rules', () => {
     const held = Array.from({ length: 1_000 }, (_, i) => ({ ...pods, apiGroups: ['', `g${i}`] }));
     const granted = {
       ...pods,

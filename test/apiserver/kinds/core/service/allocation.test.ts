@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { coreControllers, startControllers } from '../../../../../controllers/registry.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { itSlow } from '../../../../support/slow.js';
 import { withStoreLatency } from '../../../../support/store-latency.js';
 import { RestFixture } from '../../../../support/rest-fixture.js';
 import { createControllerApi } from '../../../../../cluster/server/create-controller-api.js';
@@ -157,7 +156,7 @@ describe('cluster IPs and node ports', () => {
     expect(await listed()).toEqual([last]);
   });
 
-  itSlow('are reported as exhausted when the range is full', async () => {
+  it('are reported as exhausted when the range is full', async () => {
     const all = await Promise.allSettled(
       Array.from({ length: 260 }, (_, i) => createService(`s${i}`)),
     );

@@ -1,0 +1,132 @@
+// The table that says which tier runs each test file. Each tier includes those above it:
+//
+//   quick   `npm test`. It needs only Node.js, and takes at most three minutes on two cores.
+//   gate    `.ci/run`, which each change must pass. It takes at most 30 minutes.
+//   full    `.ci/run --full`, every night and before a release.
+//
+// A new file is in the gate unless a row says otherwise. Tests of data safety, fencing,
+// confinement, access control and the hiding of Secrets stay there, however long they take.
+import { readdirSync } from 'node:fs';
+import picomatch from 'picomatch';
+import { fromRoot } from '../scripts/project.mjs';
+
+/** The first row that matches decides. A pattern leaves out `test/` and `.test.ts`. */
+export const tierTable = [
+  {
+    tier: 'full',
+    reason: 'They repeat what shorter tests check, with more or larger inputs.',
+    patterns: [
+      'apiserver/admission/many-quotas.long',
+      'apiserver/http/{large-defaults,slow-readers,transport/http2}.long',
+      'apiserver/kinds/{long-lists,prototype-names}.long',
+      'apiserver/patch/managed-fields/large-objects.long',
+      'apiserver/rest/error-size.long',
+      'cli/{command-table,lsp/typing,watch-commands}.long',
+      'cluster/{aggregator/aggregated-client,server/flag-effects}.long',
+      'controllers/{bulk-delete,custom-resource-yielding,workloads/pod-limit}.long',
+      'e2e/{damaged-manifests,kubectl-history,limits}.long',
+      'runtime/concurrency-limiter.long',
+    ],
+  },
+  {
+    tier: 'full',
+    reason: 'They run `try` or `test-controller` many times, each with its own cluster.',
+    patterns: [
+      'checkers/test-controller/{advice,all-faults,first-run,kopf,recovery,verdicts}.long',
+      'checkers/test-controller/{pod/toys,programs/sweep,test-controller}.long',
+      'checkers/try/{charts,gitops,inputs,origins,phases}.long',
+      'checkers/try/cases/{base,changed-files,fresh-installation,run-repository}.long',
+      'checkers/try/downloads/{remote-charts,version-tags}.long',
+      'checkers/try/gitops/{deliveries,flux-and-helm,flux-cli,given-repositories}.long',
+      'checkers/try/rules/{charts-and-overlays,examples}.long',
+      'client/controller/whole-controllers.long',
+    ],
+  },
+  {
+    tier: 'full',
+    reason: 'They are further comparisons with real programs, of which the gate has a sample.',
+    patterns: [
+      'checkers/try/versions/served.long',
+      'cli/{commands/kubectl-commands,output/json-path}.long',
+      'client/real-apiserver.long',
+      'contracts/etcd.long',
+      'differential/{controllers/controllers,crd-versions,upgrades}.long',
+      'e2e/{etcdctl/etcdctl-streaming,kubectl-installed,real-etcd-kubectl}.long',
+      '{e2e/real-kubelet-streams,support/real-kubelet}.long',
+      'playground/shell/etcdctl.long',
+    ],
+  },
+  {
+    tier: 'full',
+    reason: 'They follow whole guides, lessons and installations.',
+    patterns: [
+      'browser/{debugger,lessons,playground-*,report}.long',
+      'cli/{command-help,keep-on-failure,learn}.long',
+      'console/lessons/{challenges,walk}.long',
+      'docs/{alerts,guides}.long',
+      'e2e/{install,package}.long',
+      'editors/*.long',
+    ],
+  },
+  {
+    tier: 'gate',
+    reason: 'They start other programs.',
+    patterns: [
+      'apiserver/http/{proxy/subresource-proxy,transport/http2-adapter}',
+      'apiserver/rest/write-preconditions',
+      'checkers/test-controller/{input/samples,run/actions,sweep}',
+      'checkers/validate/inputs',
+      'client/{bundling,index}',
+      'cluster/{aggregator/aggregator,server/serving/etcd-listener,tracing/exporter}',
+      'runtime/v8-code-cache',
+      'store/{auth/long-names,backend/address-space,backend/full-disk,data-dir,upgrade/*}',
+    ],
+  },
+  {
+    tier: 'gate',
+    reason: 'They would take `npm test` beyond three minutes.',
+    patterns: [
+      '**/*.long',
+      'apiserver/{auth/authentication/oidc,releases}/*',
+      'apiserver/{crd/conversion-webhook,schema/mutations,webhook-client/webhook-client}',
+      'apiserver/http/{audit,request-body,response/watch-stream,response/yaml-body}',
+      'apiserver/http/transport/{connection-limit,listener,websocket}',
+      'apiserver/rest/{manifest-fuzz,write-yielder,yaml-worker-client}',
+      'client/{diagnostics/root-causes,list-watch/informer-faults}',
+      'cluster/{releases,test-controls/*}',
+      'runtime/net/download',
+      'store/{backend/file-check,backup/bbolt,member/cluster*}',
+      'store-simulation/simulation',
+    ],
+  },
+  {
+    tier: 'quick',
+    reason: 'They test the server, the store and the client in the process of the test.',
+    patterns: [
+      '{apiserver,client,cluster,contracts,runtime,store,store-simulation}/**',
+      'checkers/{live,test-controller}/**',
+      'checkers/validate/*',
+      'docs/{configuration-files,facts,links}',
+      'e2e/smoke',
+      '*',
+    ],
+  },
+  { tier: 'gate', reason: 'This is the default.', patterns: ['**'] },
+];
+
+/** Returns a function that tells whether a path from the repository root matches a pattern. */
+export const matcherOf = (patterns) => {
+  const isMatch = picomatch(patterns);
+  return (file) => isMatch(file.slice('test/'.length, -'.test.ts'.length));
+};
+
+/** Returns the files that each tier adds, as paths from the repository root. */
+export function groupTestFiles() {
+  const rows = tierTable.map(({ tier, patterns }) => ({ tier, matches: matcherOf(patterns) }));
+  const tiers = { quick: [], gate: [], full: [] };
+  for (const name of readdirSync(fromRoot('test'), { recursive: true })) {
+    const file = `test/${name.replaceAll('\\', '/')}`;
+    if (file.endsWith('.test.ts')) tiers[rows.find(({ matches }) => matches(file)).tier].push(file);
+  }
+  return tiers;
+}
