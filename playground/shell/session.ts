@@ -1,6 +1,7 @@
 // Connects one terminal to the line editor and the interpreter.
 import type { Screen } from '../../cli/output/screen.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
+import type { Clock } from '../../runtime/clock.js';
 import { continuationOf } from './completion.js';
 import { interruptedCode } from './interpreter.js';
 import { LineEditor, splitKeys } from './line-editor.js';
@@ -12,6 +13,7 @@ import type { ApplyResult, Session, Terminal } from './types.js';
 export type TerminalContext = Omit<ProgramContext, 'files' | 'stdin'>;
 
 export interface SessionDeps {
+  readonly clock: Clock;
   readonly run: (line: string, context: TerminalContext) => Promise<number>;
   readonly apply: (text: string, context: TerminalContext) => Promise<ApplyResult>;
   /** Resolves to the words that can replace the last one of the line. */
@@ -157,9 +159,14 @@ export class TerminalSession implements Session {
   async #complete(): Promise<void> {
     const line = this.#editor.textBeforeCursor;
     this.#isCompleting = true;
-    const context = this.#contextOf(AbortSignal.timeout(completionTimeoutMs));
+    const lookup = new AbortController();
+    const cancelTimeout = this.#deps.clock.after(completionTimeoutMs, () => {
+      lookup.abort();
+    });
+    const context = this.#contextOf(lookup.signal);
     // As in bash, a lookup that fails has no candidates.
     const candidates = await this.#deps.complete(line, context).catch(() => []);
+    cancelTimeout();
     this.#isCompleting = false;
     // A lesson's button may have entered a command meanwhile.
     if (this.isBusy || this.#isClosed) return;

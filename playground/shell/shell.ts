@@ -5,6 +5,7 @@ import { describeFailure } from '../../client/describe-failure.js';
 import { diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
 import { toProblem } from './find-mistakes.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { ClientProgram } from './client.js';
 import { completeLine } from './completion.js';
@@ -58,9 +59,10 @@ export class Shell {
     this.#client = new ClientProgram(host, editText);
   }
 
-  /** Prints a prompt in the terminal. */
-  openSession(terminal: Terminal): Session {
+  /** Prints a prompt in the terminal. The clock limits the time of a completion. */
+  openSession(terminal: Terminal, clock: Clock = systemClock): Session {
     return new TerminalSession(terminal, {
+      clock,
       run: (line, context) => this.#run(line, context),
       apply: (text, context) => this.#apply(text, context),
       complete: (line, context) => this.#complete(line, context),

@@ -12,6 +12,7 @@ import { parseLine } from '../../../playground/shell/syntax.js';
 import { maxManifestBytes } from '../../../playground/shell/types.js';
 import { useCli } from '../../cli/in-process.js';
 import { onTestFinished } from '../../support/cleanup.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 const cli = useCli();
@@ -165,7 +166,7 @@ describe('the terminal', () => {
     ['etcdctl endpoint h\t\t', 'hashkv health'],
   ])('completes %j with Tab', async (keys, text) => {
     const terminal = { columns: 1000, text: '', write: (written) => (terminal.text += written) };
-    const session = shell.openSession(terminal);
+    const session = shell.openSession(terminal, new SteppedClock());
     expect(session.canComplete).toBe(false);
     for (const key of keys) session.input(key);
     await until(() => terminal.text.includes(text));
