@@ -38,12 +38,14 @@ export async function buildReport({ summary, runs, secrets = [] }: ReportInput):
   }
   // Safe because the reviver replaces strings with strings.
   const redacted = JSON.parse(JSON.stringify(summary), (key, value: unknown) =>
-    typeof value === 'string' && !ownFields.has(key) ? shorten(redactor.text(value)) : value,
+    typeof value === 'string' && !ownFields.has(key)
+      ? truncateWithNotice(redactor.text(value))
+      : value,
   ) as ReportSummary;
   return { ...redacted, runs: logs };
 }
 
-const shorten = (text: string): string =>
+const truncateWithNotice = (text: string): string =>
   text.length <= maxTextLength
     ? text
     : `${text.slice(0, maxTextLength)}\n… ${text.length - maxTextLength} more characters are left out.`;
