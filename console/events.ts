@@ -83,14 +83,19 @@ export type RaftEvent =
       /** True if an injected fault kept the message from leaving. */
       readonly isDropped: boolean;
     }
-  /** A message arrived. This orders the member's later events after those of the sender. */
+  /**
+   * A message arrived. This orders the member's later events after those of the sender. A held
+   * message is reported again when it is released.
+   */
   | {
       readonly type: 'received';
       readonly from: string;
       readonly message: MessageFields;
       readonly outcome: MessageOutcome;
     }
-  | { readonly type: 'raft'; readonly state: MemberRaftState };
+  | { readonly type: 'raft'; readonly state: MemberRaftState }
+  /** The member has too many messages, and reports no more of them in this second. */
+  | { readonly type: 'messages-omitted' };
 
 /** The names of two members. */
 export type Link = readonly [string, string];

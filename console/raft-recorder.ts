@@ -30,6 +30,8 @@ export class RaftRecorder {
     }
     if (++this.#count <= maxReportsPerSecond) this.#emit(this.#toEvent(report), report.atMs);
     else if (report.type === 'state') this.#skippedState = report;
+    if (this.#count === maxReportsPerSecond + 1)
+      this.#emit({ type: 'messages-omitted' }, report.atMs);
   };
 
   /** Starts the count of a new second, if one has begun. */

@@ -65,8 +65,9 @@ export class MemberProcess implements MemberLink {
    */
   async start(): Promise<void> {
     if (this.#state === 'paused') {
-      this.#child?.kill('SIGCONT');
+      // The state is reported first, so that it precedes what the member does next.
       this.#setState('running');
+      this.#child?.kill('SIGCONT');
       return;
     }
     if (this.#child !== undefined) return;

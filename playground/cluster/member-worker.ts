@@ -141,8 +141,9 @@ export class MemberWorker implements MemberLink {
   }
 
   #signal(signal: MemberSignal, state: MemberState): void {
-    this.#worker?.postMessage(signal);
+    // The state is reported first, so that it precedes what the member does next.
     this.#setState(state);
+    this.#worker?.postMessage(signal);
   }
 
   #setState(state: MemberState): void {

@@ -70,15 +70,6 @@ function faultInjectingHandlers(
   const { observer } = faults;
   /** The latest held acknowledgement of each follower, which supersedes its earlier ones. */
   const heldReplies = new Map<MemberId, Message>();
-  faults.listen({
-    changed() {
-      if (faults.holdsReplies || heldReplies.size === 0) return;
-      const messages = [...heldReplies.values()];
-      heldReplies.clear();
-      handlers.messages(messages);
-      observer.checkState();
-    },
-  });
   const faultFor = (message: Message): 'dropped' | 'held' | undefined => {
     if (faults.blocks(message.from)) return 'dropped';
     const isAck = message.type === 'append-reply' && !message.rejected;
@@ -89,18 +80,27 @@ function faultInjectingHandlers(
     const outcome = faultFor(message) ?? observer.raft?.judge(message) ?? 'accepted';
     if (fields) observer.onReceived(message.from, fields, outcome);
   };
+  const receive = (messages: readonly Message[]): void => {
+    // They are passed on one at a time, because each can change the verdict on the next.
+    for (const message of messages) {
+      reportReceived(message);
+      const fault = faultFor(message);
+      if (fault === 'held') heldReplies.set(message.from, message);
+      if (fault === undefined) handlers.messages([message]);
+    }
+    observer.checkState();
+  };
+  faults.listen({
+    changed() {
+      if (faults.holdsReplies || heldReplies.size === 0) return;
+      const messages = [...heldReplies.values()];
+      heldReplies.clear();
+      receive(messages);
+    },
+  });
   return {
     ...handlers,
-    messages(messages) {
-      // They are passed on one at a time, because each can change the verdict on the next.
-      for (const message of messages) {
-        reportReceived(message);
-        const fault = faultFor(message);
-        if (fault === 'held') heldReplies.set(message.from, message);
-        if (fault === undefined) handlers.messages([message]);
-      }
-      observer.checkState();
-    },
+    messages: receive,
     forwarded(payload, term, from) {
       const outcome = faults.blocks(from) ? 'dropped' : 'accepted';
       observer.onReceived(from, { type: 'forward', term: term ?? 0 }, outcome);

@@ -166,6 +166,8 @@ function explainOutcome(flight: Flight): string {
   const { message, to, sender, receipt } = flight;
   const { log = [], term, vote, leader } = receipt?.state ?? {};
   const prevIndex = message.type === 'append' ? message.prevIndex : 0;
+  if (flight.heldBy === 'pause')
+    return `Held: ${to} is paused, and reads nothing until it resumes.`;
   switch (receipt?.outcome) {
     case 'accepted':
       return explainAcceptance(flight);
@@ -184,12 +186,14 @@ function explainOutcome(flight: Flight): string {
     case 'conflicting-entry':
       return `Refused: entry ${prevIndex} of ${to} is from term ${termAt(log, prevIndex) ?? '?'}, unlike the leader’s, so the leader must go further back.`;
     case 'held':
-      return 'A breakpoint kept the leader from seeing this acknowledgment until the write was released.';
+      return 'Held: a breakpoint hides it from the leader, which gets each follower’s last acknowledgment when the write is released.';
     case 'dropped':
       return `Lost: it did not reach ${to}.`;
     case undefined:
       if (receipt !== undefined) return `It reached ${to}.`;
-      return flight.isBlocked ? `Lost: it did not reach ${to}.` : `${to} has not reported it.`;
+      return flight.isBlocked
+        ? `Lost: it did not reach ${to}.`
+        : `${to} has not reported whether it arrived.`;
   }
 }
 

@@ -39,6 +39,8 @@ const toStandIn = ({ member, from, at, message }: Receipt): OrderedMessage => ({
 const contentOf = ({ member, to, message }: OrderedMessage): string =>
   JSON.stringify([member, to, message]);
 
+const linkOf = ({ from, member }: Receipt): string => `${from} ${member}`;
+
 /** The two ends report different heartbeats, so these are never paired. */
 const isHeartbeat = ({ message }: OrderedMessage | Receipt): boolean =>
   message.type.startsWith('heartbeat');
@@ -69,6 +71,8 @@ export class CausalQueue {
   readonly #starts = new Map<string, { readonly at: Time; heardAt?: Time }>();
   readonly #unreceived = new UnpairedMessages();
   readonly #standIns = new UnpairedMessages();
+  /** The last held message of each link. Only that one is released, with a second receipt. */
+  readonly #held = new Map<string, OrderedMessage>();
 
   /** The time of the next event, or undefined if the queue is empty. */
   get nextAt(): Time | undefined {
@@ -109,7 +113,7 @@ export class CausalQueue {
     while (!visited.has(position)) {
       visited.add(position);
       const event = this.#pending[position];
-      if (event?.type !== 'received' || this.#wasJustSent(event)) break;
+      if (event?.type !== 'received' || this.#hasKnownCause(event)) break;
       const end = lastIndexAtMost(this.#pending, event.at + maxSkewMs, ({ at }) => at) + 1;
       const nearby = this.#pending.slice(start, end);
       const content = contentOf(toStandIn(event));
@@ -119,15 +123,23 @@ export class CausalQueue {
     return position;
   }
 
+  /** Returns the held message whose release the receipt reports, if it does. */
+  #findReleased(receipt: Receipt): OrderedMessage | undefined {
+    const held = this.#held.get(linkOf(receipt));
+    if (held === undefined || receipt.outcome === 'held') return undefined;
+    return contentOf(held) === contentOf(toStandIn(receipt)) ? held : undefined;
+  }
+
   /** An older equal message may have been lost, and this receipt may belong to its repetition. */
-  #wasJustSent(receipt: Receipt): boolean {
+  #hasKnownCause(receipt: Receipt): boolean {
+    if (this.#findReleased(receipt)) return true;
     const sent = this.#unreceived.equalTo(toStandIn(receipt)).at(-1);
     if (sent === undefined) return false;
     return receipt.at - sent.at < maxSkewMs || receipt.message.type.endsWith('-reply');
   }
 
   #awaitsSender(receipt: Receipt, now: Time): boolean {
-    if (this.#wasJustSent(receipt)) return false;
+    if (this.#hasKnownCause(receipt)) return false;
     const reportedUntil = this.#reportedUntil.get(receipt.from);
     const start = this.#starts.get(receipt.from);
     if (start !== undefined && (reportedUntil ?? 0) < start.at) {
@@ -139,17 +151,23 @@ export class CausalQueue {
     return isBehind && now - receipt.at < maxReportDelayMs;
   }
 
-  /** Returns the events to draw. A receipt stands in for a message that was not reported in time. */
+  /** Pairs a receipt with its message, or with a stand-in if that was not reported in time. */
+  #pair(receipt: Receipt): OrderedEvent[] {
+    const released = this.#findReleased(receipt);
+    if (released) this.#held.delete(linkOf(receipt));
+    const standIn = toStandIn(receipt);
+    const sent = released ?? this.#unreceived.equalTo(standIn).pop() ?? standIn;
+    if (receipt.outcome === 'held') this.#held.set(linkOf(receipt), sent);
+    if (sent !== standIn) return [{ ...receipt, sent }];
+    if (!isHeartbeat(receipt)) this.#standIns.add(standIn);
+    return [standIn, { ...receipt, sent }];
+  }
+
+  /** Returns the events to draw. */
   #release(event: ConsoleEvent): OrderedEvent[] {
     if (event.type === 'state' && event.state === 'starting')
       this.#starts.set(event.member, { at: event.at });
-    if (event.type === 'received') {
-      const standIn = toStandIn(event);
-      const sent = this.#unreceived.equalTo(standIn).pop();
-      if (sent !== undefined) return [{ ...event, sent }];
-      if (!isHeartbeat(event)) this.#standIns.add(standIn);
-      return [standIn, { ...event, sent: standIn }];
-    }
+    if (event.type === 'received') return this.#pair(event);
     if (event.type !== 'message' || event.isDropped || isHeartbeat(event)) return [event];
     const standIns = this.#standIns.equalTo(event);
     const drawn = standIns.findIndex(({ at }) => event.at < at + maxSkewMs);

@@ -5,7 +5,7 @@ import { isWrite, nameOf } from '../captions/requests.js';
 import type { EventStore } from '../state/event-store.js';
 import { memberStateAt, type RequestRecord } from '../state/records.js';
 import { isBackgroundStep } from '../view-model/background-steps.js';
-import type { OrderedMessage, OrderedReceipt } from './causal-queue.js';
+import { maxReportDelayMs, type OrderedMessage, type OrderedReceipt } from './causal-queue.js';
 import type { PlaybackCursor } from './cursor.js';
 import { findRequest } from './find-request.js';
 import {
@@ -55,7 +55,6 @@ export class MessageNarrator {
   /** When each message or note was last scheduled, oldest first. */
   readonly #lastSeen = new Map<string, Time>();
   readonly #memberStates = new Map<string, MemberState>();
-  #hasHeldReplies = false;
   waitsForMessages = false;
   /** False in a challenge in which the learner must find the partition. */
   notesPartitions = true;
@@ -88,6 +87,7 @@ export class MessageNarrator {
       to,
       message,
       isBlocked,
+      heldBy: state === 'paused' && !event.isDropped ? 'pause' : undefined,
       request,
       entries,
       isNarrated,
@@ -95,14 +95,18 @@ export class MessageNarrator {
     this.#flights.set(event, flight);
   }
 
-  onReceipt({ sent, member, outcome }: OrderedReceipt): void {
-    const flight = this.#flights.get(sent);
+  onReceipt({ sent, member, outcome, at }: OrderedReceipt): void {
+    let flight = this.#flights.get(sent);
     if (flight === undefined) return;
+    // The row in which the message left is history by now, and must not change.
+    if (flight.heldBy !== undefined || at - sent.at > maxReportDelayMs) {
+      this.#cursor.moveTo(at);
+      flight = this.#addFlight({ ...flight, heldBy: undefined, isLateArrival: true });
+      this.#flights.set(sent, flight);
+    }
     const state = this.#cursor.schedule.raftStates.get(member)?.at(-1)?.state;
     flight.receipt = { outcome, state };
-    if (outcome !== 'held') return;
-    flight.heldUntil = Infinity;
-    this.#hasHeldReplies = true;
+    if (outcome === 'held') flight.heldBy = 'breakpoint';
   }
 
   onRaftState({ member, state, at }: EventOfType<'raft'>, isBusy: boolean): void {
@@ -125,10 +129,11 @@ export class MessageNarrator {
       if (!isBusy || kind !== 'entry') this.#addNote(kind, member, text, entries);
   }
 
-  onMemberState({ member, state }: EventOfType<'state'>): void {
+  onMemberState({ member, state, at }: EventOfType<'state'>): void {
     const before = this.#memberStates.get(member);
     this.#memberStates.set(member, state);
     if (state === before || (!this.notesPartitions && [state, before].includes('cut off'))) return;
+    if (state === 'paused') this.#holdFlightsTo(member, at);
     const fault = faultNotes[state];
     if (fault) this.#addNote(state === 'starting' ? 'recovery' : 'fault', member, fault);
     else if (before === 'cut off') this.#addNote('recovery', member, 'is connected again');
@@ -143,17 +148,6 @@ export class MessageNarrator {
 
   onBusy(): void {
     this.#addNote('fault', undefined, 'too many messages: some are not drawn');
-  }
-
-  /** The leader reports a follower's disk when it processes the acknowledgment. */
-  onSaved({ member, by }: EventOfType<'saved'>): void {
-    if (member === by || !this.#hasHeldReplies) return;
-    this.#hasHeldReplies = false;
-    for (const step of this.#cursor.schedule.raftSteps)
-      // An earlier leader may have died without processing those that it held.
-      if (step.type === 'flight' && step.heldUntil === Infinity && step.to === by)
-        step.heldUntil = this.#cursor.playbackTime;
-    if (this.waitsForMessages) this.#cursor.showFor(displaySeconds.message);
   }
 
   /** Adds a request or its response, between the client and the member that got it. */
@@ -177,8 +171,16 @@ export class MessageNarrator {
     flight.receipt = {};
   }
 
+  /** The messages that are on their way when a member is paused wait too. */
+  #holdFlightsTo(member: string, at: Time): void {
+    for (const step of this.#cursor.schedule.raftSteps) {
+      if (step.type !== 'flight' || step.to !== member || at - step.at > maxReportDelayMs) continue;
+      if (step.receipt === undefined && !step.isBlocked) step.heldBy = 'pause';
+    }
+  }
+
   #addFlight(fields: Omit<Flight, 'type' | 'from' | 'at' | 'key' | 'seconds'>): Flight {
-    const { sender, to, message, request } = fields;
+    const { sender, to, message, request, isLateArrival } = fields;
     const { playbackTime, now: at, schedule } = this.#cursor;
     const last = schedule.raftSteps.at(-1);
     const isBroadcast =
@@ -188,7 +190,7 @@ export class MessageNarrator {
       last.to !== to &&
       at - last.at < broadcastMs;
     const isMinor = isEmptyAppend(request?.message ?? message) && !isRefusal(message);
-    const key = JSON.stringify([sender, to, message, request?.message]);
+    const key = JSON.stringify([sender, to, message, request?.message, isLateArrival]);
     const seconds = isMinor ? displaySeconds.minorMessage : displaySeconds.message;
     const from = isBroadcast ? last.from : playbackTime;
     const flight: Flight = { ...fields, type: 'flight', from, at, key, seconds };

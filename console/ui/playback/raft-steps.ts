@@ -38,8 +38,10 @@ export interface Flight extends StepBase {
     /** The receiver's state just before. */
     readonly state?: MemberRaftState | undefined;
   };
-  /** The playback time at which a breakpoint released the message, or Infinity until then. */
-  heldUntil?: number;
+  /** Set if the message waits in front of its receiver. Its arrival is then a step of its own. */
+  heldBy?: 'breakpoint' | 'pause' | undefined;
+  /** True for the step in which a message that was sent in an earlier step arrives. */
+  readonly isLateArrival?: boolean;
 }
 
 export interface Note extends StepBase {

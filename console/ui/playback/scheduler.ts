@@ -122,6 +122,9 @@ export class PlaybackScheduler {
       case 'rate':
         this.#becomeBusy(event.at);
         return;
+      case 'messages-omitted':
+        if (!this.#isBusy) this.messageNarrator.onBusy();
+        return;
       case 'links':
         this.messageNarrator.onLinks(event);
         this.#cursor.announce({ scene: 'links' }, announcementSeconds);
@@ -197,7 +200,6 @@ export class PlaybackScheduler {
   }
 
   #onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
-    if (event.type === 'saved') this.messageNarrator.onSaved(event);
     const { index = Infinity, columnNumber = 0 } =
       this.eventStore.column(this.#requestNarrator.columnNumber) ?? {};
     if (this.#isFirstReport(event) && event.index >= index) {

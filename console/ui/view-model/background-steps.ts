@@ -16,6 +16,8 @@ function isBackgroundEntry(eventStore: EventStore, index: number): boolean {
 export function isBackgroundStep(eventStore: EventStore, step: RaftStep): boolean {
   if (step.type === 'flight') {
     if (step.message.type === 'forward') return !step.isNarrated;
+    // A released acknowledgment also covers the earlier entries, such as that of the held write.
+    if (step.isLateArrival && step.message.type === 'append-reply') return false;
     const outcome = (step.request ?? step).receipt?.outcome ?? 'accepted';
     if (isRefusal(step.message) || (outcome !== 'accepted' && outcome !== 'dropped')) return false;
   }

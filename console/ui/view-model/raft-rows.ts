@@ -6,7 +6,11 @@ import { currentIndexOf } from '../playback/schedule.js';
 import { isBackgroundStep } from './background-steps.js';
 import type { PlaybackData } from './frame.js';
 
-export type Fate = 'on its way' | 'delivered' | 'lost' | 'held';
+/**
+ * A message is `lost` only if a known fault stopped it. A missing receipt alone makes it
+ * `unconfirmed`, because a busy member omits reports, and a killed one loses its last ones.
+ */
+export type Fate = 'on its way' | 'delivered' | 'lost' | 'held' | 'unconfirmed';
 
 export interface Arrow {
   readonly flight: Flight;
@@ -24,12 +28,11 @@ export type Row =
   /** Messages of one type that all leave `hub`, or all arrive there. None causes another. */
   | { readonly type: 'arrows'; readonly hub: string; readonly arrows: Arrow[] };
 
-function fateOf(flight: Flight, playbackTime: number, latestAt: number): Fate {
-  const { receipt, isBlocked, heldUntil = 0, at } = flight;
-  if (receipt === undefined)
-    return isBlocked || latestAt - at > maxReportDelayMs ? 'lost' : 'on its way';
-  if (receipt.outcome === 'dropped') return 'lost';
-  return playbackTime < heldUntil ? 'held' : 'delivered';
+function fateOf({ receipt, isBlocked, heldBy, at }: Flight, latestAt: number): Fate {
+  if (heldBy !== undefined) return 'held';
+  if (receipt !== undefined) return receipt.outcome === 'dropped' ? 'lost' : 'delivered';
+  if (isBlocked) return 'lost';
+  return latestAt - at > maxReportDelayMs ? 'unconfirmed' : 'on its way';
 }
 
 /** Members repeat these steps for as long as they get no further. */
@@ -49,7 +52,9 @@ function addArrow(rows: Row[], arrow: Arrow): void {
   const hub = isReply(flight) ? flight.to : flight.sender;
   const last = rows.at(-1);
   const fits = ({ flight: other }: Arrow): boolean =>
-    other.message.type === flight.message.type && spokeOf(other) !== spokeOf(flight);
+    other.message.type === flight.message.type &&
+    other.isLateArrival === flight.isLateArrival &&
+    spokeOf(other) !== spokeOf(flight);
   if (last?.type === 'arrows' && last.hub === hub && last.arrows.every(fits))
     last.arrows.push(arrow);
   else rows.push({ type: 'arrows', hub, arrows: [arrow] });
@@ -90,7 +95,7 @@ export function rowsAt(
     if (step.at <= since) continue;
     if (foldsBackground && isBackgroundStep(eventStore, step)) {
       const last = rows.at(-1);
-      if (step.type === 'note') continue;
+      if (step.type === 'note' || step.isLateArrival) continue;
       if (last?.type === 'fold') last.count++;
       else rows.push({ type: 'fold', count: 1 });
       continue;
@@ -100,7 +105,7 @@ export function rowsAt(
         ? { type: 'note', note: step, text: step.text, count: 1 }
         : {
             flight: step,
-            fate: fateOf(step, playbackTime, latestAt),
+            fate: fateOf(step, latestAt),
             progress: clamp((playbackTime - step.from) / step.seconds),
             count: 1,
           };
@@ -132,8 +137,5 @@ export function listArrived({ schedule }: PlaybackData, playbackTime: number): F
   return schedule.raftSteps
     .slice(Math.max(end - maxCountedSteps, 0), end)
     .filter((step) => step.type === 'flight')
-    .filter(
-      (it) =>
-        playbackTime >= it.from + it.seconds && fateOf(it, playbackTime, latestAt) === 'delivered',
-    );
+    .filter((it) => playbackTime >= it.from + it.seconds && fateOf(it, latestAt) === 'delivered');
 }

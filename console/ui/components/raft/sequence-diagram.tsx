@@ -4,9 +4,9 @@ import type { TargetedKeyboardEvent } from 'preact';
 import { pluralize } from '../../captions/format.js';
 import { labelsOf } from '../../captions/raft-messages.js';
 import { clamp } from '../../playback/animation.js';
-import { isRefusal } from '../../playback/raft-steps.js';
+import { isRefusal, type Flight } from '../../playback/raft-steps.js';
 import type { AppState } from '../../state/app-state.js';
-import { spokeOf, type Arrow, type Row } from '../../view-model/raft-rows.js';
+import { spokeOf, type Arrow, type Fate, type Row } from '../../view-model/raft-rows.js';
 import { widthOf } from '../labels.js';
 import { inPixels } from '../shapes.js';
 import type { Columns } from './columns.js';
@@ -15,7 +15,7 @@ import type { Columns } from './columns.js';
 const maxRows = 150;
 /** The distance between the arrows of one row. */
 const arrowGap = 6;
-/** A lost or held message ends this far before its receiver. */
+/** A message that was not delivered ends this far before its receiver. */
 const shortfall = 16;
 
 interface DiagramProps {
@@ -118,19 +118,25 @@ interface MessageProps extends DiagramProps {
   readonly labelSpan: readonly [number, number];
 }
 
+/** Returns the word that follows a label, unless the message simply arrives. */
+function remarkOn({ receipt, isLateArrival }: Flight, fate: Fate): string | undefined {
+  if (fate !== 'delivered' && fate !== 'on its way') return fate;
+  if (fate === 'delivered' && receipt?.outcome === 'leader-active') return 'ignored';
+  return isLateArrival ? 'arrives now' : undefined;
+}
+
 function Message({ app, columns, arrow, top, labelSpan }: MessageProps) {
   const { flight, fate, progress, count } = arrow;
-  const { sender, to, message, receipt } = flight;
+  const { sender, to, message, isLateArrival } = flight;
   const [startX, endX] = [columns.xOf(sender), columns.xOf(to)];
   const length = (Math.abs(endX - startX) - (fate === 'delivered' ? 1 : shortfall)) * progress;
   const state = progress < 1 ? 'on its way' : fate;
-  const isIgnored = state === 'delivered' && receipt?.outcome === 'leader-active';
-  const remark = isIgnored ? ', ignored' : state === 'held' || state === 'lost' ? `, ${state}` : '';
+  const remark = remarkOn(flight, state);
   const width = Math.abs(labelSpan[1] - labelSpan[0]) - 8;
   const labels = labelsOf(flight);
   // The cross at its end also marks a lost message, so a lack of space drops that word first.
   const candidates = labels.flatMap((label) => [
-    label + remark + times(count),
+    (remark ? `${label}, ${remark}` : label) + times(count),
     ...(state === 'lost' ? [label + times(count)] : []),
   ]);
   const selection = app.selection.value;
@@ -139,6 +145,7 @@ function Message({ app, columns, arrow, top, labelSpan }: MessageProps) {
     message.type,
     endX < startX ? 'leftward' : 'rightward',
     isRefusal(message) ? 'refusal' : '',
+    isLateArrival ? 'late-arrival' : '',
   ];
   return (
     <div class={classes.join(' ')} data-state={state}>
@@ -146,7 +153,7 @@ function Message({ app, columns, arrow, top, labelSpan }: MessageProps) {
       <button
         type="button"
         tabIndex={-1}
-        aria-label={`${labels[0] ?? ''} from ${sender} to ${to}: ${state}`}
+        aria-label={`${labels[0] ?? ''} from ${sender} to ${to}${isLateArrival ? ', sent earlier' : ''}: ${state}`}
         aria-pressed={selection?.type === 'message' && selection.flight === flight}
         style={inPixels({ top, left: Math.min(...labelSpan) + 4, width })}
         onClick={app.selector(
@@ -155,7 +162,7 @@ function Message({ app, columns, arrow, top, labelSpan }: MessageProps) {
       >
         <span>
           {candidates.find((text) => widthOf(text, columns.fontSize, 400) <= width) ??
-            (isIgnored ? 'ignored' : labels.at(-1))}
+            (remark === 'ignored' ? remark : labels.at(-1))}
         </span>
       </button>
     </div>

@@ -226,6 +226,72 @@ it('draws a split vote when four of five members time out together', async () =>
   expect(reasons).toContainEqual(expect.stringMatching(/has already voted for itself/));
 }, 60_000);
 
+it('draws no message as lost when healthy members have too many to report', async () => {
+  const observed = new ObservedCluster(1, 3, 0);
+  await observed.runFor(6000);
+  const since = observed.scheduler.schedule.raftSteps.at(-1).at;
+  for (let n = 0; n < 150; n++) {
+    observed.write(observed.leaderId);
+    await observed.runFor(10);
+  }
+  await observed.runFor(8000);
+
+  const { arrows, notes } = drawingOf(observed, since);
+  expect(new Set(arrows.map(({ fate }) => fate))).toEqual(new Set(['delivered', 'unconfirmed']));
+  expect(notes.map(({ text }) => text)).toContain('too many messages: some are not drawn');
+}, 60_000);
+
+/** Returns a text for each note and arrow, from top to bottom. */
+const linesOf = (scheduler: PlaybackScheduler): string[] =>
+  rowsAt(scheduler, Infinity, { since: 0, foldsBackground: false }).flatMap((row) =>
+    row.type === 'arrows'
+      ? row.arrows.map(({ flight, fate }) => `${labelsOf(flight).at(-1)}: ${fate}`)
+      : [row.text],
+  );
+
+it('keeps the rows of held acks, and draws the released ones before the commit', async () => {
+  const observed = new ObservedCluster(1, 3, 0);
+  await observed.runFor(6000);
+  const faults = observed.faults.get(observed.leaderId);
+  faults.holdsReplies = true;
+  observed.write(observed.leaderId);
+  await observed.runFor(2000);
+  const index = observed.cluster.leader.lastIndex;
+  const before = linesOf(observed.scheduler);
+  expect(before).toContain(`ack ${index}: held`);
+  faults.holdsReplies = false;
+  await observed.runFor(2000);
+
+  const after = linesOf(observed.scheduler);
+  expect(after.slice(0, before.length)).toEqual(before);
+  expect(after[after.indexOf(`commits entry ${index}`) - 1]).toBe(`ack ${index}: delivered`);
+  const released = drawingOf(observed).arrows.filter(({ flight }) => flight.isLateArrival);
+  expect(released.map(({ flight }) => flight.sender).sort()).toEqual(
+    observed.followerIds.map(nameOf),
+  );
+}, 60_000);
+
+it.each([
+  ['just before', 999, ['vote?: held', 'is paused']],
+  ['during', 1500, ['is paused', 'vote?: held']],
+])('draws a message sent %s a pause as held, and its arrival after it', (_, at, held) => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const message = { type: 'vote', term: 2, lastIndex: 1, lastTerm: 1 } as const;
+  scheduler.handleEvents([
+    { type: 'state', member: 'b', state: 'running', at: 100 },
+    { type: 'state', member: 'b', state: 'paused', at: 1000 },
+    { type: 'message', member: 'a', to: 'b', message, isDropped: false, at },
+  ]);
+  scheduler.scheduleUpTo(2000);
+  expect(linesOf(scheduler)).toEqual(held);
+  scheduler.handleEvents([
+    { type: 'state', member: 'b', state: 'running', at: 3000 },
+    { type: 'received', member: 'b', from: 'a', message, outcome: 'accepted', at: 3001 },
+  ]);
+  scheduler.scheduleUpTo(10_000);
+  expect(linesOf(scheduler)).toEqual([...held, 'resumes', 'vote?: delivered']);
+});
+
 it("a starting member is up from its first message, although a peer's report of it is late", () => {
   const scheduler = new PlaybackScheduler(new EventStore());
   const message = { type: 'vote-reply', term: 2, granted: true } as const;
