@@ -23,6 +23,7 @@ MEMBER is leader, follower or a name such as member-1.
   start-controllers     Start the scheduler, the simulated kubelet and the workload controllers.
   stop-controllers      Stop them again.
   lag-watches           Delay watch events, so that the caches of clients are stale.
+  stall-watches         Hold watch events until heal.
   read KEY              Read a key from each member's own copy (a serializable read).
   challenge NUMBER      Set up or reset a challenge. It can write files named challenge-NUMBER*.
   check                 Check whether that challenge is solved.

@@ -173,7 +173,7 @@ export class ConsoleBackend {
     const { hasSimulation, processes } = this.#options;
     if (command.type === 'controllers' && hasSimulation !== true)
       throw new ConsoleRequestError('the cluster has no simulated nodes: set --simulated-nodes');
-    if (command.type === 'lag' && processes === undefined)
+    if ((command.type === 'lag' || command.type === 'stall') && processes === undefined)
       throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
     return this.#commands.execute(command);
   }

@@ -36,6 +36,8 @@ type MemberCommand = Exclude<
 
 const slowDiskMs = 400;
 const watchLagMs = 4000;
+/** A stall is a lag that outlasts any lesson. Healing delivers the events at once. */
+const watchStallMs = 60 * 60_000;
 /** Longer than a command takes to reach a busy member, and shorter than an election timeout. */
 const simultaneousVoteDelayMs = 600;
 
@@ -193,6 +195,10 @@ export class ControlCommands {
         this.#isLagging = true;
         this.#broadcast({ type: 'lag', ms: watchLagMs });
         return `Watch events now arrive ${watchLagMs / 1000} s late.`;
+      case 'stall':
+        this.#isLagging = true;
+        this.#broadcast({ type: 'lag', ms: watchStallMs });
+        return 'Watch events are now held until you heal the cluster.';
       case 'controllers':
         this.#broadcast(command);
         return `${command.isRunning ? 'Started' : 'Stopped'} the controllers, the scheduler and the kubelet.`;

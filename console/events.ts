@@ -321,6 +321,8 @@ export type ControlCommand =
   | { readonly type: 'controllers'; readonly isRunning: boolean }
   /** Delays the events of all watches until the next `heal`. It needs test controls. */
   | { readonly type: 'lag' }
+  /** Like `lag`, but no event arrives before the next `heal`. */
+  | { readonly type: 'stall' }
   /** Restarts all members from this snapshot file on the server's machine. */
   | { readonly type: 'restore'; readonly file: string }
   /** Makes a serializable read of the key on each member. */
@@ -383,6 +385,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
     case 'await-recovery':
     case 'check':
     case 'lag':
+    case 'stall':
     case 'link':
       return { type };
     default:

@@ -7,6 +7,7 @@ export const glossary = {
     Authentication: 'Establishing which user sent a request.',
     Authorization:
       'Deciding whether that user may make the request, usually by role-based access control (RBAC).',
+    'Background writes': 'The API server’s own writes, such as Lease renewals.',
     ConfigMap: 'An object that holds configuration data as named values.',
     Controller: 'A program that watches objects and works to make the cluster match them.',
     Deployment:

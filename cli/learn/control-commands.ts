@@ -44,6 +44,7 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
     command: () => ({ type: 'controllers', isRunning: false }),
   },
   'lag-watches': { argumentType: 'nothing', command: () => ({ type: 'lag' }) },
+  'stall-watches': { argumentType: 'nothing', command: () => ({ type: 'stall' }) },
   restore: { argumentType: 'file', command: (file) => ({ type: 'restore', file }) },
   read: { argumentType: 'key', command: (key) => ({ type: 'read', key }) },
   check: { argumentType: 'nothing', command: () => ({ type: 'check' }) },

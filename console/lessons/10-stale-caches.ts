@@ -1,9 +1,12 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-/** Returns a shell loop that creates a Pod each time it finds none in cache.txt. */
+/**
+ * Returns a shell loop that creates a Pod each time it finds none in cache.txt. Watch events are held
+ * while it runs, so its result does not depend on the machine's speed.
+ */
 const controllerLoop = (prefix: string, podName: string): string =>
-  `for i in 1 2 3 4 5; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; sleep 1.5; done`;
+  `frontdesk learn stall-watches; for i in 1 2 3; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; done; frontdesk learn heal`;
 
 export const staleCaches: Lesson = {
   title: 'Why controllers must tolerate stale caches',
@@ -15,10 +18,9 @@ export const staleCaches: Lesson = {
   showsCache: true,
   steps: [
     {
-      instruction:
-        'In a second terminal, delay all watch events by four seconds, and start the cache. Leave the command running.',
+      instruction: 'In a second terminal, start the cache. Leave the command running.',
       command:
-        'frontdesk learn stop-controllers && frontdesk learn lag-watches && kubectl get pods --watch -o name | tee cache.txt',
+        'frontdesk learn stop-controllers && kubectl get pods --watch -o name | tee cache.txt',
       keepsRunning: true,
       completesOn: { type: 'response', verb: 'watch', plural: 'pods', code: 200 },
       explanation:
@@ -26,16 +28,16 @@ export const staleCaches: Lesson = {
     },
     {
       instruction:
-        'In your first terminal, run the controller. It wants one Pod. Every 1.5 seconds, it looks in its cache, and creates a Pod with a new name if it finds none.',
+        'In your first terminal, run the controller while watch events are held. It wants one Pod. It looks in its cache three times, and creates a Pod with a new name if it finds none.',
       prediction: {
         question: 'How many Pods will it create?',
-        choices: ['One.', 'More than one, but not five.', 'Five.'],
+        choices: ['One.', 'Three.', 'None.'],
         answer: 1,
       },
       command: controllerLoop('naive', 'naive-$i'),
-      completesOn: [{ type: 'put', plural: 'pods', version: 1, times: 2 }, { type: 'late' }],
+      completesOn: [{ type: 'put', plural: 'pods', version: 1, times: 3 }, { type: 'late' }],
       explanation:
-        'The first row, named after your client, is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived four seconds later. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
+        'The first row, named after your client, is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived after the loop. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
     },
     {
       instruction:
@@ -46,7 +48,7 @@ export const staleCaches: Lesson = {
         { type: 'late' },
       ],
       explanation:
-        'The controller still tried more than once, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one Pod. Press Ctrl-C in the second terminal to stop the watch.',
+        'The controller still tried three times, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one Pod. Press Ctrl-C in the second terminal to stop the watch.',
     },
   ],
   recap:
@@ -54,5 +56,5 @@ export const staleCaches: Lesson = {
   realCluster:
     'Informers are such caches. The StatefulSet controller uses fixed names. The ReplicaSet controller generates names, so it counts the Pods that it expects, and creates no more until its watch has reported them.',
   cleanup:
-    'frontdesk learn heal && kubectl delete pod fixed naive-{1..5} --ignore-not-found; rm -f cache.txt',
+    'frontdesk learn heal && kubectl delete pod fixed naive-{1..3} --ignore-not-found; rm -f cache.txt',
 };
