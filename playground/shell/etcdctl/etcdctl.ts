@@ -202,7 +202,8 @@ function rejectUnavailable(args: readonly string[]): void {
     );
   // The shell drops an empty variable, so the flag would take the command as its value.
   const afterEndpoints = args.find((_word, index) => args[index - 1] === '--endpoints');
-  if ([...commands.keys()].some((name) => name.split(' ')[0] === afterEndpoints))
+  const takesCommand = [...commands.keys()].some((name) => name.split(' ')[0] === afterEndpoints);
+  if (takesCommand || args.includes('--endpoints='))
     throw new Error('--endpoints has no value; leave it out, or set its variable to member-1');
   if (args.includes('member') && args.includes('add')) throw needsLocalCluster('"member add"');
 }

@@ -195,6 +195,7 @@ describe('the commands', () => {
     ['kubectl exec -n kube-system "$POD" -- etcdctl version', 0, /no etcd Pod.*\netcdctl version/],
     ['kubectl get cs', 0, /No resources found/],
     ['etcdctl --endpoints $NONE snapshot save a.db', 1, /--endpoints has no value/],
+    ['etcdctl --endpoints=$NONE lock a', 1, /--endpoints has no value/],
     ['etcd --version', 127, /type: etcdctl version/],
     ['watch kubectl get pods', 127, /kubectl get --watch/],
     ['echo $(hostname).pem', 0, /^node-1\.pem\n$/],
