@@ -28,6 +28,8 @@ export type Row =
   /** Messages of one type that all leave `hub`, or all arrive there. None causes another. */
   | { readonly type: 'arrows'; readonly hub: string; readonly arrows: Arrow[] };
 
+type Item = Arrow | (Row & { type: 'note' });
+
 function fateOf({ receipt, isBlocked, heldBy, at }: Flight, latestAt: number): Fate {
   if (heldBy !== undefined) return 'held';
   if (receipt !== undefined) return receipt.outcome === 'dropped' ? 'lost' : 'delivered';
@@ -40,6 +42,26 @@ function isRetry(step: RaftStep): boolean {
   if (step.type === 'note') return step.kind === 'timeout';
   const { message } = step.request ?? step;
   return message.type === 'pre-vote' || (message.type === 'append' && message.entries.length === 0);
+}
+
+/** Counts a retry with an equal earlier one. Returns false if it needs a row of its own. */
+function foldRetry(retries: Map<string, Item>, item: Item): boolean {
+  const key =
+    'flight' in item
+      ? item.flight.key + item.fate + (item.flight.receipt?.outcome ?? '')
+      : `${item.note.member} ${item.note.text}`;
+  const first = retries.get(key);
+  if (first) {
+    first.count++;
+    return true;
+  }
+  // The reply to this request must not be counted in a row above it.
+  if ('flight' in item)
+    for (const [otherKey, other] of retries)
+      if ('flight' in other && other.flight.request?.key === item.flight.key)
+        retries.delete(otherKey);
+  retries.set(key, item);
+  return false;
 }
 
 const isReply = ({ message }: Flight): boolean => message.type.endsWith('-reply');
@@ -89,7 +111,7 @@ export function rowsAt(
   const latestAt = schedule.realTimeAt(schedule.end);
   const rows: Row[] = [];
   /** The retries since the last other step. A repetition only raises their count. */
-  const retries = new Map<string, { count: number }>();
+  const retries = new Map<string, Item>();
   const { raftSteps } = schedule;
   for (const step of raftSteps.slice(0, currentIndexOf(raftSteps, playbackTime) + 1)) {
     if (step.at <= since) continue;
@@ -100,7 +122,7 @@ export function rowsAt(
       else rows.push({ type: 'fold', count: 1 });
       continue;
     }
-    const item: Arrow | (Row & { type: 'note' }) =
+    const item: Item =
       step.type === 'note'
         ? { type: 'note', note: step, text: step.text, count: 1 }
         : {
@@ -109,18 +131,8 @@ export function rowsAt(
             progress: clamp((playbackTime - step.from) / step.seconds),
             count: 1,
           };
-    if (isRetry(step)) {
-      const key =
-        'flight' in item
-          ? item.flight.key + item.fate + (item.flight.receipt?.outcome ?? '')
-          : `${item.note.member} ${item.note.text}`;
-      const first = retries.get(key);
-      if (first) {
-        first.count++;
-        continue;
-      }
-      retries.set(key, item);
-    } else retries.clear();
+    if (!isRetry(step)) retries.clear();
+    else if (foldRetry(retries, item)) continue;
     if ('flight' in item) addArrow(rows, item);
     else addNote(rows, item);
   }

@@ -292,6 +292,25 @@ it.each([
   expect(linesOf(scheduler)).toEqual([...held, 'resumes', 'vote?: delivered']);
 });
 
+it('does not count a repeated reply in a row above its request', () => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const request = { type: 'pre-vote', term: 2, lastIndex: 1, lastTerm: 1 } as const;
+  const reply = { type: 'pre-vote-reply', term: 2, granted: true } as const;
+  const exchange = (from: string, to: string, message, at: number) => [
+    { type: 'message', member: from, to, message, isDropped: false, at },
+    { type: 'received', member: to, from, message, outcome: 'accepted', at: at + 1 },
+  ];
+  scheduler.handleEvents([
+    ...exchange('a', 'b', request, 100),
+    { type: 'state', member: 'c', state: 'down', at: 200 },
+    ...exchange('b', 'a', reply, 300),
+    ...exchange('a', 'b', request, 400),
+    ...exchange('b', 'a', reply, 500),
+  ]);
+  scheduler.scheduleUpTo(10_000);
+  expect(linesOf(scheduler).slice(-2)).toEqual(['pre-vote?: delivered', 'granted: delivered']);
+});
+
 it("a starting member is up from its first message, although a peer's report of it is late", () => {
   const scheduler = new PlaybackScheduler(new EventStore());
   const message = { type: 'vote-reply', term: 2, granted: true } as const;
