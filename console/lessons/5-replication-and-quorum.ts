@@ -24,7 +24,7 @@ export const replicationAndQuorum: Lesson = {
       keepsRunning: true,
       completesOn: { type: 'held' },
       explanation:
-        'The leader sent the new entry to both followers. Each square is an entry in one member’s log, numbered by its index. All three members have it, but the followers’ acknowledgments (`ack`) are held, so the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
+        'The leader sent the new entry to both followers. Each square is an entry in one member’s log, numbered by its index. All three members have it, but each follower’s `ack` (acknowledgment) is held, so the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
     },
     {
       instruction: 'Back in your first terminal, release the write.',

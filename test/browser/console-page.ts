@@ -69,8 +69,8 @@ export class ConsolePage {
 export async function expectVoteForLeader(page: Page): Promise<void> {
   const leader = await page.locator('.member.leader').getAttribute('data-member');
   await page.locator('.history .elected').last().waitFor();
-  const vote = page.locator(`.vote-reply:not(.refusal) [aria-label$="to ${leader}: delivered"]`);
-  expect(await vote.last().getAttribute('aria-label')).toMatch(/^vote granted from /);
+  const vote = page.locator(`.vote-reply:not(.refusal) [title$="to ${leader}: delivered"]`);
+  expect(await vote.last().getAttribute('title')).toMatch(/^vote granted from /);
 }
 
 /** Returns the texts of the Raft view that are smaller than 12 px, cut off, or overlap another. */

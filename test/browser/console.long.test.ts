@@ -99,7 +99,7 @@ describeWithBrowser('the console', (executablePath) => {
         await page.locator(`.member.leader[data-member=${leader}]`).waitFor();
         await learn.run('frontdesk learn hold followers');
         const created = create(`led-by-${leader}`);
-        const arrow = (label: string) => page.getByLabel(new RegExp(`^${label}$`)).last();
+        const arrow = (label: string) => page.getByTitle(new RegExp(`^${label}$`)).last();
         await arrow(`create led-by-${leader} from client to member-\\d: delivered`).waitFor();
         for (const [, , follower] of members.filter(([, , name]) => name !== leader)) {
           await arrow(`ack \\d+ from ${follower} to ${leader}: held`).waitFor();

@@ -120,7 +120,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('h1')).toBe('Held before the followers reply.');
     await ui.page.getByText(/^entry \d+: 1 of 3$/).waitFor();
     await ui.page
-      .getByLabel(/^ack \d+ .*: held$/)
+      .getByTitle(/^ack \d+ .*: held$/)
       .nth(1)
       .waitFor();
     await runThrough(3);
@@ -153,20 +153,20 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
       ),
     );
     await ui.page
-      .getByLabel(new RegExp(`^vote\\? term \\d+ from ${winner} to ${dead}: lost`))
+      .getByTitle(new RegExp(`^vote\\? term \\d+ from ${winner} to ${dead}: lost`))
       .last()
       .waitFor();
     const voter = ['member-1', 'member-2', 'member-3'].find(
       (name) => ![winner, dead].includes(name),
     );
     const vote = ui.page
-      .getByLabel(new RegExp(`^vote granted from \\S+ to ${winner}: delivered`))
+      .getByTitle(new RegExp(`^vote granted from \\S+ to ${winner}: delivered`))
       .last();
-    expect(await vote.getAttribute('aria-label')).toContain(`granted from ${voter} `);
+    expect(await vote.getAttribute('title')).toContain(`granted from ${voter} `);
     await ui.screenshot('lesson-6');
     await runThrough(3);
     await ui.page
-      .getByLabel(new RegExp(`^append \\d+–\\d+ .* to ${dead}: delivered`))
+      .getByTitle(new RegExp(`^append \\d+–\\d+ .* to ${dead}: delivered`))
       .last()
       .waitFor();
   });
@@ -241,7 +241,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
       .locator('.action')
       .evaluateAll((all) => all.map((each) => each.ariaLabel));
     expect(actions.join(' ')).toMatch(
-      /(kubectl creates a Pod\. ){2,}The watch event arrives [\d.]+ s late/,
+      /(kubectl creates a Pod\. ){3}The watch event arrives [\d.]+ s late/,
     );
     await ui.page.locator('.action').nth(1).hover();
     expect(await textOf('.cache')).toContain('stale: 2 missing');

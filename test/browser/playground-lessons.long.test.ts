@@ -24,6 +24,7 @@ const outputs = {
   '8.9': /configmap\/big created/,
   '9.1': /No resources found/,
   '9.3': /created by kubernetes-admin.*readyReplicas/,
+  '10.2': /naive-1 created.*naive-2 created.*naive-3 created/,
   '10.3': /AlreadyExists/,
   '11.4': /cut off +mod_revision \d+ +color: yellow/,
   '11.5': /Healing(.*color: green){3}/,
@@ -128,10 +129,15 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
           const tabs = await ui.page.locator('#tabs').boundingBox();
           expect(legend.x + legend.width).toBeLessThan(tabs.x);
         }
-        if (id === '5.4') await ui.page.getByLabel(/^heartbeat.*: lost$/).waitFor();
+        if (id === '5.3')
+          await ui.page
+            .getByTitle(/^ack .* sent earlier: delivered$/)
+            .nth(1)
+            .waitFor();
+        if (id === '5.4') await ui.page.getByTitle(/^heartbeat.*: lost$/).waitFor();
         if (id === '6.3')
           await ui.page
-            .getByLabel(/^append \d+–\d+ .*: delivered$/)
+            .getByTitle(/^append \d+–\d+ .*: delivered$/)
             .last()
             .waitFor();
         if (id === '11.5') await ui.page.getByText(/replaces its entry \d+ of term/).waitFor();

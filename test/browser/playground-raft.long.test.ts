@@ -22,8 +22,9 @@ describeWithBrowser('the Raft view in the playground', (executablePath) => {
     await ui.console.setSpeed('Real time');
     await ui.console.openTab('Raft');
     await ui.type('kubectl create configmap five');
-    await ui.page.getByLabel(/^201 Created from/).waitFor();
+    await ui.page.getByTitle(/^201 Created from/).waitFor();
     expect(await ui.page.locator('.member').count()).toBe(5);
+    expect(await ui.page.evaluate('document.documentElement.scrollHeight')).toBe(laptopSize.height);
     await ui.screenshot('five');
     expect(await findUnreadableLabels(ui.page)).toEqual([]);
   });
@@ -46,7 +47,7 @@ describeWithBrowser('the Raft view in the playground', (executablePath) => {
     await note('no majority in term').first().waitFor();
     await ui.screenshot('split-vote');
     await ui.page
-      .getByLabel(/^vote refused from .*: delivered$/)
+      .getByTitle(/^vote refused from .*: delivered$/)
       .last()
       .click();
     expect(await ui.page.locator('#caption').textContent()).toContain('has already voted for');

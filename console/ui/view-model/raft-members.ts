@@ -28,7 +28,7 @@ export interface RaftMember extends Omit<MemberView, 'role'> {
   readonly diskTime: string;
 }
 
-const maxCells = 12;
+export const maxCells = 12;
 
 /** Without `--console=control`, a member reports its entries and its status, but no Raft state. */
 function deriveState(eventStore: EventStore, member: MemberView, at: number): MemberRaftState {

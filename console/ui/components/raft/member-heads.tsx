@@ -4,7 +4,7 @@ import { peersIn, type ControlCommand } from '../../../events.js';
 import { clientName } from '../../playback/raft-steps.js';
 import type { AppState } from '../../state/app-state.js';
 import { isResponsive, membersAt } from '../../view-model/members.js';
-import type { RaftMember } from '../../view-model/raft-members.js';
+import { maxCells, type RaftMember } from '../../view-model/raft-members.js';
 import { FaultButtons } from '../fault-buttons.js';
 import { widthOf } from '../labels.js';
 import { inPixels } from '../shapes.js';
@@ -47,8 +47,8 @@ function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { mem
   const isUp = isResponsive({ state });
   const isStopped = !isUp && state !== 'cut off';
   const { fontSize, memberWidth } = columns;
-  const cellWidth = Math.max(2 * fontSize, widthOf(String(cells.at(-1)?.index), fontSize) + 8);
-  const slotCount = Math.floor((memberWidth - 18) / (cellWidth + 2));
+  const cellWidth = Math.max(2 * fontSize, widthOf(String(member.highestIndex), fontSize) + 8);
+  const slotCount = Math.min(maxCells, Math.floor((memberWidth - 18) / (cellWidth + 2)));
   // An index has the same slot in each log. A member that is far behind still shows its last entry.
   const behind = member.highestIndex - (cells.at(-1)?.index ?? 0);
   const shownCells = cells.slice(-Math.max(slotCount - behind, 1));

@@ -153,7 +153,7 @@ function Message({ app, columns, arrow, top, labelSpan }: MessageProps) {
       <button
         type="button"
         tabIndex={-1}
-        aria-label={`${labels[0] ?? ''} from ${sender} to ${to}${isLateArrival ? ', sent earlier' : ''}: ${state}`}
+        title={`${labels[0] ?? ''} from ${sender} to ${to}${isLateArrival ? ', sent earlier' : ''}: ${state}`}
         aria-pressed={selection?.type === 'message' && selection.flight === flight}
         style={inPixels({ top, left: Math.min(...labelSpan) + 4, width })}
         onClick={app.selector(
