@@ -109,9 +109,7 @@ export class PlaybackScheduler {
         this.#onLogEvent(event);
         return;
       case 'changed':
-        this.#controllerNarrator.onChanged(event);
-        if (!this.eventStore.hasLog)
-          this.#onColumnApplied(this.eventStore.columnNumberOfRevision(event.revision));
+        this.#onChanged(event);
         return;
       case 'delivered': {
         const columnNumber = this.eventStore.columnNumberOfRevision(event.revision);
@@ -152,6 +150,12 @@ export class PlaybackScheduler {
         }
         if ('id' in event) this.#requestNarrator.handleEvent(event);
     }
+  }
+
+  #onChanged(event: EventOfType<'changed'>): void {
+    this.#controllerNarrator.onChanged(event);
+    if (!this.eventStore.hasLog)
+      this.#onColumnApplied(this.eventStore.columnNumberOfRevision(event.revision));
   }
 
   #becomeBusy(at: Time): void {
