@@ -17,7 +17,7 @@ import { defuseCommands, formatAnnotation } from '../output/github.js';
 import { formatSarifLog } from '../output/sarif.js';
 import { plainScreen } from '../output/screen.js';
 import { summarizeNotRendered } from './not-rendered.js';
-import { formatText } from './text-report.js';
+import { formatText, summarizeUnusedFiles } from './text-report.js';
 
 type Format = (report: ValidateReport, options: FailOptions) => string;
 
@@ -35,7 +35,9 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
         summary: summaries[code] ?? 'An input could not be checked.',
         help: 'Run `frontdesk validate` on the file to see the excerpt.',
       }),
-      summarizeNotRendered(report.notRendered).map((it) => `Not checked: ${it}`),
+      [...summarizeNotRendered(report.notRendered), ...summarizeUnusedFiles(report)].map(
+        (it) => `Not checked: ${it}`,
+      ),
     ),
   github: (report) =>
     defuseCommands(formatText(report, plainScreen)) +
@@ -70,23 +72,36 @@ function listAnnotations({ diagnostics, errors }: ValidateReport): Annotation[] 
 
 /** Each file is a test case. */
 function listCases(
-  { files, diagnostics, errors, notRendered = [] }: ValidateReport,
+  {
+    files,
+    diagnostics,
+    errors,
+    notRendered = [],
+    unlistedFiles = [],
+    unusedValuesFiles = [],
+  }: ValidateReport,
   options: FailOptions,
 ): JUnitCase[] {
   const byFile = new Map<string, Diagnostic[]>(files.map((file) => [file, []]));
   for (const diagnostic of diagnostics) append(byFile, diagnostic.file, diagnostic);
+  const unlisted = new Set(unlistedFiles);
   const cases = [...byFile].map(([name, found]): JUnitCase => {
     const details = found.map((it) => renderDiagnostic(it)).join('\n');
     const failure = found.find(({ severity }) => causesFailure(severity, options));
+    const note = unlisted.has(name) ? 'No kustomization lists this file.\n' : '';
     return failure === undefined
-      ? { name, output: details }
-      : { name, outcome: { type: 'failure', message: failure.message, details } };
+      ? { name, output: details + note }
+      : { name, output: note, outcome: { type: 'failure', message: failure.message, details } };
   });
   return [
     ...cases,
     ...notRendered.map(({ name, reason }): JUnitCase => ({
       name,
       outcome: { type: 'skipped', message: `not rendered, because ${reason}` },
+    })),
+    ...unusedValuesFiles.map((name): JUnitCase => ({
+      name,
+      outcome: { type: 'skipped', message: 'nothing uses these values; use --each-values' },
     })),
     ...errors.map((message): JUnitCase => ({
       name: 'inputs',

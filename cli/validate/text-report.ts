@@ -28,14 +28,27 @@ const listFirst = (files: readonly string[]): string =>
   files.slice(0, maxListedFiles).join(', ') +
   (files.length > maxListedFiles ? ` and ${files.length - maxListedFiles} more` : '');
 
-function formatGaps({
-  counts,
-  notRendered,
+const gap = (count: number, noun: string, describe: (things: string) => string): string[] =>
+  count === 0 ? [] : [describe(pluralize(count, noun))];
+
+export const summarizeUnusedFiles = ({
   unlistedFiles = [],
   unusedValuesFiles = [],
-}: ValidateReport): string {
-  const gap = (count: number, noun: string, describe: (things: string) => string): string =>
-    count === 0 ? '' : `  ${describe(pluralize(count, noun))}\n`;
+}: ValidateReport): string[] => [
+  ...gap(
+    unlistedFiles.length,
+    'file',
+    (it) => `the use of ${it} that no kustomization lists: ${listFirst(unlistedFiles)}`,
+  ),
+  ...gap(
+    unusedValuesFiles.length,
+    'values file',
+    (it) => `${it} that nothing uses (${listFirst(unusedValuesFiles)}); use --each-values`,
+  ),
+];
+
+function formatGaps(report: ValidateReport): string {
+  const { counts, notRendered } = report;
   const gaps = [
     gap(
       counts.objectsWithoutSchema,
@@ -47,25 +60,15 @@ function formatGaps({
       'object',
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
     ),
-    ...summarizeNotRendered(notRendered).map((line) => `  ${printable(line)}\n`),
-    gap(
-      unlistedFiles.length,
-      'file',
-      (it) =>
-        `the use of ${it} that no kustomization lists: ${printable(listFirst(unlistedFiles))}`,
-    ),
-    gap(
-      unusedValuesFiles.length,
-      'values file',
-      (it) =>
-        `${it} that nothing uses (${printable(listFirst(unusedValuesFiles))}); use --each-values`,
-    ),
+    summarizeNotRendered(notRendered),
+    summarizeUnusedFiles(report),
     gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
     gap(counts.skippedObjects, 'skipped object', (it) => it),
     gap(counts.otherFiles, 'file', (it) => `${it} without Kubernetes objects`),
-  ].join('');
-  return gaps && `Not checked:\n${gaps}`;
+  ].flat();
+  const lines = gaps.map((it) => `  ${printable(it)}\n`).join('');
+  return lines && `Not checked:\n${lines}`;
 }
 
 function formatVerdict({

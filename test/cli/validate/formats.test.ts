@@ -1,6 +1,10 @@
 import { expect, it } from '@jest/globals';
+import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
+import { chart } from '../../checkers/validate/check.js';
 import { useFiles } from '../../support/use-files.js';
 import { runCli } from '../in-process.js';
+
+putProgramsOnPath();
 
 const configMapOf = (name) => `{apiVersion: v1, kind: ConfigMap, metadata: {name: "${name}"}}`;
 const validate = (...args) => runCli(['validate', ...args]);
@@ -47,4 +51,22 @@ it('--skip warns about an entry that cannot match a kind', async () => {
     code: 0,
     stderr: warningOf('v1/pod/web') + warningOf('apps/job'),
   });
+});
+
+it.each([
+  ['text', /no kustomization lists: k8s.b.yaml/, /nothing uses \(web.old-values/],
+  ['sarif', /no kustomization lists: k8s.b.yaml/, /nothing uses \(web.old-values/],
+  ['junit', /b.yaml".*\s*<system-out>No kustomization lists/, /old-values.yaml".*\s*<skipped/],
+])('-o %s names the files that nothing uses, and passes', async (format, unlisted, unused) => {
+  useFiles({
+    ...chart,
+    'web/old-values.yaml': 'port: 81',
+    'k8s/kustomization.yaml': 'resources: [a.yaml]',
+    'k8s/a.yaml': configMapOf('a'),
+    'k8s/b.yaml': configMapOf('b'),
+  });
+  const { code, stdout } = await validate('.', '-o', format);
+  expect(stdout).toMatch(unlisted);
+  expect(stdout).toMatch(unused);
+  expect(code).toBe(0);
 });
