@@ -6,6 +6,7 @@ import { findUnmatchedEdits } from './effects/unmatched-edits.js';
 import { FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import { fileInput, skippedInput, stdinInput, stdinName, type Input } from './input.js';
+import { findDeliveryEdits, toFileOptions } from './kustomize/delivery-edits.js';
 import {
   selectRequestedTree,
   selectTrees,
@@ -36,6 +37,8 @@ export interface Inputs {
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   readonly isExcluded: (file: string) => boolean;
+  readonly repositories: readonly SurveyedRepository[];
+  readonly listPostponedRoles: TreeInputs['listPostponedRoles'];
   /** The charts and deliveries of each repository that has any. */
   readonly deployed: readonly Deployed[];
   /** Removes the temporary files. */
@@ -85,6 +88,8 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
   }
 }
 
+type HostedOptions = InputOptions & { readonly host: Host };
+
 interface Found {
   readonly searches: readonly PathSearch[];
   readonly repositories: readonly SurveyedRepository[];
@@ -95,12 +100,12 @@ interface Found {
 /** Builds the roots, and gives each file that no rendering covers an input of its own. */
 async function toInputs(
   found: Found,
-  options: InputOptions & { readonly host: Host },
+  options: HostedOptions,
 ): Promise<Omit<Inputs, 'deployed' | 'isExcluded' | 'close'>> {
   const { searches, repositories, deployed } = found;
-  const { paths, kustomize, host } = options;
+  const { paths, kustomize, isWithoutPrograms = false } = options;
   const files = listFiles(searches);
-  const selection = selectTrees(repositories);
+  const selection = selectTrees(repositories, { isWithoutPrograms });
   const requests = kustomize.map(selectRequestedTree);
   const requested = requests.filter((it) => 'tree' in it);
   const requestErrors = requests.flatMap((it) => ('error' in it ? it.error : []));
@@ -117,7 +122,7 @@ async function toInputs(
   for (const file of files) {
     const key = keyOf(file);
     if (fromTrees.has(key)) continue;
-    const input = inputOf(file, key, found, selection, host.sources.unsavedTexts.get(key));
+    const input = inputOf(file, key, found, selection, options);
     if (input !== undefined) ownInputs.set(resolve(file), input);
   }
   const groups = new Map<string, Input[]>();
@@ -138,6 +143,8 @@ async function toInputs(
   return {
     all: [...ownInputs.values(), ...fromTrees.inputs, ...ofDeployed, ...streams],
     groups,
+    repositories,
+    listPostponedRoles: (file) => fromTrees.listPostponedRoles(file),
     selectedNames: files.concat(
       streams.length > 0 ? stdinName : [],
       fromTrees.listFilesOfSelectedRoots(),
@@ -216,8 +223,9 @@ function inputOf(
   key: string,
   { roles, deployed, repositories }: Found,
   { unlistedPatches, leftovers }: Selection,
-  unsavedText: string | undefined,
+  { host: { sources }, isWithoutPrograms = false }: HostedOptions,
 ): Input | undefined {
+  const unsavedText = sources.unsavedTexts.get(key);
   const role = roles.of(file);
   if (role === 'chart-template' || role === 'chart-values') {
     if (deployed.some((it) => it.hasRendered(key))) return undefined;
@@ -227,6 +235,10 @@ function inputOf(
   if (role === 'patch') return fileInput(file, { completeness: 'patch' }, unsavedText);
   if (unlistedPatches.has(key))
     return asUnlistedPatch(fileInput(file, { completeness: 'patch' }, unsavedText));
+  if (isWithoutPrograms && !leftovers.has(key)) {
+    const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
+    if (edits !== undefined) return fileInput(file, toFileOptions(edits, key), unsavedText);
+  }
   const mayBeCompleted =
     (leftovers.has(key) || repositories.some(({ gitOps }) => gitOps.mayComplete(key))) &&
     !deployed.some((it) => it.hasRendered(key));

@@ -37,6 +37,8 @@ export interface Input {
   readonly explainedBy?: ReadonlySet<string>;
   /** It runs again if a schema is loaded later. @throws Error if the file cannot be read. */
   readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
+  /** Whether the check of an `incomplete` file has found that nothing can complete its objects. */
+  readonly hasOnlyCompleteObjects?: () => boolean;
   /** Finds the positions of the last check's mistakes, if that needs further renderings. */
   readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
   /** Checks a built object as its own file has it. */
@@ -55,6 +57,12 @@ export const skippedInput = (name: string, role: 'chart-template' | 'other'): In
 export function fileInput(name: string, own: FileOptions, unsavedText: string | undefined): Input {
   // A pipe cannot be read twice. Files are not kept, to bound the memory.
   let piped: Content | undefined;
+  let hasOnlyCompleteObjects = true;
+  const isComplete: FileOptions['isComplete'] = (object) => {
+    const isWhole = own.isComplete?.(object) === true;
+    hasOnlyCompleteObjects &&= isWhole;
+    return isWhole;
+  };
   return {
     name,
     role: (own.completeness ?? 'complete') === 'complete' ? 'complete' : 'incomplete',
@@ -63,8 +71,9 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
         unsavedText === undefined
           ? (piped ?? readFile(name, (once) => (piped = once)))
           : toContent(unsavedText);
-      return checkContent(name, content, catalog, { ...options, ...own });
+      return checkContent(name, content, catalog, { ...options, ...own, isComplete });
     },
+    hasOnlyCompleteObjects: () => hasOnlyCompleteObjects,
   };
 }
 

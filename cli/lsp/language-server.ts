@@ -120,8 +120,7 @@ export class LanguageServer {
       this.#change(document);
     });
     this.#documents.onDidSave(({ document }) => {
-      if (this.#files.has(document.uri)) this.#queue.interrupt(document.uri);
-      this.#refresh();
+      this.#save(document.uri);
     });
     this.#documents.onDidClose(({ document }) => {
       this.#close(document.uri);
@@ -200,6 +199,15 @@ export class LanguageServer {
     if (affectsOthers) this.#refresh();
   }
 
+  #save(uri: string): void {
+    const file = this.#files.get(uri);
+    if (file !== undefined) {
+      this.#workspace.markSaved(file);
+      this.#queue.interrupt(uri);
+    }
+    this.#refresh();
+  }
+
   #close(uri: string): void {
     const file = this.#files.get(uri);
     if (file === undefined) return;
@@ -230,6 +238,7 @@ export class LanguageServer {
       const report = await pending.catch((error: unknown) => ({
         directory: dirname(document.file),
         diagnostics: [],
+        skipped: [],
         errors: [describeFailure(error).line],
       }));
       signal.throwIfAborted();

@@ -9,7 +9,9 @@ import {
   type Position,
 } from 'vscode-languageserver/node';
 import type { Diagnostic } from '../../checkers/validate/types.js';
+import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import { describeDiagnostic } from '../../client/diagnostics/render.js';
+import { printable } from '../../runtime/sanitize.js';
 
 const toRange = (line: number, column: number, endLine: number, endColumn: number): Range =>
   Range.create(line - 1, column - 1, endLine - 1, endColumn - 1);
@@ -28,6 +30,16 @@ export function toProtocolDiagnostic(diagnostic: Diagnostic): ProtocolDiagnostic
     message: describeDiagnostic(diagnostic),
   };
 }
+
+/** Returns a diagnostic on the first line for each check that a file has not had. */
+export const listNotes = ({ skipped, errors }: FileReport): ProtocolDiagnostic[] =>
+  [...skipped, ...errors.map((it) => `the check is incomplete: ${it}`)].map((message) => ({
+    range: toRange(1, 1, 1, 2),
+    severity: DiagnosticSeverity.Information,
+    source: 'frontdesk',
+    code: 'not-checked',
+    message: printable(message),
+  }));
 
 /** Returns the fixes of the mistakes in the lines of a selection, wherever the cursor is in them. */
 export function listCodeActions(

@@ -5,7 +5,7 @@ import { append, uniqueBy } from '../../checkers/append.js';
 import type { Diagnostic } from '../../checkers/validate/types.js';
 import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import { printable } from '../../runtime/sanitize.js';
-import { toProtocolDiagnostic } from './protocol-types.js';
+import { listNotes, toProtocolDiagnostic } from './protocol-types.js';
 
 export interface CheckedDocument {
   readonly uri: string;
@@ -56,7 +56,8 @@ export class Results {
     this.#byUri.set(uri, result);
     // This comes first, because it clears a file that has just been opened.
     this.#publishClosedFiles();
-    this.#publish(uri, listOwn(result), version);
+    const diagnostics = [...listOwn(result).map(toProtocolDiagnostic), ...listNotes(report)];
+    void this.#connection.sendDiagnostics({ uri, version, diagnostics });
     for (const onResult of this.#waiting.get(uri) ?? []) onResult();
     this.#waiting.delete(uri);
   }
@@ -97,10 +98,9 @@ export class Results {
       });
   }
 
-  #publish(uri: string, diagnostics: readonly Diagnostic[], version?: number): void {
+  #publish(uri: string, diagnostics: readonly Diagnostic[]): void {
     void this.#connection.sendDiagnostics({
       uri,
-      ...(version !== undefined && { version }),
       diagnostics: diagnostics.map(toProtocolDiagnostic),
     });
   }

@@ -1,4 +1,4 @@
-// Starts the bundled `frontdesk lsp` for YAML files. The extension has no settings or commands.
+// Starts the bundled `frontdesk lsp` for YAML and JSON. The extension has no settings or commands.
 import { workspace, type ExtensionContext } from 'vscode';
 import { LanguageClient } from 'vscode-languageclient/node';
 

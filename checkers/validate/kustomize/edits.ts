@@ -72,6 +72,16 @@ export const listPatchEntries = ({ kustomization, plugins }: Layer): SourceField
   ...plugins,
 ];
 
+/** Whether a layer has a plugin whose edits `listEdits` does not know. */
+export const hasOpaquePlugin = ({ plugins }: Layer): boolean =>
+  plugins.some(({ value }) => !/^(?:Patch|Replacement)/.test(getString(value, 'kind')));
+
+/** Whether a layer also adds its labels to selectors or to templates. */
+export const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
+  ['commonLabels', 'labels.includeSelectors', 'labels.includeTemplates']
+    .flatMap((name) => selectFields(content, name))
+    .some(({ value }) => value !== false);
+
 /** The paths that the entries of a patch or a replacement may name. */
 type Paths = Pick<Layer, 'references'>;
 

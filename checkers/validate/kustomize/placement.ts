@@ -2,11 +2,7 @@
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js';
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
@@ -26,9 +22,10 @@ import {
   selectString,
   type SourceFiles,
 } from '../../repository/source-files.js';
-import { listEdits, type ScopedEdit } from './edits.js';
+import type { DeliveryEdits } from './delivery-edits.js';
+import { hasOpaquePlugin, listEdits, setsSelectors, type Edit, type ScopedEdit } from './edits.js';
 import type { SelectedTree, TreeDelivery } from './select-trees.js';
-import { isSelected, listChangedKeys, toCandidate } from './target.js';
+import { listChangedKeys, mayBeSelected, toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
@@ -49,16 +46,21 @@ export class Placement {
   readonly #tree: Tree;
   readonly #sources: SourceFiles;
   readonly #delivery: TreeDelivery | undefined;
+  readonly #deliveryEdits: DeliveryEdits | undefined;
   readonly #nameOf: (file: string) => string;
   readonly #locators = new Map<ParsedDocument, Locator>();
   /** Only a tree with a problem needs its edits. */
   #edits: readonly ScopedEdit[] | undefined;
 
   /** @param nameOf Returns the name in the report for a real path. */
-  constructor({ tree, index, delivery }: SelectedTree, nameOf: (file: string) => string) {
+  constructor(
+    { tree, index, delivery, deliveryEdits }: SelectedTree,
+    nameOf: (file: string) => string,
+  ) {
     this.#tree = tree;
     this.#sources = index.sources;
     this.#delivery = delivery;
+    this.#deliveryEdits = deliveryEdits;
     this.#nameOf = nameOf;
   }
 
@@ -146,27 +148,16 @@ export class Placement {
   /** Whether a patch, a replacement or a plugin may add a field to an object, as its file has it. */
   mayComplete(object: JsonObject, file: string): boolean {
     const candidate = toCandidate(object, { file, value: object }, this.#tree);
-    const hasOtherPlugin = this.#tree.layers
-      .flatMap(({ plugins }) => plugins)
-      .some(({ value }) => !/^(?:Patch|Replacement)/.test(getString(value, 'kind')));
-    // Without a build, the name and the labels that a layer gives the object are not known.
-    const unknownKeys = listChangedKeys(this.#layersOf(file)).filter((key) => key !== 'namespace');
-    const maySelect = (target: Json | undefined): boolean =>
-      isJsonObject(target) &&
-      isSelected(candidate, {
-        ...target,
-        ...Object.fromEntries(unknownKeys.map((key) => [key, ''])),
-      });
-    return hasOtherPlugin || this.#editsFor(file).some(({ target }) => maySelect(target));
+    const changedKeys = listChangedKeys(this.#layersOf(file));
+    return (
+      this.#tree.layers.some(hasOpaquePlugin) ||
+      this.#editsFor(file).some(({ target }) => mayBeSelected(candidate, target, changedKeys))
+    );
   }
 
   /** The labels of a kustomization can give a workload its whole selector, and its template's labels. */
   mayBeSuppliedByLabels({ path, code }: Problem, object: JsonObject, file: string): boolean {
     const isAbsent = code === 'missing-field' || isEmpty(memberAt(object, path) ?? null);
-    const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
-      ['commonLabels', 'labels.includeSelectors', 'labels.includeTemplates']
-        .flatMap((name) => selectFields(content, name))
-        .some(({ value }) => value !== false);
     return (
       isAbsent &&
       path.some((key) => key === 'selector' || key === 'labels') &&
@@ -181,21 +172,27 @@ export class Placement {
   /** Kustomize converts the value of each annotation, and reads YAML 1.2, in which `yes` is a string. */
   #becomesString(object: JsonObject, path: Problem['path'], file: string): boolean {
     if (path.length === 3 && path[0] === 'metadata' && path[1] === 'annotations') return true;
+    const name = getString(object, 'metadata', 'name');
     return (
       typeof memberAt(object, path) === 'boolean' &&
-      this.#sources.documentsOf(file).some(({ document }) => ambiguousScalar.test(document.text))
+      this.#sources
+        .objectsOf(file)
+        .filter(({ value }) => getString(value, 'metadata', 'name') === name)
+        .some(({ document }) => ambiguousScalar.test(document.text))
     );
   }
 
   #setsNamespace(file: string): boolean {
+    if (this.#deliveryEdits?.setsNamespace === true) return true;
     return this.#tree.layers.some(
       ({ kustomization, scope }) =>
         scope.has(file) && selectString(kustomization.content, 'namespace') !== '',
     );
   }
 
-  #editsFor(file: string): ScopedEdit[] {
-    return this.#allEdits.filter(({ scope }) => scope.has(file));
+  #editsFor(file: string): Edit[] {
+    const own = this.#allEdits.filter(({ scope }) => scope.has(file));
+    return [...own, ...(this.#deliveryEdits?.edits ?? [])];
   }
 
   get #allEdits(): readonly ScopedEdit[] {

@@ -12,6 +12,7 @@ import { isKustomizationFile, requireKustomization } from '../../repository/kust
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
 import { readText, type SourceField } from '../../repository/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
+import { findDeliveryEdits, type DeliveryEdits } from './delivery-edits.js';
 import type { Trace } from './trace-field.js';
 
 export interface SelectedTree {
@@ -21,6 +22,8 @@ export interface SelectedTree {
   readonly requestedAs?: string;
   /** Whether a delivery that was not rendered names the tree, and may add fields to its objects. */
   readonly mayBeCompleted?: boolean;
+  /** It is set in place of `delivery` while an editor cannot render the deliveries. */
+  readonly deliveryEdits?: DeliveryEdits | undefined;
   /** It is set if a Flux or Argo CD object has built the tree, with settings of its own. */
   readonly delivery?: TreeDelivery;
 }
@@ -50,13 +53,17 @@ export interface Selection {
 }
 
 /** Returns the trees that reach a selected file. */
-export function selectTrees(repositories: readonly SurveyedRepository[]): Selection {
+export function selectTrees(
+  repositories: readonly SurveyedRepository[],
+  { isWithoutPrograms = false } = {},
+): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
   const unlistedFiles = new Set<string>();
   const leftovers = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
-  for (const { repository, index, gitOps, selectedFiles, isSearched } of repositories) {
+  for (const survey of repositories) {
+    const { repository, index, gitOps, selectedFiles, isSearched } = survey;
     if (index === undefined) continue;
     const files = new Set(selectedFiles.map(realPathOf));
     const all = index.listTrees();
@@ -69,8 +76,14 @@ export function selectTrees(repositories: readonly SurveyedRepository[]): Select
       [...tree.roles.keys()].some((file) => files.has(file)) ||
       listBrokenDirectories(tree).some((directory) => nearUnlisted.has(directory));
     const reached = all.filter(isReached);
-    for (const tree of reached)
-      trees.push({ tree, index, mayBeCompleted: gitOps.mayComplete(tree.top.directory) });
+    for (const tree of reached) {
+      const { directory } = tree.top;
+      const deliveryEdits = isWithoutPrograms
+        ? findDeliveryEdits(directory, survey, index.sources)
+        : undefined;
+      const mayBeCompleted = deliveryEdits?.hasUnknownEdits ?? gitOps.mayComplete(directory);
+      trees.push({ tree, index, deliveryEdits, mayBeCompleted });
+    }
     if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
     const commented = index.listCommentedFiles();
     for (const file of files)

@@ -6,6 +6,7 @@ import {
   getStringMap,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
+  isJsonObject,
   parseApiVersion,
   type Json,
   type JsonObject,
@@ -72,6 +73,24 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
     selects('labelSelector', 'labels') &&
     selects('annotationSelector', 'annotations')
   );
+}
+
+/**
+ * Like `isSelected`, for an object that has not been built.
+ * @param changedKeys The result of `listChangedKeys` for the object's layers.
+ */
+export function mayBeSelected(
+  candidate: Candidate,
+  target: Json | undefined,
+  changedKeys: readonly string[] = [],
+): boolean {
+  if (!isJsonObject(target)) return false;
+  const name = getString(target, 'name').replaceAll('\\-', '-');
+  // No prefix or suffix turns a name into one that does not contain it.
+  const isOtherName = /^[\w-]+$/.test(name) && !name.includes(candidate.writtenName);
+  const isKnown = (key: string): boolean => key === 'namespace' || (key === 'name' && isOtherName);
+  const wildcards = changedKeys.filter((key) => !isKnown(key)).map((key) => [key, ''] as const);
+  return isSelected(candidate, { ...target, ...Object.fromEntries(wildcards) });
 }
 
 /** The fields of a kustomization that change what a field of a target is compared with. */

@@ -72,6 +72,12 @@ export class TreeInputs {
     return this.#usesByFile.has(file);
   }
 
+  /** Returns the roles of a file in the trees that an editor has not built yet. */
+  listPostponedRoles(file: string): TreeRole[] {
+    const uses = this.#usesByFile.get(file) ?? [];
+    return uses.filter(({ checked }) => isPostponed(checked)).map(({ role }) => role);
+  }
+
   /** Returns the inputs of the trees that reach one of the files, which are real paths. */
   inputsFor(files: readonly string[]): Input[] {
     const uses = files.flatMap((file) => this.#usesByFile.get(file) ?? []);
@@ -262,14 +268,26 @@ export class TreeInputs {
   }
 }
 
-const hasCompleteFiles = ({ tree, outcome, mayBeCompleted = false }: CheckedTree): boolean =>
-  !tree.top.isComponent && !mayBeCompleted && outcome.type !== 'undelivered' && addsNoFields(tree);
-
-/** Whether an editor has postponed a root whose own edits are all that its objects get. */
-const awaitsBuild = ({ tree, outcome, mayBeCompleted = false }: CheckedTree): boolean =>
-  (outcome.type === 'postponed' || outcome.type === 'untrusted') &&
+const hasCompleteFiles = ({
+  tree,
+  outcome,
+  deliveryEdits,
+  mayBeCompleted = false,
+}: CheckedTree): boolean =>
   !tree.top.isComponent &&
-  !mayBeCompleted;
+  !mayBeCompleted &&
+  (deliveryEdits?.edits.length ?? 0) === 0 &&
+  outcome.type !== 'undelivered' &&
+  addsNoFields(tree);
+
+const isPostponed = ({ outcome: { type }, deliveryEdits }: CheckedTree): boolean =>
+  type === 'postponed' ||
+  type === 'untrusted' ||
+  (type === 'listed' && deliveryEdits !== undefined);
+
+/** Whether an editor has postponed a root whose edits are all known. */
+const awaitsBuild = (checked: CheckedTree): boolean =>
+  isPostponed(checked) && !checked.tree.top.isComponent && checked.mayBeCompleted !== true;
 
 /** Flux's `targetNamespace` is also given to a subject that names a ServiceAccount of the build. */
 function isCompletedByFlux(

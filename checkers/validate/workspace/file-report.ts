@@ -7,13 +7,19 @@ import type { Diagnostic, ValidateReport } from '../types.js';
 export interface FileReport extends Pick<ValidateReport, 'diagnostics' | 'errors' | 'warnings'> {
   /** The absolute directory to which the names of the files are relative. */
   readonly directory: string;
+  /** A message for each check that the open file has not had. */
+  readonly skipped: readonly string[];
 }
 
 /** Must be called in the `runInDirectory` of the check. */
-export function toFileReport({ diagnostics, errors, warnings = [] }: ValidateReport): FileReport {
+export function toFileReport(
+  { diagnostics, errors, warnings = [] }: ValidateReport,
+  skipped: readonly string[],
+): FileReport {
   return {
     directory: workingDirectory(),
     diagnostics: diagnostics.map(withShortNames),
+    skipped: skipped.map(shortenPathsIn),
     errors: errors.map(shortenPathsIn),
     warnings: warnings.map(shortenPathsIn),
   };

@@ -21,6 +21,7 @@ import { Builds } from './builds.js';
 import { affectsSearch, listSources, overlaps, type DiskChange } from './changes.js';
 import { toFileReport, type FileReport } from './file-report.js';
 import { FolderSchemas } from './folder-schemas.js';
+import { listSkippedChecks } from './skipped-checks.js';
 
 export interface WorkspaceOptions {
   /** Whether git, kubectl, kustomize and Helm may run. */
@@ -98,6 +99,11 @@ export class Workspace {
     return { affectsOthers: isShared && previous !== undefined };
   }
 
+  /** A formatter may change the file before the next check compares it with the editor's text. */
+  markSaved(file: string): void {
+    this.#unsavedTexts.delete(file);
+  }
+
   close(file: string): { readonly affectsOthers: boolean } {
     this.#texts.delete(file);
     this.#caches.delete(file);
@@ -147,7 +153,18 @@ export class Workspace {
     const all = scope === 'file' ? own : inputs.all;
     const result = await report({ ...inputs, all }, open, folder, signal);
     const isOutdated = !isUnsaved && !isOnDisk(file, text);
-    return toFileReport(isOutdated ? withoutFixes(result) : result);
+    // The check of a saved file's roots follows at once.
+    const skipped =
+      scope === 'file' && !isUnsaved
+        ? []
+        : listSkippedChecks({
+            file,
+            inputs,
+            report: result,
+            isUnsaved,
+            isTrusted: this.#isTrusted,
+          });
+    return toFileReport(isOutdated ? withoutFixes(result) : result, skipped);
   }
 
   /** Returns the directory in which the user would run `validate` for a path. */

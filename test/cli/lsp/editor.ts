@@ -24,6 +24,8 @@ export class Editor {
   readonly connection;
   /** Each notification with diagnostics, in order. */
   readonly published = [];
+  /** The diagnostics about skipped checks are kept apart, as messages by URI. */
+  readonly #notes = new Map();
   readonly messages = [];
   readonly registrations = [];
   readonly #documents = new Map();
@@ -34,7 +36,13 @@ export class Editor {
       new StreamMessageWriter(toServer),
     );
     this.connection.onNotification('textDocument/publishDiagnostics', (params) => {
-      this.published.push(params);
+      const { uri, diagnostics } = params;
+      const isNote = ({ code }) => code === 'not-checked';
+      this.published.push({ ...params, diagnostics: diagnostics.filter((it) => !isNote(it)) });
+      this.#notes.set(
+        uri,
+        diagnostics.filter(isNote).map(({ message }) => message),
+      );
     });
     this.connection.onNotification('window/showMessage', ({ message }) => {
       this.messages.push(message);
@@ -151,6 +159,11 @@ export class Editor {
     return this.published.findLast(({ uri }) => uri === uriOf(name))?.diagnostics;
   }
 
+  async notes(name) {
+    await this.settle();
+    return this.#notes.get(uriOf(name));
+  }
+
   /** Resolves to lines such as `base/web.yaml:13 missing-field`, for all files. */
   async summary() {
     await this.settle();
@@ -173,6 +186,10 @@ export const describeShown = ({ range: { start, end }, severity, code, message }
 /** Resolves to what `validate` prints for a file, in the form of `describeShown`. */
 export async function describeValidated(name, paths = name) {
   const { diagnostics } = await validateManifests({ paths, ignoreMissingSchemas: true });
+  return describeReported(name, diagnostics);
+}
+
+export function describeReported(name, diagnostics) {
   return diagnostics
     .filter(({ file }) => file === name)
     .map((it) => {

@@ -1,4 +1,5 @@
 // The files that the tests of the language server edit.
+import { dump } from 'js-yaml';
 
 export const deployment = `apiVersion: apps/v1
 kind: Deployment
@@ -58,3 +59,17 @@ spec:
           imagePullPolicy: Always
 `,
 };
+
+export const fluxKustomization = (path, spec = {}) =>
+  dump({
+    apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+    kind: 'Kustomization',
+    metadata: { name: path, namespace: 'flux-system' },
+    spec: { sourceRef: { kind: 'GitRepository', name: 'flux-system' }, path: `./${path}`, ...spec },
+  });
+
+/** Returns an item of `patches` that gives a Deployment its image. */
+export const imagePatch = (name) => ({
+  target: { kind: 'Deployment', name },
+  patch: dump([{ op: 'add', path: '/spec/template/spec/containers/0/image', value: 'nginx' }]),
+});

@@ -1,0 +1,161 @@
+// Finds what Flux and Argo CD objects may change in a directory, without rendering them. An editor
+// needs that while a file is unsaved. In doubt, a patch counts as applied.
+import { join, resolve } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { FileOptions } from '../../../client/diagnostics/check-file.js';
+import { findBase } from '../../repository/kustomize/kustomization.js';
+import { readTree, type Tree } from '../../repository/kustomize/tree.js';
+import { isInside } from '../../repository/root.js';
+import {
+  listDescendants,
+  selectFields,
+  type SourceField,
+  type SourceFiles,
+} from '../../repository/source-files.js';
+import type { Survey } from '../host.js';
+import { realPathOf } from '../survey.js';
+import { hasOpaquePlugin, listEdits, listPatchEdits, setsSelectors, type Edit } from './edits.js';
+import { mayBeSelected, toCandidate, type Candidate } from './target.js';
+import { mayOverride } from './trace-field.js';
+
+export interface DeliveryEdits {
+  readonly edits: readonly Edit[];
+  /** Whether something that cannot be followed, such as a remote component, may add any field. */
+  readonly hasUnknownEdits: boolean;
+  readonly setsNamespace: boolean;
+}
+
+/** The results are kept, because each keystroke asks for them. */
+const editsBySurvey = new WeakMap<Survey['gitOps'], Map<string, DeliveryEdits>>();
+
+/**
+ * Returns undefined if no delivery names the path or a directory above it.
+ * @param path The real path of a root's directory, or of a file that no kustomization lists.
+ */
+export function findDeliveryEdits(
+  path: string,
+  survey: Survey,
+  sources: SourceFiles,
+): DeliveryEdits | undefined {
+  const { gitOps } = survey;
+  if (gitOps.listFilesNaming(path).length === 0) return undefined;
+  const editsByPath = editsBySurvey.get(gitOps) ?? new Map<string, DeliveryEdits>();
+  const edits = editsByPath.get(path) ?? new EditFinder(survey, sources).find(path);
+  editsBySurvey.set(gitOps, editsByPath.set(path, edits));
+  return edits;
+}
+
+/** Returns how to check a delivered file that no kustomization lists. */
+export function toFileOptions(
+  { edits, hasUnknownEdits, setsNamespace }: DeliveryEdits,
+  file: string,
+): FileOptions {
+  const candidateOf = (object: JsonObject): Candidate =>
+    toCandidate(object, { file, value: object });
+  return {
+    completeness: 'partial',
+    isComplete: (object) =>
+      !hasUnknownEdits && !edits.some(({ target }) => mayBeSelected(candidateOf(object), target)),
+    isOverridden: ({ code, path }, object) =>
+      (setsNamespace && code === 'missing-field' && path.at(-1) === 'namespace') ||
+      edits.some((edit) => mayOverride(edit, { ...candidateOf(object), path })),
+  };
+}
+
+class EditFinder {
+  readonly #survey: Survey;
+  readonly #sources: SourceFiles;
+
+  constructor(survey: Survey, sources: SourceFiles) {
+    this.#survey = survey;
+    this.#sources = sources;
+  }
+
+  find(path: string): DeliveryEdits {
+    const objects = [...this.#survey.gitOps.deliveries].flatMap((it) =>
+      this.#sources.objectsOf(it),
+    );
+    const owners = objects.filter((object) => this.#mayDeliver(object, path));
+    const components = owners.flatMap((owner) => this.#readComponents(owner));
+    const patches = this.#listPatchesOfDeliveries(objects);
+    const isSet = (name: string, holders: readonly SourceField[]): boolean =>
+      holders.some((it) => findSettings(it, name).length > 0 || isOperationOn(it, name));
+    const holders = [...owners, ...patches];
+    return {
+      edits: [
+        ...holders.flatMap((it) => this.#readPatches(it)),
+        ...components.flatMap((it) => (it === 'unknown' ? [] : listEdits(it, this.#sources))),
+      ],
+      hasUnknownEdits:
+        components.some((it) => it === 'unknown' || hasUnknownEffects(it)) ||
+        isSet('components', patches) ||
+        isSet('commonLabels', holders),
+      setsNamespace: isSet('targetNamespace', holders) || isSet('kustomize.namespace', holders),
+    };
+  }
+
+  /** An object without a path is a patch, or gets its path from one. */
+  #mayDeliver(object: SourceField, path: string): boolean {
+    const { gitOps, repository } = this.#survey;
+    const matches = (name: string): boolean =>
+      name.includes('{')
+        ? gitOps.listFilesNaming(path).includes(object.file)
+        : isInside(join(repository.root, name), path);
+    const names = listPaths(object);
+    return isDeliveryKind(object) && (names.length === 0 || names.some(matches));
+  }
+
+  /** A parent or an overlay can give a delivery further settings. Their targets are not followed. */
+  #listPatchesOfDeliveries(objects: readonly SourceField[]): SourceField[] {
+    const { gitOps, index } = this.#survey;
+    const ofOverlays = (index?.listTrees() ?? [])
+      .filter(({ resources }) => resources.some((file) => gitOps.deliveries.has(file)))
+      .flatMap((tree) => listEdits(tree, this.#sources));
+    const withNested = ({ at }: Edit): SourceField[] => [
+      at,
+      ...this.#readPatches(at).flatMap(withNested),
+    ];
+    return [...objects.flatMap((it) => this.#readPatches(it)), ...ofOverlays].flatMap(withNested);
+  }
+
+  #readPatches(holder: SourceField): Edit[] {
+    const entries = listSettings(holder).filter(({ value }) => getString(value, 'patch') !== '');
+    return listPatchEdits(entries, { references: [] }, this.#sources);
+  }
+
+  #readComponents(owner: SourceField): (Tree | 'unknown')[] {
+    const { index, repository } = this.#survey;
+    const directory = join(repository.root, listPaths(owner)[0] ?? '');
+    return findSettings(owner, 'components').map(({ value }) => {
+      const base = findBase(realPathOf(resolve(directory, stringOrEmpty(value))), repository);
+      if (index === undefined || base.type !== 'kustomization') return 'unknown';
+      return readTree(index.read(base.file), index);
+    });
+  }
+}
+
+const isDeliveryKind = ({ value }: SourceField): boolean =>
+  /^(?:Kustomization|ResourceSet|Application|ApplicationSet)$/.test(getString(value, 'kind'));
+
+const listPaths = (object: SourceField): string[] =>
+  ['spec.path', 'source.path', 'sources.path']
+    .flatMap((name) => findSettings(object, name))
+    .map(({ value }) => stringOrEmpty(value));
+
+/** What is below these keys concerns only a chart. */
+const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
+
+/** The depth of a setting differs between the kinds, their templates and their patches. */
+const listSettings = (holder: SourceField): SourceField[] =>
+  [holder, ...listDescendants(holder)].filter(({ path }) => !path.some((key) => helmKeys.has(key)));
+
+const findSettings = (holder: SourceField, name: string): SourceField[] =>
+  listSettings(holder).flatMap((field) => selectFields(field, name));
+
+/** The value of an operation in a JSON patch has its name only in the operation's path. */
+const isOperationOn = ({ document }: SourceField, name: string): boolean =>
+  document.text.includes(`/spec/${name}`);
+
+const hasUnknownEffects = ({ obstacles, layers }: Tree): boolean =>
+  obstacles.length > 0 || layers.some((it) => hasOpaquePlugin(it) || setsSelectors(it));

@@ -1,0 +1,67 @@
+// Says which checks an open file has not had. `validate` lists those under "Not checked", but in an
+// editor, a file without a diagnostic looks correct.
+import { dirname, resolve } from 'node:path';
+import { isInside } from '../../repository/root.js';
+import type { Inputs } from '../collect-inputs.js';
+import { FileRoles } from '../file-roles.js';
+import type { ValidateReport } from '../types.js';
+
+interface CheckedFile {
+  /** The real path. */
+  readonly file: string;
+  readonly inputs: Inputs;
+  readonly report: ValidateReport;
+  readonly isUnsaved: boolean;
+  readonly isTrusted: boolean;
+}
+
+/** Returns messages such as `the chart is not rendered while this file is unsaved`. */
+export function listSkippedChecks(checked: CheckedFile): string[] {
+  const { file, inputs, report } = checked;
+  if (inputs.isExcluded(file)) return [];
+  const notRendered = (report.notRendered ?? [])
+    .filter((it) => resolve(it.file) === file || isInChart(file, it.file))
+    .map(({ name, reason }) => `${name} is not rendered, because ${reason}`);
+  if (notRendered.length > 0) return notRendered;
+  const omission = findOmission(checked);
+  return omission === undefined ? [] : [omission + explain(checked)];
+}
+
+const isInChart = (file: string, chartFile: string): boolean =>
+  chartFile.endsWith('Chart.yaml') && isInside(dirname(chartFile), file);
+
+/** Returns only the widest omission, because the others follow from it. */
+function findOmission({
+  file,
+  inputs,
+  report,
+  isUnsaved,
+  isTrusted,
+}: CheckedFile): string | undefined {
+  const isWithoutPrograms = isUnsaved || !isTrusted;
+  const role = new FileRoles().of(file);
+  const isOfChart = role === 'chart-template' || role === 'chart-values' || isInChart(file, file);
+  if (isOfChart && isWithoutPrograms) return 'the chart is not rendered';
+  if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';
+  if (inputs.listPostponedRoles(file).some((it) => it !== 'resource'))
+    return 'the kustomization is not built';
+  const isDelivery = inputs.repositories.some(
+    ({ gitOps }) => gitOps.deliveries.has(file) || gitOps.releases.has(file),
+  );
+  if (isDelivery && isWithoutPrograms) return 'the delivery is not rendered';
+  const mayLackFields = inputs.all.some(
+    (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
+  );
+  if (mayLackFields) return 'missing fields are not reported';
+  if (isUnsaved && report.counts.unknownValues > 0)
+    return 'values with ${NAME} or ENC[...] are not checked';
+  return undefined;
+}
+
+function explain({ file, inputs, isUnsaved, isTrusted }: CheckedFile): string {
+  if (!isTrusted) return ', because the workspace is not trusted';
+  if (isUnsaved) return ' while this file is unsaved';
+  if (inputs.listPostponedRoles(file).length > 0) return ' while a file of its root is unsaved';
+  if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
+  return ' in a patch, a component or a root that was not built';
+}
