@@ -63,7 +63,7 @@ export const tierTable = [
       'browser/{debugger,lessons,playground-*,report}.long',
       'cli/{command-help,keep-on-failure,learn}.long',
       'console/lessons/{challenges,walk}.long',
-      'docs/{alerts,guides}.long',
+      'docs/{alerts,guides,hung-disk,recovery}.long',
       'e2e/{install,package}.long',
       'editors/*.long',
     ],

@@ -1,8 +1,14 @@
 // The recovery procedures of troubleshoot.md and run-a-server.md, each after its failure.
-import { describe, it } from '@jest/globals';
+// data-recovery.long.test.ts has those in which stored data is at risk.
+import { describe } from '@jest/globals';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { pageTimeoutMs } from './run-page.js';
-import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.js';
+import {
+  asRoot,
+  describeAsRoot,
+  itRuns,
+  sectionCommands,
+  startWithClient,
+} from './run-procedure.js';
 
 const page = 'docs/guides/troubleshoot.md';
 const [deleteObjects = '', disarmEtcd = ''] = sectionCommands(page, 'The store is full');
@@ -13,14 +19,9 @@ const [setCluster = '', startMembers = ''] = sectionCommands(
   'Try three members on one machine',
 );
 
-function itRuns(title: string, script: string, shell?: readonly [string, ...string[]]): void {
-  it(title, () => runProcedure(script, shell), pageTimeoutMs);
-}
-
 const smallQuota =
   'export FRONTDESK_QUOTA_BACKEND_BYTES=4000000 FRONTDESK_ETCD_COMPACTION_INTERVAL=1s';
 const fillStore = "fails_with 'database space exceeded' create_runaway_objects 1000 50000";
-const startWithClient = 'start_server; cp $KUBECONFIG user; start_client user';
 // The page says to repeat a deletion that times out.
 const deleteUntilDone = `delete_objects() { ${deleteObjects} }; eventually delete_objects`;
 
@@ -96,25 +97,6 @@ describeWithEtcd('procedures with etcdctl', () => {
       ${disarmEtcd}
       check_client`,
     );
-
-  itRuns(
-    'the objects of a lost encryption key are deleted, and the others are kept',
-    `
-    export FRONTDESK_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCDCTL_ENDPOINTS=http://127.0.0.1:2379
-    start_with_key() {
-      echo "{ apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{
-        resources: [secrets], providers: [{ aesgcm: { keys: [{ name: $1, secret: $(head -c 32 /dev/urandom | base64) }] } }] }] }" > keys.yaml
-      start_server --encryption-provider-config=keys.yaml
-      kubectl create secret generic $1
-    }
-    start_with_key key1
-    stop_servers
-    start_with_key key10
-    fails_with 'unable to transform key' kubectl get secrets
-    fails_with 'unable to transform key' kubectl delete secret key1
-    ${sectionCommands(page, 'An encryption key is lost')[0]}
-    [[ $(kubectl get secrets -o name) == secret/key10 ]]`,
-  );
 
   itRuns(
     'defragmentation shrinks the database file',
@@ -201,43 +183,6 @@ describe('a full heap', () => {
     ${deleteObjects}
     rm full
     check_client`,
-  );
-});
-
-describeAsRoot('a full disk', () => {
-  const smallDisk = 'mkdir frontdesk-data; mount -t tmpfs -o size=60m,mode=700 none frontdesk-data';
-  const fillDisk = (file: string) =>
-    `fails_with 'No space' dd if=/dev/zero of=frontdesk-data/${file} bs=1M count=61`;
-
-  itRuns(
-    'stops the server, which restarts once there is space',
-    `
-    ${smallDisk}
-    ${startWithClient}
-    ${fillDisk('other')}
-    fails_with '' create_runaway_objects 1000 50000
-    eventually has_logged 'the store failed'
-    stop_servers
-    rm frontdesk-data/other
-    start_server
-    check_client`,
-    asRoot,
-  );
-
-  itRuns(
-    'is not caused by snapshots, and a partial one does not prevent a restart',
-    `
-    ${smallDisk}
-    export FRONTDESK_SNAPSHOT_INTERVAL=1s
-    ${startWithClient}
-    create_runaway_objects 160 50000
-    eventually has_logged 'put --snapshot-dir on another disk'
-    wait_for_writes 10
-    kill_server serve
-    ${fillDisk('snapshots/snapshot-20260101T000000.000Z-r9.db.part')}
-    start_server
-    check_client`,
-    asRoot,
   );
 });
 

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdir, rm } from 'node:fs/promises';
-import { describe, expect } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { parseBlocks, readPage, root } from './pages.js';
-import { createProject, runScript } from './run-page.js';
+import { createProject, runScript, pageTimeoutMs } from './run-page.js';
 
 /**
  * Returns the `sh` blocks that a reader sees between a heading and the next one. It includes those
@@ -47,3 +47,13 @@ export async function runProcedure(
     await rm(directory, { recursive: true, force: true, maxRetries: 5 });
   }
 }
+
+export function itRuns(
+  title: string,
+  script: string,
+  shell?: readonly [string, ...string[]],
+): void {
+  it(title, () => runProcedure(script, shell), pageTimeoutMs);
+}
+
+export const startWithClient = 'start_server; cp $KUBECONFIG user; start_client user';

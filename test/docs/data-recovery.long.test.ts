@@ -1,0 +1,69 @@
+// The procedures of troubleshoot.md in which stored data is at risk, each after its failure.
+import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import {
+  asRoot,
+  describeAsRoot,
+  itRuns,
+  sectionCommands,
+  startWithClient,
+} from './run-procedure.js';
+
+const page = 'docs/guides/troubleshoot.md';
+
+describeWithEtcd('encryption at rest', () => {
+  itRuns(
+    'the objects of a lost encryption key are deleted, and the others are kept',
+    `
+    export FRONTDESK_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCDCTL_ENDPOINTS=http://127.0.0.1:2379
+    start_with_key() {
+      echo "{ apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{
+        resources: [secrets], providers: [{ aesgcm: { keys: [{ name: $1, secret: $(head -c 32 /dev/urandom | base64) }] } }] }] }" > keys.yaml
+      start_server --encryption-provider-config=keys.yaml
+      kubectl create secret generic $1
+    }
+    start_with_key key1
+    stop_servers
+    start_with_key key10
+    fails_with 'unable to transform key' kubectl get secrets
+    fails_with 'unable to transform key' kubectl delete secret key1
+    ${sectionCommands(page, 'An encryption key is lost')[0]}
+    [[ $(kubectl get secrets -o name) == secret/key10 ]]`,
+  );
+});
+
+describeAsRoot('a full disk', () => {
+  const smallDisk = 'mkdir frontdesk-data; mount -t tmpfs -o size=60m,mode=700 none frontdesk-data';
+  const fillDisk = (file: string) =>
+    `fails_with 'No space' dd if=/dev/zero of=frontdesk-data/${file} bs=1M count=61`;
+
+  itRuns(
+    'stops the server, which restarts once there is space',
+    `
+    ${smallDisk}
+    ${startWithClient}
+    ${fillDisk('other')}
+    fails_with '' create_runaway_objects 1000 50000
+    eventually has_logged 'the store failed'
+    stop_servers
+    rm frontdesk-data/other
+    start_server
+    check_client`,
+    asRoot,
+  );
+
+  itRuns(
+    'is not caused by snapshots, and a partial one does not prevent a restart',
+    `
+    ${smallDisk}
+    export FRONTDESK_SNAPSHOT_INTERVAL=1s
+    ${startWithClient}
+    create_runaway_objects 160 50000
+    eventually has_logged 'put --snapshot-dir on another disk'
+    wait_for_writes 10
+    kill_server serve
+    ${fillDisk('snapshots/snapshot-20260101T000000.000Z-r9.db.part')}
+    start_server
+    check_client`,
+    asRoot,
+  );
+});
