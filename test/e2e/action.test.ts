@@ -1,4 +1,4 @@
-// Runs the script of action.yml as the runner of GitHub Actions does, against the built program.
+// Runs the steps of action.yml as the runner of GitHub Actions does, against the built program.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -35,7 +35,15 @@ function runStep(step, inputs: Record<string, string>, actionPath = root) {
   return { ...result, outputs: Object.fromEntries(lines.map((line) => line.split('='))) };
 }
 
-const runAction = (inputs: Record<string, string>) => runStep(tryStep, inputs);
+/** Runs the steps until one fails, and returns the last result. The build is already up to date. */
+function runAction(inputs: Record<string, string>) {
+  let result;
+  for (const step of action.runs.steps) {
+    result = runStep(step, inputs);
+    if (result.status !== 0) break;
+  }
+  return result;
+}
 
 const lonely = service('web', { selector: { app: 'absent' } });
 
