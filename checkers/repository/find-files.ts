@@ -153,9 +153,13 @@ const inheritedFilters = (path: string): Filter[] =>
   readFiltersAbove(path).filter(({ patterns, prefix }) => !patterns.ignores(prefix));
 
 /** Whether a `.gitignore` matches a path, which need not exist. */
-export function isIgnoredByGit(path: string): boolean {
-  const directory = dirname(path);
-  return isIgnored(basename(path), [...readFilter(directory, ''), ...readFiltersAbove(directory)]);
+export const isIgnoredByGit = (path: string): boolean =>
+  readGitignores(dirname(path))(basename(path));
+
+/** Returns a function like `isIgnoredByGit` for the names in one directory. */
+export function readGitignores(directory: string): (name: string) => boolean {
+  const filters = [...readFilter(directory, ''), ...readFiltersAbove(directory)];
+  return (name) => isIgnored(name, filters);
 }
 
 function isIgnored(name: string, filters: readonly Filter[]): boolean {

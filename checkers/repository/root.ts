@@ -20,6 +20,10 @@ export function isInside(directory: string, path: string): boolean {
 export const isInWorkTree = (root: string, path: string): boolean =>
   isInside(root, path) && !relative(root, path).toLowerCase().split(sep).includes('.git');
 
+/** Returns a path and the directories above it, without the root of the file system. */
+export const withParents = (path: string): string[] =>
+  dirname(path) === path ? [] : [path, ...withParents(dirname(path))];
+
 /** Returns the relative path with forward slashes, also on Windows. */
 export const portablePath = (from: string, to: string): string =>
   relative(from, to).split(sep).join('/');

@@ -51,11 +51,16 @@ export function selectFields(parent: SourceField, path: string): SourceField[] {
   let fields = [parent];
   for (const key of foldKey(path).split('.'))
     fields = fields
-      .flatMap(membersOf)
-      .filter((member) => foldKey(fieldNameOf(member)) === key && member.value !== null)
+      .flatMap((field) => findMembers(field, key))
+      .filter(({ value }) => value !== null)
       .flatMap((member) => (Array.isArray(member.value) ? membersOf(member) : member));
   return fields;
 }
+
+const findMembers = (field: SourceField, foldedKey: string): SourceField[] =>
+  Object.keys(isJsonObject(field.value) ? field.value : {})
+    .filter((key) => foldKey(key) === foldedKey)
+    .map((key) => fieldAt(field, key));
 
 /** Returns the first string at such a path, or an empty one. */
 export function selectString(parent: SourceField, path: string): string {

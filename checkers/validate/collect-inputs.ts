@@ -3,7 +3,7 @@ import { basename, resolve } from 'node:path';
 import { uniqueBy } from '../append.js';
 import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
-import { FileRoles } from './file-roles.js';
+import type { FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import { fileInput, skippedInput, stdinInput, stdinName, type Input } from './input.js';
 import { findDeliveryEdits, toFileOptions } from './kustomize/delivery-edits.js';
@@ -64,11 +64,11 @@ export interface InputOptions {
 export async function collectInputs(options: InputOptions): Promise<Inputs> {
   const { paths, run, host = createDiskHost() } = options;
   const searches = options.searches ?? (await searchPaths(paths, run.matchesExclude, host));
-  const roles = new FileRoles();
+  const { roles } = host;
   const directories = ['.', ...searches.flatMap(({ directory }) => directory ?? [])];
   const isExcluded = (file: string): boolean =>
     file !== stdinName && directories.some((it) => run.matchesExclude(file, it));
-  const repositories = await surveyRepositories(searches, isExcluded, roles, host);
+  const repositories = await surveyRepositories(searches, isExcluded, host);
   const deployed: Deployed[] = [];
   const close = (): void => {
     for (const each of deployed) each.close();
@@ -196,9 +196,9 @@ export async function findManifests(path: string, mayRunGit: boolean): Promise<s
   const host = { ...createDiskHost(), mayRunGit };
   const found = await searchPath(path, () => false, host);
   if (found.errors.length > 0) throw new Error(found.errors.join('; '));
-  const roles = new FileRoles();
+  const { roles } = host;
   const { trees, unlistedPatches } = selectTrees(
-    await surveyRepositories([found], () => false, roles, host),
+    await surveyRepositories([found], () => false, host),
   );
   return found.files.filter((file) => {
     const key = realPathOf(file);

@@ -4,6 +4,7 @@ import type { GitOpsFiles } from '../repository/gitops-files.js';
 import type { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
 import type { Repository } from '../repository/root.js';
 import { SourceFiles } from '../repository/source-files.js';
+import { FileRoles } from './file-roles.js';
 
 /** The result of a search of a repository. An editor keeps it between checks. */
 export interface Survey {
@@ -19,6 +20,7 @@ export interface Survey {
 
 export interface Host {
   readonly sources: SourceFiles;
+  readonly roles: FileRoles;
   /** The searches of repositories that are done. */
   readonly surveys: Map<string, Survey>;
   /** Without git, a search leaves out all that `.gitignore` matches, even a tracked file. */
@@ -27,6 +29,7 @@ export interface Host {
 
 export const createDiskHost = (): Host => ({
   sources: new SourceFiles(),
+  roles: new FileRoles(),
   surveys: new Map(),
   mayRunGit: true,
 });

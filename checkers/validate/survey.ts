@@ -9,7 +9,6 @@ import { KustomizationIndex } from '../repository/kustomize/kustomization-index.
 import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot, isInside, type Repository } from '../repository/root.js';
 import { pathNameOf, workingDirectory } from '../repository/working-directory.js';
-import type { FileRoles } from './file-roles.js';
 import { listChartsAround } from './file-roles.js';
 import type { Host, Survey } from './host.js';
 
@@ -42,12 +41,11 @@ export const displayNameOf = (file: string, { root }: Repository): string =>
 export async function surveyRepositories(
   searches: readonly Search[],
   isExcluded: (path: string) => boolean,
-  roles: FileRoles,
   host: Host,
 ): Promise<SurveyedRepository[]> {
   const surveyed: SurveyedRepository[] = [];
   for (const group of groupByRepository(searches)) {
-    const survey = await findSurvey(group, isExcluded, roles, host);
+    const survey = await findSurvey(group, isExcluded, host);
     surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isSearched });
   }
   return surveyed;
@@ -113,8 +111,7 @@ function findKustomizationsAbove(start: string): string[] {
 async function findSurvey(
   { repository, files: selected, isSearched }: RepositoryFiles,
   isExcluded: (path: string) => boolean,
-  roles: FileRoles,
-  { sources, surveys, mayRunGit }: Host,
+  { sources, roles, surveys, mayRunGit }: Host,
 ): Promise<Survey> {
   const { root } = repository;
   const kustomizations = selected.filter((file) => isKustomizationFile(file) && existsSync(file));

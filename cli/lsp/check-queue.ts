@@ -26,8 +26,8 @@ export class CheckQueue {
   /** Aborts the running batch, and repeats it after a new pause, with this document first. */
   interrupt(uri: string): void {
     this.#pending = new Set([uri, ...this.#pending]);
-    this.#controller.abort();
-    this.#running ??= this.#run();
+    if (this.#running === undefined) this.#running = this.#run();
+    else this.#controller.abort();
   }
 
   async untilIdle(): Promise<void> {

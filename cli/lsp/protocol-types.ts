@@ -32,14 +32,18 @@ export function toProtocolDiagnostic(diagnostic: Diagnostic): ProtocolDiagnostic
 }
 
 /** Returns a diagnostic on the first line for each check that a file has not had. */
-export const listNotes = ({ skipped, errors }: FileReport): ProtocolDiagnostic[] =>
-  [...skipped, ...errors.map((it) => `the check is incomplete: ${it}`)].map((message) => ({
+export function listNotes({ skipped, errors, diagnostics }: FileReport): ProtocolDiagnostic[] {
+  const failures = errors
+    .filter((error) => !diagnostics.some(({ message }) => message === error))
+    .map((error) => `the check is incomplete: ${error}`);
+  return [...skipped, ...failures].map((message) => ({
     range: toRange(1, 1, 1, 2),
     severity: DiagnosticSeverity.Information,
     source: 'frontdesk',
     code: 'not-checked',
     message: printable(message),
   }));
+}
 
 /** Returns the fixes of the mistakes in the lines of a selection, wherever the cursor is in them. */
 export function listCodeActions(

@@ -484,7 +484,7 @@ export const packageImporters = {
   'lru-cache': [
     'runtime/ttl-cache',
     'apiserver/admission/plugins/optional/token-bucket',
-    'checkers/validate/workspace/builds',
+    'checkers/validate/workspace/',
   ],
   msgpackr: ['store/consensus/msgpack'],
   'msgpackr/pack': ['store/consensus/msgpack'],

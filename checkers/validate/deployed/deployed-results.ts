@@ -8,6 +8,7 @@ import { append } from '../../append.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { NotRendered } from '../../repository/model/not-rendered.js';
 import { LacksDependency, RemoteSource } from '../../repository/model/not-rendered.js';
+import { withParents } from '../../repository/root.js';
 import { NeedsValues } from '../charts/chart-case.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
@@ -112,9 +113,6 @@ export class DeployedResults implements Deployed {
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
-
-const withParents = (path: string): string[] =>
-  dirname(path) === path ? [] : [path, ...withParents(dirname(path))];
 
 function causeOf(error: NotRendered): NotRenderedSource['cause'] {
   if (error instanceof NeedsValues) return 'needs-values';

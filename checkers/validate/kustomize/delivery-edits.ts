@@ -143,7 +143,7 @@ const listPaths = (object: SourceField): string[] =>
     .flatMap((name) => findSettings(object, name))
     .map(({ value }) => stringOrEmpty(value));
 
-/** What is below these keys concerns only a chart. */
+/** The settings below these keys apply only to a chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
 
 /** The depth of a setting differs between the kinds, their templates and their patches. */

@@ -42,6 +42,9 @@ export function placeFinding(
   return fixes.length > 0 ? { ...placed, fixes } : placed;
 }
 
+/** An editor keeps its trees and the unchanged objects of a file from one keystroke to the next. */
+const completableByTree = new WeakMap<Tree, WeakMap<JsonObject, boolean>>();
+
 export class Placement {
   readonly #tree: Tree;
   readonly #sources: SourceFiles;
@@ -147,6 +150,13 @@ export class Placement {
 
   /** Whether a patch, a replacement or a plugin may add a field to an object, as its file has it. */
   mayComplete(object: JsonObject, file: string): boolean {
+    const answers = completableByTree.get(this.#tree) ?? new WeakMap<JsonObject, boolean>();
+    const answer = answers.get(object) ?? this.#isTarget(object, file);
+    completableByTree.set(this.#tree, answers.set(object, answer));
+    return answer;
+  }
+
+  #isTarget(object: JsonObject, file: string): boolean {
     const candidate = toCandidate(object, { file, value: object }, this.#tree);
     const changedKeys = listChangedKeys(this.#layersOf(file));
     return (

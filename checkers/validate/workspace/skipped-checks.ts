@@ -3,12 +3,13 @@
 import { dirname, resolve } from 'node:path';
 import { isInside } from '../../repository/root.js';
 import type { Inputs } from '../collect-inputs.js';
-import { FileRoles } from '../file-roles.js';
+import type { FileRole } from '../file-roles.js';
 import type { ValidateReport } from '../types.js';
 
 interface CheckedFile {
   /** The real path. */
   readonly file: string;
+  readonly role: FileRole;
   readonly inputs: Inputs;
   readonly report: ValidateReport;
   readonly isUnsaved: boolean;
@@ -18,7 +19,7 @@ interface CheckedFile {
 /** Returns messages such as `the chart is not rendered while this file is unsaved`. */
 export function listSkippedChecks(checked: CheckedFile): string[] {
   const { file, inputs, report } = checked;
-  if (inputs.isExcluded(file)) return [];
+  if (inputs.isExcluded(file) || isMarkedAlready(checked)) return [];
   const notRendered = (report.notRendered ?? [])
     .filter((it) => resolve(it.file) === file || isInChart(file, it.file))
     .map(({ name, reason }) => `${name} is not rendered, because ${reason}`);
@@ -27,19 +28,24 @@ export function listSkippedChecks(checked: CheckedFile): string[] {
   return omission === undefined ? [] : [omission + explain(checked)];
 }
 
+/** A file with an error does not look correct, and its root's warning says what was skipped. */
+const isMarkedAlready = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
+  diagnostics.some(({ code }) => code === 'not-built') &&
+  diagnostics.some((it) => it.file === file && it.severity === 'error');
+
 const isInChart = (file: string, chartFile: string): boolean =>
   chartFile.endsWith('Chart.yaml') && isInside(dirname(chartFile), file);
 
 /** Returns only the widest omission, because the others follow from it. */
 function findOmission({
   file,
+  role,
   inputs,
   report,
   isUnsaved,
   isTrusted,
 }: CheckedFile): string | undefined {
   const isWithoutPrograms = isUnsaved || !isTrusted;
-  const role = new FileRoles().of(file);
   const isOfChart = role === 'chart-template' || role === 'chart-values' || isInChart(file, file);
   if (isOfChart && isWithoutPrograms) return 'the chart is not rendered';
   if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';

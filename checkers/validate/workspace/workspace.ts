@@ -11,14 +11,14 @@ import { readText, SourceFiles } from '../../repository/source-files.js';
 import { runInDirectory } from '../../repository/working-directory.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
-import type { Host } from '../host.js';
+import { createDiskHost, type Host } from '../host.js';
 import { prepareRun, type Run } from '../prepare-run.js';
 import { reportOn } from '../run.js';
 import { applySettingsOf, findNearestFile } from '../settings.js';
 import type { Diagnostic, ValidateReport } from '../types.js';
 import { BackgroundDownloads } from './background-downloads.js';
 import { Builds } from './builds.js';
-import { affectsSearch, listSources, overlaps, type DiskChange } from './changes.js';
+import { findSources, PathSet, SearchFilter, type DiskChange } from './changes.js';
 import { toFileReport, type FileReport } from './file-report.js';
 import { FolderSchemas } from './folder-schemas.js';
 import { listSkippedChecks } from './skipped-checks.js';
@@ -39,6 +39,7 @@ interface Folder {
   readonly run: Run;
   readonly host: Host;
   readonly schemas: FolderSchemas;
+  readonly crdPaths: PathSet;
   /** If the settings are invalid, the files are checked without them. */
   readonly settingsMistake: Diagnostic | undefined;
 }
@@ -54,6 +55,8 @@ export class Workspace {
   readonly #startDirectory = process.cwd();
   #editorFolders: readonly string[] = [];
   #folders = new Map<string, Folder>();
+  #foldersByFile = new Map<string, Folder>();
+  #searchFilter = new SearchFilter();
 
   /** @param onDownloadEnded Must call `refresh` and check the open files again. */
   constructor({ isTrusted }: WorkspaceOptions, onDownloadEnded: () => void) {
@@ -75,8 +78,10 @@ export class Workspace {
 
   /** Forgets the settings, the kustomizations and the CRDs, because the disk may have changed. */
   refresh(): void {
-    // A check that is still running stores its folder in the old map.
+    // A check that is still running stores its folder in the old maps.
     this.#folders = new Map();
+    this.#foldersByFile = new Map();
+    this.#searchFilter = new SearchFilter();
   }
 
   /** Records the editor's text, and compares it with the disk. */
@@ -115,13 +120,13 @@ export class Workspace {
   /** Whether a change on the disk can change a diagnostic. A build may write thousands of files. */
   dependsOn(path: string, change: DiskChange): boolean {
     if (this.#texts.has(path)) return true;
-    if (runInDirectory(this.#directoryOf(path), () => affectsSearch(path, change))) return true;
-    return [...this.#folders.values()]
-      .flatMap(({ run, host }) => [
-        run.settings.crds.map((it) => resolve(it)),
-        ...[...host.surveys.values()].map(listSources),
-      ])
-      .some((sources) => sources.some((it) => overlaps(it, path)));
+    const affectsSearch = (): boolean => this.#searchFilter.isAffected(path, change);
+    if (runInDirectory(this.#directoryOf(path), affectsSearch)) return true;
+    return [...this.#folders.values()].some(
+      ({ crdPaths, host }) =>
+        crdPaths.overlaps(path) ||
+        [...host.surveys.values()].some((it) => findSources(it).overlaps(path)),
+    );
   }
 
   isUnsaved(file: string): boolean {
@@ -140,7 +145,9 @@ export class Workspace {
 
   async #check(open: OpenFile, scope: 'file' | 'roots', signal: AbortSignal): Promise<FileReport> {
     const { file, text } = open;
-    const folder = await this.#findFolder(file);
+    const known = this.#foldersByFile;
+    const folder = known.get(file) ?? (await this.#findFolder(file));
+    known.set(file, folder);
     const isUnsaved = this.isUnsaved(file);
     const isWithoutPrograms = scope === 'file' || !this.#isTrusted || isUnsaved;
     const inputs = await collect(open, folder, {
@@ -160,6 +167,7 @@ export class Workspace {
         : listSkippedChecks({
             file,
             inputs,
+            role: folder.host.roles.of(file),
             report: result,
             isUnsaved,
             isTrusted: this.#isTrusted,
@@ -199,10 +207,16 @@ export class Workspace {
       cacheOf: (name) => this.#caches.get(resolve(name)),
     };
     const sources = new SourceFiles(this.#unsavedTexts);
-    const host: Host = { sources, surveys: new Map(), mayRunGit: this.#isTrusted };
+    const host: Host = { ...createDiskHost(), sources, mayRunGit: this.#isTrusted };
     // The directory of a single file may be a home directory, so it is not searched for CRDs.
     const schemas = new FolderSchemas(directory, run, host, (url) => this.#downloads.get(url));
-    const folder = { run, host, schemas, settingsMistake };
+    const folder = {
+      run,
+      host,
+      schemas,
+      crdPaths: new PathSet(run.settings.crds),
+      settingsMistake,
+    };
     folders.set(key, folder);
     return folder;
   }

@@ -450,6 +450,7 @@ it('a mistake in the settings is marked there, and hides no error', async () => 
     '.frontdesk.yaml:2 invalid-value',
     'web.yaml:6 unknown-field',
   ]);
+  expect(await editor.notes('web.yaml')).toEqual([]);
   editor.writeToDisk('.frontdesk.yaml', 'validate:\n  skip: [Pod]');
   expect(await editor.summary()).toEqual(['web.yaml:6 unknown-field']);
 });

@@ -29,6 +29,7 @@ it('frontdesk lsp --untrusted serves standard input, builds nothing, and exits o
     'base/web.yaml:6 unknown-field',
     'prod/kustomization.yaml:1 not-built',
   ]);
+  expect(await editor.notes('base/web.yaml')).toEqual([]);
   await editor.connection.sendRequest('shutdown');
   await expect(editor.settle()).rejects.toMatchObject({ code: -32_600 });
   editor.notify('exit');

@@ -1,4 +1,4 @@
-// What the editor shows for a file that cannot be built, because it is being edited.
+// The diagnostics of a file that cannot be built, because it is being edited.
 import { describe, expect, it } from '@jest/globals';
 import { dump } from 'js-yaml';
 import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
