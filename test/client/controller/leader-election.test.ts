@@ -23,7 +23,7 @@ function startReplica(identity) {
   const stop = new AbortController();
   const replica = { isLeader: false, reports: [], attemptAt };
   const report = (it) => replica.reports.push(it.message ?? it);
-  const deps = { client, clock, work: '', onError: report, onLost: report, onStandby: report };
+  const deps = { client, clock, onError: report, onLost: report, onStandby: report };
   const election = new LeaderElection({ name: 'test', identity }, deps);
   const running = election.acquire(stop.signal).then(() => {
     replica.isLeader = true;
@@ -60,5 +60,6 @@ it('a candidate never takes a Lease that is being renewed, and takes it when the
   expect([candidate.isLeader, await readHolder()]).toEqual([false, 'leader']);
   await candidate.attemptAt(75_000);
   expect([candidate.isLeader, await readHolder()]).toEqual([true, 'candidate']);
-  expect([leader.reports, candidate.reports]).toEqual([[], ['leader']]);
+  expect(leader.reports).toEqual([]);
+  expect(candidate.reports).toEqual([expect.stringContaining('which leader holds')]);
 });
