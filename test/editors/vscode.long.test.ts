@@ -29,6 +29,7 @@ const settings = {
   'editor.minimap.enabled': false,
   'editor.stickyScroll.enabled': false,
   'files.autoSave': 'afterDelay',
+  'files.defaultLanguage': 'yaml',
   'security.workspace.trust.startupPrompt': 'never',
   'workbench.secondarySideBar.defaultVisibility': 'hidden',
   'workbench.startupEditor': 'none',
@@ -81,6 +82,7 @@ describeWithBrowser('VS Code', (executablePath) => {
         ),
         'shop/prod/patch.yaml': overlay['prod/patch.yaml'].replace('- name: web', '- name: wbe'),
         'shop/web.yaml': manifest,
+        'shop/map.json': { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, dta: {} },
         'shop/.git/HEAD': '',
         'data/User/settings.json': settings,
       });
@@ -98,7 +100,7 @@ describeWithBrowser('VS Code', (executablePath) => {
       await expectProblem('unknown field "replica"');
       await page.getByRole('treeitem', { name: 'prod', exact: true }).click();
       await page.getByRole('treeitem', { name: 'patch.yaml' }).dblclick();
-      await expectProblem('not built, because the workspace is not trusted');
+      await expectProblem('the kustomization is not built, because the workspace is not trusted');
       await page.locator('#status\\.workspaceTrust').click();
       await page.getByRole('button', { name: 'Trust', exact: true }).click();
       await expectProblem('image of Deployment web is required');
@@ -118,6 +120,15 @@ describeWithBrowser('VS Code', (executablePath) => {
       // The file is empty for a moment while the editor writes it.
       await until(() => ![manifest, ''].includes(readFileSync('shop/web.yaml', 'utf8')), timeoutMs);
       expect(readFileSync('shop/web.yaml', 'utf8')).toBe(manifest.replace('512MB', '512Mi'));
+
+      await open('map.json');
+      await expectProblem('unknown field "dta"');
+      // A double click beside the tabs opens an untitled buffer.
+      await page.setViewportSize({ width: 1600, height: 900 });
+      await page.locator('.tabs-container').dblclick({ position: { x: 900, y: 10 } });
+      await page.locator('.monaco-editor.focused[data-uri^="untitled:"]').waitFor();
+      await page.keyboard.insertText('{apiVersion: v1, kind: Secret, metadata: {name: a}, typ: a}');
+      await expectProblem('unknown field "typ"');
     }, 900_000);
   });
 });
