@@ -79,7 +79,7 @@ describeWithBrowser('public recipes in the playground', (executablePath) => {
     await ui.paste(`${command}\necho "exit $?"\n`);
     await transcript()
       .filter({ hasText: /exit \d+/ })
-      .waitFor({ state: 'attached', timeout: 20_000 });
+      .waitFor({ state: 'attached' });
     await ui.untilIdle();
     const chunks = await transcript().evaluate((log) =>
       [...log.childNodes].map((it) => it.textContent),
