@@ -25,7 +25,7 @@ export const tierTable = [
       'cluster/{aggregator/aggregated-client,server/flag-effects}.long',
       'controllers/{bulk-delete,custom-resource-yielding,workloads/pod-limit}.long',
       'e2e/{damaged-manifests,kubectl-history,limits}.long',
-      'runtime/concurrency-limiter.long',
+      'runtime/{concurrency-limiter,file-descriptors}.long',
     ],
   },
   {
