@@ -52,7 +52,7 @@ export const partitionedLeader: Lesson = {
       command: `sleep 6 && frontdesk learn heal && ${readEachCopy}`,
       completesOn: [{ type: 'member', state: 'running', unhealthy: 0 }, { type: 'copies-read' }],
       explanation:
-        'The old leader learned of the newer term. The new leader checked up to which entry both logs agree (the first `empty` arrow to the old leader), and sent all entries after it. These replaced the conflicting entry.',
+        'The old leader learned of the newer term. The new leader checked up to which entry both logs agree (the first `empty` arrow to the old leader), and sent all entries after it. These replaced the conflicting entry, which held the ConfigMap `lost`.',
     },
     {
       instruction: 'Look for the ConfigMap that you sent to the old leader.',

@@ -167,7 +167,7 @@ function explainOutcome(flight: Flight): string {
   const { log = [], term, vote, leader } = receipt?.state ?? {};
   const prevIndex = message.type === 'append' ? message.prevIndex : 0;
   if (flight.heldBy === 'pause')
-    return `Held: ${to} is paused, and reads nothing until it resumes.`;
+    return `Held: ${to} was paused, and did not read the message then.`;
   switch (receipt?.outcome) {
     case 'accepted':
       return explainAcceptance(flight);
