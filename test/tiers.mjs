@@ -22,7 +22,7 @@ export const tierTable = [
       'apiserver/patch/managed-fields/large-objects.long',
       'apiserver/rest/error-size.long',
       'cli/{command-table,lsp/typing,watch-commands}.long',
-      'cluster/{aggregator/aggregated-client,server/flag-effects}.long',
+      'cluster/aggregator/aggregated-client.long',
       'controllers/{bulk-delete,custom-resource-yielding,workloads/pod-limit}.long',
       'e2e/{damaged-manifests,kubectl-history,limits}.long',
       'runtime/{concurrency-limiter,file-descriptors}.long',
@@ -61,7 +61,7 @@ export const tierTable = [
     reason: 'They follow whole guides, lessons and installations.',
     patterns: [
       'browser/{debugger,lessons,playground-*,report}.long',
-      'cli/{command-help,keep-on-failure,learn}.long',
+      'cli/{command-help,learn}.long',
       'console/lessons/{challenges,walk}.long',
       'docs/{alerts,guides,hung-disk,recovery}.long',
       'e2e/{install,package}.long',

@@ -307,30 +307,6 @@ describe('try with Flux', () => {
     timeoutMs,
   );
 
-  it(
-    'gives Helm the value of a Secret with targetPath, but not in its arguments',
-    async () => {
-      const password = "Hun=ter2'Hunter2";
-      enterRepository({
-        ...chart,
-        'chart/templates/map.yaml': '{{ fail (print "length " (len .Values.a)) }}',
-        'cluster.yaml': [
-          source,
-          object('v1', 'Secret')('db', { stringData: { password } }),
-          helmRelease('shop', 'chart', {
-            valuesFrom: [{ kind: 'Secret', name: 'db', valuesKey: 'password', targetPath: 'a' }],
-          }),
-        ],
-      });
-      const [error] = (await install('cluster.yaml')).errors;
-      expect(error).toContain(`length ${password.length}`);
-      expect(error).toMatch(
-        /run: helm template shop chart --values INLINE-VALUES-1.yaml --namespace default --debug$/,
-      );
-    },
-    timeoutMs,
-  );
-
   const withVariables = (name: string, ...substituteFrom: object[]) =>
     kustomization(name, { path: name, postBuild: { substituteFrom } });
   const vars = { kind: 'ConfigMap', name: 'vars' };

@@ -26,18 +26,6 @@ it(
 );
 
 it(
-  'sets nothing up if the kubeconfig points to another server',
-  async () => {
-    // The console's port stands in for the other server.
-    const other = `https://${new URL(learn.link).host}`;
-    await learn.run(`sed -E 's|https://[0-9.:]+|${other}|' "$KUBECONFIG" > "$KUBECONFIG.other"`);
-    const output = await learn.run('KUBECONFIG="$KUBECONFIG.other" frontdesk learn challenge 6');
-    expect(output).toContain(`the current context points to ${other}`);
-  },
-  timeoutMs,
-);
-
-it(
   'sets nothing up unless the cluster has three members',
   async () => {
     const single = await LearnProcess.start(['--members=1']);

@@ -1,6 +1,6 @@
 import { symlinkSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { configMap } from '../objects.js';
+import { configMap, object } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { chartFile, enterRepository } from '../repository-files.js';
 import { runTry, writeFiles } from '../run-try.js';
@@ -69,4 +69,24 @@ it('try renders nothing that is remote or outside the repository, and gives each
   ]);
   // The missing dependency leaves no workload to check.
   expect(report.code).toBe(1);
+});
+
+it('try gives Helm the value of a Secret with targetPath, but not in its arguments', async () => {
+  const password = "Hun=ter2'Hunter2";
+  enterRepository({
+    'chart/Chart.yaml': chartFile('shop'),
+    'chart/templates/map.yaml': '{{ fail (print "length " (len .Values.a)) }}',
+    'cluster.yaml': [
+      source,
+      object('v1', 'Secret')('db', { stringData: { password } }),
+      helmRelease('shop', 'chart', {
+        valuesFrom: [{ kind: 'Secret', name: 'db', valuesKey: 'password', targetPath: 'a' }],
+      }),
+    ],
+  });
+  const [error] = (await runTry('cluster.yaml', '--phases', 'install')).errors;
+  expect(error).toContain(`length ${password.length}`);
+  expect(error).toMatch(
+    /run: helm template shop chart --values INLINE-VALUES-1.yaml --namespace default --debug$/,
+  );
 });
