@@ -38,6 +38,21 @@ describe('apply --prune', () => {
     expect(await stored()).toBe('a b');
   });
 
+  it('keeps an object that another client has created again since the list', async () => {
+    await apply([settings('a'), settings('b'), settings('c')]);
+    const deletionOfB = cli.inject({
+      match: { verb: 'delete', name: 'b' },
+      action: { type: 'hold', at: 'before-commit' },
+    });
+    const pruning = apply([settings('a')], '--prune', '-lapp=shop');
+    await deletionOfB.applied();
+    await cli.client().delete(settings('c'));
+    await cli.client().create(settings('c'));
+    deletionOfB.release();
+    expect((await pruning).stdout).toBe('configmap/a unchanged\nconfigmap/b pruned\n');
+    expect(await stored()).toBe('a c');
+  });
+
   it("deletes what was applied with the selector's labels in the manifests' namespaces", async () => {
     const other = settings('other', { labels: { app: 'blog' } });
     const elsewhere = settings('elsewhere', { namespace: 'kube-public' });

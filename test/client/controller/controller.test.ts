@@ -345,6 +345,17 @@ it('setCondition keeps lastTransitionTime until the status changes', () => {
   expect(object.status.conditions[0].lastTransitionTime).toMatch(/^\d{4}-.*Z$/);
 });
 
+it.each([{ message: 'new' }, { observedGeneration: 2 }])(
+  'setCondition records a change of only %j',
+  (change) => {
+    const ready = { type: 'Ready', status: 'True', reason: 'A', observedGeneration: 1 };
+    const object = {};
+    setCondition(object, ready);
+    expect(setCondition(object, { ...ready, ...change })).toBe(true);
+    expect(object.status.conditions).toMatchObject([change]);
+  },
+);
+
 describe('leader election', () => {
   const lease = { ...kinds.Lease, name: 'test' };
   const leaderElection = { name: 'test', identity: 'me' };

@@ -18,13 +18,13 @@ beforeEach(() => cluster.reset());
 const readHolder = async () =>
   (await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity;
 
-function startReplica(identity) {
+function startReplica(identity, options = {}) {
   const clock = new ManualClock();
   const stop = new AbortController();
   const replica = { isLeader: false, reports: [], attemptAt };
   const report = (it) => replica.reports.push(it.message ?? it);
   const deps = { client, clock, onError: report, onLost: report, onStandby: report };
-  const election = new LeaderElection({ name: 'test', identity }, deps);
+  const election = new LeaderElection({ name: 'test', identity, ...options }, deps);
   const running = election.acquire(stop.signal).then(() => {
     replica.isLeader = true;
     return election.keepRenewing(stop.signal);
@@ -62,4 +62,11 @@ it('a candidate never takes a Lease that is being renewed, and takes it when the
   expect([candidate.isLeader, await readHolder()]).toEqual([true, 'candidate']);
   expect(leader.reports).toEqual([]);
   expect(candidate.reports).toEqual([expect.stringContaining('which leader holds')]);
+});
+
+it('a duration with a fraction of a second is rounded up, so that no candidate takes over early', async () => {
+  const leader = startReplica('leader', { leaseDurationMs: 10_400, renewDeadlineMs: 10_200 });
+  await until(() => leader.isLeader);
+  const { spec } = await client.get({ ...kinds.Lease, name: 'test' });
+  expect(spec.leaseDurationSeconds).toBe(11);
 });

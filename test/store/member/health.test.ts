@@ -65,3 +65,14 @@ it('a leader whose database commit hangs reports it, transfers its leadership an
     `${leader.name}: this member can serve again`,
   ]);
 }, 60_000);
+
+it('a CORRUPT alarm makes only the member that it names unhealthy', async () => {
+  const { nodes } = await startCluster();
+  const [leader, damaged] = [await nodes.leader(), await nodes.follower()];
+  await leader.maintenance.activateAlarm({ memberId: damaged.header().memberId, alarm: 'corrupt' });
+  await sleep(nodes.clock, 5_000);
+  const unhealthy = [...nodes.running.values()].filter(({ healthProblem }) => healthProblem);
+  expect(unhealthy.map(({ name, healthProblem }) => [name, healthProblem.cause])).toEqual([
+    [damaged.name, 'corruption'],
+  ]);
+});

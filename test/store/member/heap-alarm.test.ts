@@ -1,8 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { openMember } from '../../../store/index.js';
+import { putOp, txnOf } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { until } from '../../support/until.js';
-import { put, retryOn, TestNodes, valueOf } from './test-nodes.js';
+import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
 
 it.each(['down', 'removed'])(
   "a member's heap alarm rejects puts on the others until it is %s",
@@ -63,4 +64,27 @@ it("the quota's alarm rejects an update that adds no data, as in etcd", async ()
   await put(member, 'lease');
   await member.maintenance.activateAlarm({ memberId: member.header().memberId, alarm: 'nospace' });
   await expect(put(member, 'lease')).rejects.toMatchObject({ code: 'no-space' });
+});
+
+it('an update that a heap alarm exempts still needs permission', async () => {
+  const heap = { isFull: false, usedBytes: 0, limitBytes: 0 };
+  const member = await openMember({ heap, bcryptCost: 4, onFatal: () => undefined });
+  onTestFinished(() => member.close());
+  await put(member, 'key');
+  const { auth } = member;
+  await auth.addRole('reader');
+  await auth.grantPermission('reader', { type: 'read', key: bytes('key') });
+  for (const name of ['root', 'reader']) {
+    await auth.addUser(name, 'password', undefined);
+    await auth.grantRole(name, name);
+  }
+  await auth.enable();
+  heap.isFull = true;
+  await until(async () => (await member.store.status()).alarms.includes('nospace'));
+
+  const updateAs = (user) =>
+    member.storeFor({ user, authRevision: 0 }).txn(txnOf([putOp('key', user)]));
+  await updateAs('root');
+  await expect(updateAs('reader')).rejects.toMatchObject({ code: 'permission-denied' });
+  expect(await valueOf(member, 'key')).toBe('root');
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { historyIdWrite } from '../../../store/state/history-id.js';
 import { Members, encodeMember, memberWrite } from '../../../store/state/members.js';
 import { memoryBackend, type BackendWrite } from '../../../store/backend/backend.js';
 import type { MemberInfo } from '../../../store/index.js';
@@ -35,6 +36,19 @@ describe('the member list', () => {
     expect(Buffer.from(encodeMember(odd)).toString()).toBe(
       '{"id":1,"peerURLs":["http://peer-1.example:2380"],"isLearner":true,"name":"a\\u003cb\\u003e\\u0026c"}',
     );
+  });
+
+  it("announces a member's first start at once, keeps it at a restart, and drops it at a removal", async () => {
+    const members = await membersWith(memberWrite(member(1n)), historyIdWrite('1.abc'));
+    const start = (firstStartId) =>
+      members.run({ type: 'member-publish', ...member(1n), firstStartId });
+    expect(members.announcedHistory).toBe('1.abc');
+    start('first');
+    expect(members.announcedHistory).toBe('1.abc 1=first');
+    start('second');
+    expect(members.announcedHistory).toBe('1.abc 1=first');
+    members.applyConfChange(1n, { voters: [], learners: [] }, new Uint8Array());
+    expect(members.announcedHistory).toBe('1.abc');
   });
 
   it('is loaded from the backend, sorted by ID', async () => {

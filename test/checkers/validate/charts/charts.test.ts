@@ -223,6 +223,18 @@ describe('an untrusted chart', () => {
     expect(JSON.stringify(report)).not.toContain('outside-text');
   });
 
+  it("follows a values file's link out of the repository for a flag, but not for the settings", async () => {
+    const outside = mkdtempSync(join(tmpdir(), 'frontdesk-outside-'));
+    onTestFinished(() => rmSync(outside, { recursive: true }));
+    writeFileSync(join(outside, 'values'), 'type: Wrong');
+    const pattern = '../*.values';
+    useFiles({ ...chart, '.frontdesk.yaml': `validate: {eachValues: ['${pattern}']}` });
+    symlinkSync(join(outside, 'values'), 'linked.values');
+    const { code, stdout, stderr } = await runCli(['validate', 'web']);
+    expect([code, stdout + stderr]).toEqual([0, expect.stringContaining('match no file')]);
+    expect((await runCli(['validate', 'web', '--each-values', pattern])).code).toBe(1);
+  });
+
   it('ends with an error if a template loops for ever', async () => {
     const loop = '{{ range until 100000 }}';
     useFiles({ ...chart, [pod]: `${loop}${loop}${loop}{{ end }}{{ end }}{{ end }}` });

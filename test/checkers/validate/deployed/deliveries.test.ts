@@ -277,6 +277,13 @@ ${source}
     expect(await check({ paths: expected.replace(/:.*/, '') })).toEqual([expected]);
   });
 
+  it('has an error in the last of the values files that set the value', async () => {
+    const source = '    path: web\n    helm: {valueFiles: [../common.yaml, ../prod.yaml]}';
+    const values = { 'common.yaml': 'type: NodePort', 'prod.yaml': 'type: Wrong' };
+    useFiles({ ...chart, ...values, 'argo/a.yaml': application(source) });
+    expect(await check()).toEqual(['prod.yaml:1 invalid-value']);
+  });
+
   it('is followed from the chart that writes it', async () => {
     useFiles({
       ...chart,

@@ -297,3 +297,9 @@ describe('a format', () => {
     expect(formatCheck('toString')).toBeUndefined();
   });
 });
+
+it('the format int32 includes both ends of its range', () => {
+  const values = [-(2 ** 31) - 1, -(2 ** 31), 2 ** 31 - 1, 2 ** 31];
+  const results = values.map((value) => isValid(value, { type: 'integer', format: 'int32' }));
+  expect(results).toEqual([false, true, true, false]);
+});
