@@ -4,8 +4,8 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { describeFailure } from '../../client/describe-failure.js';
-import { expandGlob } from '../../runtime/glob.js';
 import { kustomizationNames } from './kustomize/fields.js';
+import { expandPathPattern } from './path-pattern.js';
 import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from './root.js';
 import { workingDirectory } from './working-directory.js';
 
@@ -50,7 +50,7 @@ export async function findFiles(
   mayRunGit = true,
 ): Promise<FoundFiles> {
   const found: FoundFiles = { files: [], errors: [], roots: [], outsideLinks: [] };
-  const paths = await expandGlob(pattern);
+  const paths = await expandPathPattern(pattern);
   if (paths.length === 0) found.errors.push(`${pattern} does not exist`);
   for (const path of paths) {
     const isExcluded = (file: string): boolean => matchesExclude(file, path);

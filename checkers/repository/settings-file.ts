@@ -111,8 +111,8 @@ export class SettingsFile {
       throw new Error('it leaves the repository');
   }
 
-  /** Turns a path that is relative to the file into one that is relative to the working directory. */
-  relativeToCwd(pattern: string): string {
+  /** Turns a path that is relative to the file into the name by which the check opens it. */
+  resolvePath(pattern: string): string {
     return escapeLeadingDash(pathNameOf(resolve(dirname(this.file), pattern)) || '.');
   }
 

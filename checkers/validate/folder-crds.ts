@@ -41,7 +41,7 @@ export class FolderCrds {
 
   async #findFiles(): Promise<Map<string, ReadonlySet<string>>> {
     const found = new Map<string, ReadonlySet<string>>();
-    // In an absolute path, --exclude would also match the directories above the folder.
+    // A command gets a relative name, so that --exclude does not match the directories above it.
     const start = pathNameOf(this.#directory) || '.';
     const { files } = await findFiles(start, this.#matchesExclude, this.#host.mayRunGit);
     const roles = new FileRoles();

@@ -23,6 +23,7 @@ import { errorMessage } from '../../runtime/error-message.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { download, isHttpUrl } from '../../runtime/net/download.js';
 import { hideUrlSecrets } from '../../runtime/sanitize.js';
+import { splitPathPattern } from '../repository/path-pattern.js';
 import { isInWorkTree } from '../repository/root.js';
 import {
   DownloadCache,
@@ -123,7 +124,8 @@ export async function loadSchemas(
 const findMissingLocations = (templates: readonly string[]): string[] =>
   templates
     .filter((template) => !isHttpUrl(template))
-    .map((template) => dirname(template.replace(/\{\{.*/s, 'name')))
+    .map(splitPathPattern)
+    .map(({ literal, pattern }) => dirname(literal + pattern.replace(/\{\{.*/s, 'name')))
     .filter((directory) => !existsSync(directory))
     .map((directory) => `the schema location ${directory} does not exist`);
 

@@ -1,6 +1,7 @@
 // The templates of --schema-location, with the variables that kubeconform's README documents.
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import type { GroupVersionKind } from '../../apiserver/apimachinery/kube-object.js';
+import { splitPathPattern } from '../repository/path-pattern.js';
 
 const variable = /\{\{\s*\.(\w+)\s*\}\}/g;
 
@@ -37,7 +38,8 @@ export function parseSchemaLocation(text: string): string[] {
   if (text === 'default') return [];
   if (text === ecosystem && !isLocalCatalog(text))
     return [below(process.env['FRONTDESK_ECOSYSTEM_URL'] || ecosystemUrl, catalogLayout)];
-  const rest = text.replaceAll(variable, (match, name: string) =>
+  const { pattern } = splitPathPattern(text);
+  const rest = pattern.replaceAll(variable, (match, name: string) =>
     Object.hasOwn(variables, name) ? '' : match,
   );
   if (text === '' || rest.includes('{{'))
@@ -46,12 +48,12 @@ export function parseSchemaLocation(text: string): string[] {
         .map((name) => `{{.${name}}}`)
         .join(', ')}`,
     );
-  const hasVariables = rest !== text;
-  if (text.endsWith('.json') || (hasVariables && text.includes('?'))) return [text];
+  const hasVariables = rest !== pattern;
+  if (text.endsWith('.json') || (hasVariables && pattern.includes('?'))) return [text];
   // kubeconform reads any other location as a directory, but one with variables may name a file.
   const inDirectory = [below(text, catalogLayout), below(text, kubeconformLayout)];
   if (!hasVariables) return inDirectory;
-  return text.includes('.ResourceKind') ? [text, ...inDirectory] : [...inDirectory, text];
+  return pattern.includes('.ResourceKind') ? [text, ...inDirectory] : [...inDirectory, text];
 }
 
 /**
@@ -63,8 +65,10 @@ export function expandSchemaLocation(
   name: GroupVersionKind,
   kubernetesVersion: string,
 ): string[] {
+  const { literal, pattern } = splitPathPattern(template);
   const expand = (version: string): string =>
-    template.replaceAll(variable, (_, key: string) => variables[key]?.(name, version) ?? '');
+    literal +
+    pattern.replaceAll(variable, (_, key: string) => variables[key]?.(name, version) ?? '');
   // The patch version becomes part of a path or a URL, and may come from a pull request.
   const [, minor, patch = '0'] = /^v?(1\.\d+)(?:\.([\w.+-]+)$)?/.exec(kubernetesVersion) ?? [];
   const releases = [patch, '0'].map((it) => `v${minor}.${it}`);

@@ -118,7 +118,7 @@ async function readSettings(file: SettingsFile): Promise<Settings> {
   }
   const toPath = (pattern: string): string => {
     file.requirePath(pattern);
-    const path = file.relativeToCwd(pattern);
+    const path = file.resolvePath(pattern);
     if (existsSync(path) && !isInWorkTree(file.repositoryRoot, realpathSync.native(path)))
       throw new Error('it leaves the repository');
     return path;

@@ -133,7 +133,7 @@ async function findSurvey(
   const known = surveys.get(key);
   if (known !== undefined) return known;
 
-  // In an absolute path, --exclude would also match the directories above the repository.
+  // A command gets a relative name, so that --exclude does not match the directories above the root.
   const start = pathNameOf(root) || '.';
   // A search finds only regular files, but the user may name a pipe, which can be read only once.
   const listSelected = (): readonly string[] =>

@@ -117,7 +117,7 @@ class ConfigReader {
         const paths = await this.#expand(pattern);
         // Expanding has validated the glob. It is passed on unexpanded, so that --changed-since notices
         // a deleted match, unless it has a comma: -f would split `{a,b}.yaml` there.
-        return pattern.includes(',') ? paths : this.#settings.relativeToCwd(pattern);
+        return pattern.includes(',') ? paths : this.#settings.resolvePath(pattern);
       },
     );
     return filenames.flat();
@@ -147,7 +147,7 @@ class ConfigReader {
       const option = error.unknown ?? 'path';
       throw this.#settings.errorAt([...field, option], error.message);
     });
-    const valuesGlobs = listOf(values).map((pattern) => this.#settings.relativeToCwd(pattern));
+    const valuesGlobs = listOf(values).map((pattern) => this.#settings.resolvePath(pattern));
     return { paths, options: given, valuesGlobs: valuesGlobs.filter(isGlob) };
   }
 
@@ -195,7 +195,7 @@ class ConfigReader {
     if (isStandardInput(pattern))
       throw new Error('expected a path in the repository, not standard input');
     this.#settings.requirePath(pattern);
-    const paths = await expandGlob(this.#settings.relativeToCwd(pattern));
+    const paths = await expandGlob(this.#settings.resolvePath(pattern));
     if (paths.length === 0) throw new Error('no such file or directory');
     return paths.map(escapeLeadingDash);
   }

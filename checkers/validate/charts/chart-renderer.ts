@@ -1,7 +1,6 @@
 // Finds the cases of a repository's charts, and renders them with the user's `helm template`.
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { expandGlob } from '../../../runtime/glob.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { describeObject } from '../../report.js';
 import { isPartOfSync } from '../../repository/argo/argo-sync.js';
@@ -13,6 +12,7 @@ import {
   type TemplateOutput,
 } from '../../repository/helm/helm-output.js';
 import { requireHelm, runHelmTemplate } from '../../repository/helm/helm-template.js';
+import { expandPathPattern } from '../../repository/path-pattern.js';
 import { isInlineValues, prepareChart } from '../../repository/helm/prepare-release.js';
 import { TemplateFiles } from '../../repository/helm/template-files.js';
 import type { Capabilities, PreparedChart } from '../../repository/model/chart.js';
@@ -222,7 +222,7 @@ export class ChartRenderer {
   async #listValuesFiles(chart: string): Promise<{ files: string[]; isRequested: boolean }> {
     const { run, selected, results, survey } = this.#deps;
     const match = async (pattern: string, isConfined: boolean): Promise<string[]> =>
-      (await expandGlob(isAbsolute(pattern) ? pattern : join(chart, pattern)))
+      (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern)))
         .filter(isFile)
         .map(realPathOf)
         .filter((file) => !isConfined || isInWorkTree(survey.repository.root, file));

@@ -184,6 +184,28 @@ describe('a custom resource', () => {
   });
 });
 
+describe.each(['{{cookiecutter.name}}', '{{.Group}}', '[a] {b,c}'])(
+  'in the folder %s',
+  (folder) => {
+    it.each([
+      { schemaLocation: ['schemas/{{.Group}}/{{.ResourceKind}}_v1.json'] },
+      { schemaLocation: ['schemas'] },
+      { crds: ['crds/*.txt'] },
+    ])('the setting %j finds its files', async (validate) => {
+      const schema = { properties: { spec: { properties: { size: { type: 'integer' } } } } };
+      const files = {
+        [`${folder}/.frontdesk.yaml`]: { validate },
+        [`${folder}/schemas/example.com/widget_v1.json`]: schema,
+        [`${folder}/crds/a.txt`]: crd('integer'),
+        [`${folder}/a.yaml`]: widget,
+      };
+      const editor = await edit(files, [`${folder}/a.yaml`], { folders: [folder] });
+      expect(await editor.summary()).toEqual([`${folder}/a.yaml:4 wrong-type`]);
+      expect(editor.messages).toEqual([]);
+    });
+  },
+);
+
 describe('the settings', () => {
   it('take effect without a restart', async () => {
     const schema = { properties: { spec: { properties: { size: { type: 'integer' } } } } };
