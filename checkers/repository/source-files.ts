@@ -9,6 +9,7 @@ import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-objec
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { maxDocumentLength } from '../../client/diagnostics/check-file.js';
+import { DocumentCache } from '../../client/diagnostics/document-cache.js';
 import { memberAt, type FieldPath } from '../../client/diagnostics/problem.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { foldKey } from './kustomize/fields.js';
@@ -69,8 +70,8 @@ export function selectString(parent: SourceField, path: string): string {
 }
 
 /** Returns the documents that are not empty. One that does not parse has the value null. */
-export const parseFields = (file: string, text: string): SourceField[] =>
-  [...parseDocuments(text, maxDocumentLength)]
+export const parseFields = (file: string, text: string, cache?: DocumentCache): SourceField[] =>
+  (cache?.parseDocuments(text, maxDocumentLength) ?? [...parseDocuments(text, maxDocumentLength)])
     .filter(({ value, error }) => value !== null || error !== undefined)
     .map((document) => ({ file, document, path: [], value: document.value }));
 
@@ -88,6 +89,8 @@ export const toDocument = (value: Json): ParsedDocument => ({
 interface ParsedFile {
   readonly unsavedText: string | undefined;
   readonly documents: readonly SourceField[];
+  /** An unsaved file has one, because a keystroke changes only one of its documents. */
+  readonly cache: DocumentCache | undefined;
 }
 
 export class SourceFiles {
@@ -104,7 +107,9 @@ export class SourceFiles {
     const unsavedText = this.unsavedTexts.get(file);
     let parsed = this.#parsed.get(file);
     if (parsed === undefined || parsed.unsavedText !== unsavedText) {
-      parsed = { unsavedText, documents: parseFields(file, unsavedText ?? readText(file)) };
+      const cache = unsavedText === undefined ? undefined : (parsed?.cache ?? new DocumentCache());
+      const documents = parseFields(file, unsavedText ?? readText(file), cache);
+      parsed = { unsavedText, documents, cache };
       this.#parsed.set(file, parsed);
     }
     return parsed.documents;

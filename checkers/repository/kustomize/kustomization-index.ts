@@ -3,7 +3,7 @@ import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { uniqueBy } from '../../append.js';
+import { append, uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInWorkTree, type Repository } from '../root.js';
 import { readText, SourceFiles, type SourceField } from '../source-files.js';
@@ -18,6 +18,7 @@ export class KustomizationIndex {
   readonly #found: readonly Kustomization[];
   readonly #directories: ReadonlySet<string>;
   readonly #byFile = new Map<string, Kustomization>();
+  #treesByFile: Map<string, Tree[]> | undefined;
   #trees: Tree[] | undefined;
   #fluxFiles: readonly string[] | undefined;
 
@@ -46,6 +47,15 @@ export class KustomizationIndex {
   /** Returns the tree of each root, and of each Component that nothing includes. */
   listTrees(): Tree[] {
     return (this.#trees ??= this.#readTrees());
+  }
+
+  /** The trees that reach each file. */
+  get treesByFile(): ReadonlyMap<string, readonly Tree[]> {
+    if (this.#treesByFile !== undefined) return this.#treesByFile;
+    const treesByFile = new Map<string, Tree[]>();
+    for (const tree of this.listTrees())
+      for (const file of tree.roles.keys()) append(treesByFile, file, tree);
+    return (this.#treesByFile = treesByFile);
   }
 
   #readTrees(): Tree[] {

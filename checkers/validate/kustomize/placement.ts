@@ -42,8 +42,27 @@ export function placeFinding(
   return fixes.length > 0 ? { ...placed, fixes } : placed;
 }
 
+interface TreeEdits {
+  /** The unsaved texts of the files from which the edits were read. */
+  readonly stamp: string;
+  readonly edits: readonly ScopedEdit[];
+  /** The results of `mayComplete`. */
+  readonly completable: WeakMap<JsonObject, boolean>;
+}
+
 /** An editor keeps its trees and the unchanged objects of a file from one keystroke to the next. */
-const completableByTree = new WeakMap<Tree, WeakMap<JsonObject, boolean>>();
+const editsByTree = new WeakMap<Tree, TreeEdits>();
+
+function findTreeEdits(tree: Tree, sources: SourceFiles): TreeEdits {
+  const stamp = [...sources.unsavedTexts]
+    .filter(([file]) => tree.roles.has(file) && tree.roles.get(file) !== 'resource')
+    .join('\0');
+  const known = editsByTree.get(tree);
+  if (known?.stamp === stamp) return known;
+  const found: TreeEdits = { stamp, edits: listEdits(tree, sources), completable: new WeakMap() };
+  editsByTree.set(tree, found);
+  return found;
+}
 
 export class Placement {
   readonly #tree: Tree;
@@ -53,7 +72,7 @@ export class Placement {
   readonly #nameOf: (file: string) => string;
   readonly #locators = new Map<ParsedDocument, Locator>();
   /** Only a tree with a problem needs its edits. */
-  #edits: readonly ScopedEdit[] | undefined;
+  #edits: TreeEdits | undefined;
 
   /** @param nameOf Returns the name in the report for a real path. */
   constructor(
@@ -73,7 +92,9 @@ export class Placement {
     // Each custom resource without a schema has a warning at its kind, which no patch sets.
     if (path[0] === 'kind') return traceField(field, origin, []);
     // The objects of a chart are in no file of the tree.
-    const edits = this.#tree.roles.has(origin.file) ? this.#editsFor(origin.file) : this.#allEdits;
+    const edits = this.#tree.roles.has(origin.file)
+      ? this.#editsFor(origin.file)
+      : this.#treeEdits.edits;
     return traceField(field, origin, edits);
   }
 
@@ -150,9 +171,9 @@ export class Placement {
 
   /** Whether a patch, a replacement or a plugin may add a field to an object, as its file has it. */
   mayComplete(object: JsonObject, file: string): boolean {
-    const answers = completableByTree.get(this.#tree) ?? new WeakMap<JsonObject, boolean>();
-    const answer = answers.get(object) ?? this.#isTarget(object, file);
-    completableByTree.set(this.#tree, answers.set(object, answer));
+    const { completable } = this.#treeEdits;
+    const answer = completable.get(object) ?? this.#isTarget(object, file);
+    completable.set(object, answer);
     return answer;
   }
 
@@ -201,12 +222,15 @@ export class Placement {
   }
 
   #editsFor(file: string): Edit[] {
-    const own = this.#allEdits.filter(({ scope }) => scope.has(file));
+    const own = this.#treeEdits.edits.filter(({ scope }) => scope.has(file));
     return [...own, ...(this.#deliveryEdits?.edits ?? [])];
   }
 
-  get #allEdits(): readonly ScopedEdit[] {
-    return (this.#edits ??= listEdits(withPatchesOf(this.#delivery, this.#tree), this.#sources));
+  get #treeEdits(): TreeEdits {
+    return (this.#edits ??= findTreeEdits(
+      withPatchesOf(this.#delivery, this.#tree),
+      this.#sources,
+    ));
   }
 
   #listVariables(): string[] {
@@ -225,7 +249,8 @@ export class Placement {
 
 /** Adds the patches of a delivery to the top layer, in the form of PatchTransformers. */
 export function withPatchesOf(delivery: TreeDelivery | undefined, tree: Tree): Tree {
-  const patches = delivery?.listPatches() ?? [];
+  if (delivery === undefined) return tree;
+  const patches = delivery.listPatches();
   const layers = tree.layers.map((layer) =>
     layer.kustomization === tree.top
       ? { ...layer, plugins: [...layer.plugins, ...patches] }

@@ -67,13 +67,13 @@ export function selectTrees(
     if (index === undefined) continue;
     const files = new Set(selectedFiles.map(realPathOf));
     const all = index.listTrees();
-    const listed = new Set(all.flatMap((tree) => [...tree.roles.keys()]));
+    const { treesByFile } = index;
+    const listing = new Set([...files].flatMap((file) => treesByFile.get(file) ?? []));
+    const unlisted = [...files].filter((file) => !treesByFile.has(file));
     // After a file is renamed, a hook gets only the new name, which nothing lists.
-    const nearUnlisted = new Set(
-      [...files].filter((file) => !listed.has(file)).map((file) => index.findDirectoryAround(file)),
-    );
+    const nearUnlisted = new Set(unlisted.map((file) => index.findDirectoryAround(file)));
     const isReached = (tree: Tree): boolean =>
-      [...tree.roles.keys()].some((file) => files.has(file)) ||
+      listing.has(tree) ||
       listBrokenDirectories(tree).some((directory) => nearUnlisted.has(directory));
     const reached = all.filter(isReached);
     for (const tree of reached) {
@@ -85,14 +85,16 @@ export function selectTrees(
       trees.push({ tree, index, deliveryEdits, mayBeCompleted });
     }
     if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
+    if (unlisted.length === 0) continue;
     const commented = index.listCommentedFiles();
-    for (const file of files)
-      if (!listed.has(file) && (commented.has(file) || isPlainlyPatch(file, index, all)))
-        unlistedPatches.add(file);
-    const directories = new Set([...listed].filter(isKustomizationFile).map((it) => dirname(it)));
-    for (const file of files)
-      if (!listed.has(file) && directories.has(dirname(file))) unlistedFiles.add(file);
-    if (gitOps.mayAddFields) for (const file of listLeftovers(files, listed)) leftovers.add(file);
+    const listed = [...treesByFile.keys()];
+    const directories = new Set(listed.filter(isKustomizationFile).map((it) => dirname(it)));
+    for (const file of unlisted) {
+      if (commented.has(file) || isPlainlyPatch(file, index, all)) unlistedPatches.add(file);
+      if (directories.has(dirname(file))) unlistedFiles.add(file);
+    }
+    if (gitOps.mayAddFields)
+      for (const file of listLeftovers(unlisted, listed)) leftovers.add(file);
   }
   return { trees, unlistedPatches, unlistedFiles, leftovers, partlyCheckedRoots };
 }
@@ -116,11 +118,10 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
  * Returns the unlisted files with Flux objects that lie among listed ones. In a repository whose
  * patches supply fields such as `interval`, those are not meant to be complete.
  */
-function listLeftovers(files: ReadonlySet<string>, listed: ReadonlySet<string>): string[] {
-  const directories = new Set([...listed].map((file) => dirname(file)));
-  return [...files].filter(
+function listLeftovers(unlisted: readonly string[], listed: readonly string[]): string[] {
+  const directories = new Set(listed.map((file) => dirname(file)));
+  return unlisted.filter(
     (file) =>
-      !listed.has(file) &&
       directories.has(dirname(file)) &&
       /^apiVersion:.*\.toolkit\.fluxcd\.io\//m.test(readText(file)),
   );

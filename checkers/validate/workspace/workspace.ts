@@ -51,6 +51,8 @@ export class Workspace {
   readonly #downloads: BackgroundDownloads;
   readonly #texts = new Map<string, string>();
   readonly #unsavedTexts = new Map<string, string>();
+  /** The files whose text has been compared with the disk since the last `refresh`. */
+  readonly #comparedFiles = new Set<string>();
   readonly #caches = new Map<string, DocumentCache>();
   readonly #startDirectory = process.cwd();
   #editorFolders: readonly string[] = [];
@@ -82,11 +84,14 @@ export class Workspace {
     this.#folders = new Map();
     this.#foldersByFile = new Map();
     this.#searchFilter = new SearchFilter();
+    this.#comparedFiles.clear();
   }
 
   /** Records the editor's text, and compares it with the disk. */
   update({ file, text }: OpenFile): { readonly affectsOthers: boolean } {
     const previous = this.#texts.get(file);
+    if (text === previous && this.#comparedFiles.has(file)) return { affectsOthers: false };
+    this.#comparedFiles.add(file);
     this.#texts.set(file, text);
     if (previous === undefined) this.#caches.set(file, new DocumentCache());
     const isCurrent = isOnDisk(file, text);
