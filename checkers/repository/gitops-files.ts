@@ -41,7 +41,8 @@ function mayHaveGitOpsObject(file: string): boolean {
   }
 }
 
-const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
+/** Matches a variable of Flux, or an expression in the template of an ApplicationSet. */
+export const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
 /** Captures the value of each `path`. That of a JSON patch does no harm, because no file has it. */
 const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])+)/g;
 

@@ -5,7 +5,14 @@ import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
 import type { FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
-import { fileInput, skippedInput, stdinInput, stdinName, type Input } from './input.js';
+import {
+  fileInput,
+  skippedInput,
+  stdinInput,
+  stdinName,
+  unrenderedDeliveryReason,
+  type Input,
+} from './input.js';
 import { findDeliveryEdits, toFileOptions } from './kustomize/delivery-edits.js';
 import {
   selectRequestedTree,
@@ -232,9 +239,13 @@ function inputOf(
     return skippedInput(file, role === 'chart-template' ? role : 'other');
   }
   if (role === 'other') return skippedInput(file, role);
-  if (role === 'patch') return fileInput(file, { completeness: 'patch' }, unsavedText);
+  const incompleteInput = (completeness: 'patch' | 'partial', incompleteReason: string): Input => ({
+    ...fileInput(file, { completeness }, unsavedText),
+    incompleteReason,
+  });
+  if (role === 'patch') return incompleteInput('patch', 'this file is a patch for kubeadm');
   if (unlistedPatches.has(key))
-    return asUnlistedPatch(fileInput(file, { completeness: 'patch' }, unsavedText));
+    return asUnlistedPatch(incompleteInput('patch', 'no kustomization uses this patch'));
   if (isWithoutPrograms && !leftovers.has(key)) {
     const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
     if (edits !== undefined) return fileInput(file, toFileOptions(edits, key), unsavedText);
@@ -242,7 +253,9 @@ function inputOf(
   const mayBeCompleted =
     (leftovers.has(key) || repositories.some(({ gitOps }) => gitOps.mayComplete(key))) &&
     !deployed.some((it) => it.hasRendered(key));
-  return fileInput(file, mayBeCompleted ? { completeness: 'partial' } : {}, unsavedText);
+  if (!mayBeCompleted) return fileInput(file, {}, unsavedText);
+  const reason = leftovers.has(key) ? 'no kustomization lists this file' : unrenderedDeliveryReason;
+  return incompleteInput('partial', reason);
 }
 
 /** No root applies the patch, so a mistake in it fails nothing yet. */

@@ -39,11 +39,17 @@ export interface Input {
   readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
   /** Whether the check of an `incomplete` file has found that nothing can complete its objects. */
   readonly hasOnlyCompleteObjects?: () => boolean;
+  /** Why it is `incomplete`. The text follows "because". */
+  readonly incompleteReason?: string;
+  /** Whether the check has left out the error of a value that a build may replace. */
+  readonly hasOverriddenErrors?: () => boolean;
   /** Finds the positions of the last check's mistakes, if that needs further renderings. */
   readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
   /** Checks a built object as its own file has it. */
   readonly checkOrigin?: Input['check'];
 }
+
+export const unrenderedDeliveryReason = 'a delivery that is not rendered may patch this file';
 
 type Content = Uint8Array | 'too-large';
 
@@ -63,6 +69,12 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
     hasOnlyCompleteObjects &&= isWhole;
     return isWhole;
   };
+  let hasOverriddenErrors = false;
+  const isOverridden: FileOptions['isOverridden'] = (problem, object) => {
+    const isLeftOut = own.isOverridden?.(problem, object) === true;
+    hasOverriddenErrors ||= isLeftOut && isError(problem) && problem.code !== 'missing-field';
+    return isLeftOut;
+  };
   return {
     name,
     role: (own.completeness ?? 'complete') === 'complete' ? 'complete' : 'incomplete',
@@ -71,9 +83,10 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
         unsavedText === undefined
           ? (piped ?? readFile(name, (once) => (piped = once)))
           : toContent(unsavedText);
-      return checkContent(name, content, catalog, { ...options, ...own, isComplete });
+      return checkContent(name, content, catalog, { ...options, ...own, isComplete, isOverridden });
     },
     hasOnlyCompleteObjects: () => hasOnlyCompleteObjects,
+    hasOverriddenErrors: () => hasOverriddenErrors,
   };
 }
 

@@ -3,8 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
-import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
-import type { KindName } from '../../client/diagnostics/kind-catalog.js';
+import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { inParallel } from '../../runtime/in-parallel.js';

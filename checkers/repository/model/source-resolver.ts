@@ -33,6 +33,8 @@ export interface GitSource {
   readonly isOtherBranch: boolean;
 }
 
+type SourceIdentity = Pick<GitSource, 'url' | 'isBootstrap' | 'isMapped'>;
+
 export interface Location {
   /** The real path. */
   readonly path: string;
@@ -90,7 +92,7 @@ type Confidence =
   | 'none';
 
 /** Whether a path names more than the root, which every repository has. */
-const hasNamedSegment = (path: string): boolean => /[^./]/.test(path);
+export const hasNamedSegment = (path: string): boolean => /[^./]/.test(path);
 
 /** Outside git, the working directory is the root if it has the project. */
 export function findSourceRoot(project: string): string {
@@ -219,7 +221,12 @@ export class SourceResolver {
     throw confidence === 'possible' ? remoteError : new NotRendered(message);
   }
 
-  #confidenceIn({ url, isBootstrap, isMapped }: GitSource, relativePath: string): Confidence {
+  /** Whether `locate` would look for a path of the source in this repository. */
+  mayBeLocal(source: SourceIdentity, relativePath: string): boolean {
+    return this.#confidenceIn(source, relativePath) !== 'none';
+  }
+
+  #confidenceIn({ url, isBootstrap, isMapped }: SourceIdentity, relativePath: string): Confidence {
     if (isMapped === true) return 'certain';
     const repository = ownerAndName(hideUrlSecrets(url));
     if (this.#remotes.includes(repository)) return 'certain';

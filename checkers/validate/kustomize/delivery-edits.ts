@@ -4,8 +4,10 @@ import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
+import { variable } from '../../repository/gitops-files.js';
 import { findBase } from '../../repository/kustomize/kustomization.js';
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
+import { hasNamedSegment, SourceResolver } from '../../repository/model/source-resolver.js';
 import { isInside } from '../../repository/root.js';
 import {
   listDescendants,
@@ -16,7 +18,7 @@ import {
 import type { Survey } from '../host.js';
 import { realPathOf } from '../survey.js';
 import { hasOpaquePlugin, listEdits, listPatchEdits, setsSelectors, type Edit } from './edits.js';
-import { mayBeSelected, toCandidate, type Candidate } from './target.js';
+import { mayBeSelected, toCandidate, withVariablesAsWildcards, type Candidate } from './target.js';
 import { mayOverride } from './trace-field.js';
 
 export interface DeliveryEdits {
@@ -27,7 +29,7 @@ export interface DeliveryEdits {
 }
 
 /** The results are kept, because each keystroke asks for them. */
-const editsBySurvey = new WeakMap<Survey['gitOps'], Map<string, DeliveryEdits>>();
+const editsBySurvey = new WeakMap<Survey['gitOps'], Map<string, DeliveryEdits | undefined>>();
 
 /**
  * Returns undefined if no delivery names the path or a directory above it.
@@ -39,11 +41,10 @@ export function findDeliveryEdits(
   sources: SourceFiles,
 ): DeliveryEdits | undefined {
   const { gitOps } = survey;
-  if (gitOps.listFilesNaming(path).length === 0) return undefined;
-  const editsByPath = editsBySurvey.get(gitOps) ?? new Map<string, DeliveryEdits>();
-  const edits = editsByPath.get(path) ?? new EditFinder(survey, sources).find(path);
-  editsBySurvey.set(gitOps, editsByPath.set(path, edits));
-  return edits;
+  const editsByPath = editsBySurvey.get(gitOps) ?? new Map<string, DeliveryEdits | undefined>();
+  editsBySurvey.set(gitOps, editsByPath);
+  if (!editsByPath.has(path)) editsByPath.set(path, new EditFinder(survey, sources).find(path));
+  return editsByPath.get(path);
 }
 
 /** Returns how to check a delivered file that no kustomization lists. */
@@ -66,17 +67,20 @@ export function toFileOptions(
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
+  #resolver: SourceResolver | undefined;
 
   constructor(survey: Survey, sources: SourceFiles) {
     this.#survey = survey;
     this.#sources = sources;
   }
 
-  find(path: string): DeliveryEdits {
-    const objects = [...this.#survey.gitOps.deliveries].flatMap((it) =>
-      this.#sources.objectsOf(it),
-    );
-    const owners = objects.filter((object) => this.#mayDeliver(object, path));
+  find(path: string): DeliveryEdits | undefined {
+    const { gitOps } = this.#survey;
+    if (gitOps.listFilesNaming(path).length === 0) return undefined;
+    const objects = [...gitOps.deliveries].flatMap((it) => this.#sources.objectsOf(it));
+    const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
+    const owners = objects.filter((object) => this.#mayDeliver(object, path, namingFiles));
+    if (owners.length + namingFiles.length === 0) return undefined;
     const components = owners.flatMap((owner) => this.#readComponents(owner));
     const patches = this.#listPatchesOfDeliveries(objects);
     const isSet = (name: string, holders: readonly SourceField[]): boolean =>
@@ -95,15 +99,45 @@ class EditFinder {
     };
   }
 
-  /** An object without a path is a patch, or gets its path from one. */
-  #mayDeliver(object: SourceField, path: string): boolean {
-    const { gitOps, repository } = this.#survey;
-    const matches = (name: string): boolean =>
-      name.includes('{')
-        ? gitOps.listFilesNaming(path).includes(object.file)
-        : isInside(join(repository.root, name), path);
+  #mayDeliver(object: SourceField, path: string, namingFiles: readonly string[]): boolean {
+    if (!isDeliveryKind(object)) return false;
     const names = listPaths(object);
-    return isDeliveryKind(object) && (names.length === 0 || names.some(matches));
+    // An object without a path delivers the root, is a patch, or gets any path from one.
+    if (names.length === 0) return this.#mayHaveLocalSource(object, '*');
+    return names.some((name) => {
+      if (name.includes('{')) return namingFiles.includes(object.file);
+      // Every repository has a root, so only the source tells whose root is meant.
+      if (!hasNamedSegment(name)) return this.#mayHaveLocalSource(object, name);
+      return isInside(join(this.#survey.repository.root, name), path);
+    });
+  }
+
+  /** An object without a source is a patch, or gets its source from one. */
+  #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
+    const { root } = this.#survey.repository;
+    const resolver = (this.#resolver ??= new SourceResolver(root, { workTree: root }));
+    const mayBeLocalUrl = (url: string): boolean =>
+      variable.test(url) || resolver.mayBeLocal({ url }, relativePath);
+    const mayBeLocalReference = ({ value }: SourceField): boolean => {
+      const [kind, name] = [getString(value, 'kind'), getString(value, 'name')];
+      if (kind === 'OCIRepository' || kind === 'Bucket') return false;
+      if (kind !== 'GitRepository' || name === 'flux-system' || variable.test(name)) return true;
+      return this.#listGitUrls(name).some(mayBeLocalUrl);
+    };
+    const answers = [
+      ...findSettings(object, 'sourceRef').map(mayBeLocalReference),
+      ...findSettings(object, 'repoURL').map(({ value }) => mayBeLocalUrl(stringOrEmpty(value))),
+    ];
+    return answers.length === 0 || answers.includes(true);
+  }
+
+  #listGitUrls(name: string): string[] {
+    const { sources, deliveries } = this.#survey.gitOps;
+    return [...sources, ...deliveries]
+      .flatMap((file) => this.#sources.objectsOf(file))
+      .filter(({ value }) => getString(value, 'kind') === 'GitRepository')
+      .filter(({ value }) => getString(value, 'metadata', 'name') === name)
+      .map(({ value }) => getString(value, 'spec', 'url'));
   }
 
   /** A parent or an overlay can give a delivery further settings. Their targets are not followed. */
@@ -121,7 +155,7 @@ class EditFinder {
 
   #readPatches(holder: SourceField): Edit[] {
     const entries = listSettings(holder).filter(({ value }) => getString(value, 'patch') !== '');
-    return listPatchEdits(entries, { references: [] }, this.#sources);
+    return listPatchEdits(entries, { references: [] }, this.#sources, withVariablesAsWildcards);
   }
 
   #readComponents(owner: SourceField): (Tree | 'unknown')[] {

@@ -85,14 +85,17 @@ export const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
 /** The paths that the entries of a patch or a replacement may name. */
 type Paths = Pick<Layer, 'references'>;
 
+type TargetReader = (written: Json | undefined) => Json | undefined;
+
 /** @param entries Items of `patches` or the like, or configurations of plugins. */
 export const listPatchEdits = (
   entries: readonly SourceField[],
   layer: Paths,
   sources: SourceFiles,
+  readTarget: TargetReader = (written) => written,
 ): Edit[] =>
   entries.flatMap((entry) =>
-    readPatches(entry, layer, sources).flatMap((patch) => toPatchEdits(patch, entry)),
+    readPatches(entry, layer, sources).flatMap((patch) => toPatchEdits(patch, entry, readTarget)),
   );
 
 /** Returns the documents of the file that a field names, or of the text that it holds. */
@@ -146,15 +149,17 @@ export const readReplacements = (
     );
   });
 
-function toPatchEdits(patch: SourceField, entry: SourceField): Edit[] {
-  const target = selectFields(entry, 'target')[0]?.value;
+function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: TargetReader): Edit[] {
+  const target = readTarget(selectFields(entry, 'target')[0]?.value);
   if (Array.isArray(patch.value))
     return membersOf(patch).flatMap((operation) => toOperationEdit(operation, target));
-  const selector = target ?? {
-    kind: getString(patch.value, 'kind'),
-    name: getString(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
-    namespace: getString(patch.value, 'metadata', 'namespace'),
-  };
+  const selector =
+    target ??
+    readTarget({
+      kind: getString(patch.value, 'kind'),
+      name: getString(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
+      namespace: getString(patch.value, 'metadata', 'namespace'),
+    });
   // These fields of a patch only choose its object.
   const isIdentity = ([first, second]: FieldPath): boolean =>
     first === 'metadata'

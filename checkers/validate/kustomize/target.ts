@@ -14,6 +14,7 @@ import {
 import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { goPattern } from '../../../apiserver/schema/regex/re2.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { variable } from '../../repository/gitops-files.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import { selectFields, selectString, type SourceField } from '../../repository/source-files.js';
@@ -91,6 +92,21 @@ export function mayBeSelected(
   const isKnown = (key: string): boolean => key === 'namespace' || (key === 'name' && isOtherName);
   const wildcards = changedKeys.filter((key) => !isKnown(key)).map((key) => [key, ''] as const);
   return isSelected(candidate, { ...target, ...Object.fromEntries(wildcards) });
+}
+
+/** Returns a target that chooses the objects for any values of its variables. */
+export function withVariablesAsWildcards(target: Json | undefined): Json | undefined {
+  if (!isJsonObject(target)) return target;
+  const entries = Object.entries(target).map(([key, value]) => {
+    // The name of a patch without a target has been escaped.
+    const [prefix = '', ...rest] = getString(target, key)
+      .replaceAll(/\\(?=[${}])/g, '')
+      .split(variable);
+    const suffix = rest.at(-1);
+    if (suffix === undefined) return [key, value] as const;
+    return [key, key.endsWith('Selector') ? '' : `${prefix}.*${suffix}`] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
 /** The fields of a kustomization that change what a field of a target is compared with. */

@@ -3,8 +3,7 @@
 import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   checkDocument,
   checkText,
@@ -12,8 +11,7 @@ import {
 } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
-import type { Problem } from '../../../client/diagnostics/problem.js';
-import { memberAt } from '../../../client/diagnostics/problem.js';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { append } from '../../append.js';
@@ -22,9 +20,16 @@ import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
 import type { Layer, Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
 import { selectString } from '../../repository/source-files.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import { checkEnvFile, findStaleReferences, listEnvFiles } from '../effects/generators.js';
 import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
-import { fileInput, resultOf, skippedInput, type Input } from '../input.js';
+import {
+  fileInput,
+  resultOf,
+  skippedInput,
+  unrenderedDeliveryReason,
+  type Input,
+} from '../input.js';
 import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
 import { placeFinding, Placement } from './placement.js';
@@ -183,6 +188,7 @@ export class TreeInputs {
     return {
       name,
       role: mayBeCompleted ? 'incomplete' : 'complete',
+      ...(mayBeCompleted && { incompleteReason: unrenderedDeliveryReason }),
       root: checked.name,
       objectId: isExternal
         ? document.text
@@ -242,10 +248,9 @@ export class TreeInputs {
         completeness === 'partial' &&
         among.some((it) => awaitsBuild(it) && !it.placement.mayComplete(object, file));
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
-      this.#add(
-        fileInput(name, { completeness, isComplete, isListed: true, isOverridden }, unsavedText),
-        trees,
-      );
+      const options = { completeness, isComplete, isListed: true, isOverridden };
+      const incompleteReason = explainIncomplete(among[0] ?? first.checked);
+      this.#add({ ...fileInput(name, options, unsavedText), incompleteReason }, trees);
     };
     const asResource = treesWith('resource');
     const asComplete = asResource.filter(hasCompleteFiles);
@@ -279,6 +284,12 @@ const hasCompleteFiles = ({
   (deliveryEdits?.edits.length ?? 0) === 0 &&
   outcome.type !== 'undelivered' &&
   addsNoFields(tree);
+
+function explainIncomplete({ outcome: { type }, tree }: CheckedTree): string {
+  if (type === 'unused-component') return 'no kustomization includes this component';
+  if (type === 'listed') return unrenderedDeliveryReason;
+  return `${portableNameOf(tree.top.file)} ${type === 'built' ? 'was built only in part' : 'was not built'}`;
+}
 
 const isPostponed = ({ outcome: { type }, deliveryEdits }: CheckedTree): boolean =>
   type === 'postponed' ||

@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { isInside } from '../../repository/root.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { FileRole } from '../file-roles.js';
+import type { Input } from '../input.js';
 import type { ValidateReport } from '../types.js';
 
 interface CheckedFile {
@@ -55,19 +56,28 @@ function findOmission({
     ({ gitOps }) => gitOps.deliveries.has(file) || gitOps.releases.has(file),
   );
   if (isDelivery && isWithoutPrograms) return 'the delivery is not rendered';
-  const mayLackFields = inputs.all.some(
-    (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
+  const hidesErrors = inputs.all.some(
+    (it) => it.name === file && it.hasOverriddenErrors?.() === true,
   );
-  if (mayLackFields) return 'missing fields are not reported';
+  if (findIncomplete(file, inputs) !== undefined)
+    return `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`;
+  if (hidesErrors && inputs.listPostponedRoles(file).length > 0)
+    return 'errors in overridden values are not reported';
   if (isUnsaved && report.counts.unknownValues > 0)
     return 'values with ${NAME} or ENC[...] are not checked';
   return undefined;
 }
+
+const findIncomplete = (file: string, { all }: Inputs): Input | undefined =>
+  all.find(
+    (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
+  );
 
 function explain({ file, inputs, isUnsaved, isTrusted }: CheckedFile): string {
   if (!isTrusted) return ', because the workspace is not trusted';
   if (isUnsaved) return ' while this file is unsaved';
   if (inputs.listPostponedRoles(file).length > 0) return ' while a file of its root is unsaved';
   if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
-  return ' in a patch, a component or a root that was not built';
+  const reason = findIncomplete(file, inputs)?.incompleteReason;
+  return reason === undefined ? '' : `, because ${reason}`;
 }

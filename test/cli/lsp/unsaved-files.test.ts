@@ -13,6 +13,7 @@ putProgramsOnPath();
 const file = 'base/web.yaml';
 const base = { 'base/kustomization.yaml': 'resources: [web.yaml]' };
 const withoutImage = deployment.replace(/ *image: .*\n/, '');
+const ociSource = { kind: 'OCIRepository', name: 'a' };
 const toKustomizations = (patch) => [{ target: { kind: 'Kustomization' }, patch: dump(patch) }];
 
 /** Each function returns the files that apply the patches to `file`. */
@@ -98,6 +99,85 @@ it.each([
 ])('a missing field under Flux with %s is judged for its own delivery', async (_, text, shown) => {
   const editor = await type(withoutImage, { ...base, 'cluster/a.yaml': text });
   expect(await editor.summary()).toEqual(shown);
+});
+
+describe('a delivery of the path ./', () => {
+  const patches = [imagePatch('web')];
+  const ofFlux = (spec: object): string => fluxKustomization('', { patches, ...spec });
+  const ofGit = (url: string): string =>
+    `${ofFlux({ sourceRef: { kind: 'GitRepository', name: 'a' } })}---\n${dump({ apiVersion: 'source.toolkit.fluxcd.io/v1', kind: 'GitRepository', metadata: { name: 'a' }, spec: { url } })}`;
+  const ofArgo = (repoURL: string): string =>
+    dump({
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'Application',
+      spec: { source: { repoURL, path: '.', kustomize: { patches } } },
+    });
+  const [ownUrl, otherUrl] = ['https://git.test/acme/own', 'https://git.test/acme/other'];
+  const typeUnder = (text: string): Promise<Editor> =>
+    type(withoutImage, {
+      'cluster/a.yaml': text,
+      '.git/config': `[remote "origin"]\nurl = ${ownUrl}\n`,
+    });
+
+  it.each([
+    ['an OCIRepository', ofFlux({ sourceRef: ociSource })],
+    ['an OCIRepository with components', ofFlux({ sourceRef: ociSource, components: ['a'] })],
+    [
+      'an OCIRepository by default',
+      `${ofFlux({ sourceRef: ociSource, path: undefined })}---\n${fluxKustomization('base')}`,
+    ],
+    ['another GitRepository', ofGit(otherUrl)],
+    ['another repoURL', ofArgo(otherUrl)],
+  ])('in %s hides no error', async (_, text) => {
+    const editor = await typeUnder(text);
+    expect(await editor.summary()).toEqual([`${file}:14 missing-field`]);
+    expect(await editor.notes(file)).toEqual([]);
+  });
+
+  it.each([
+    ['the source of flux bootstrap', ofFlux({})],
+    ['this GitRepository', ofGit(ownUrl)],
+    ['this repoURL', ofArgo(ownUrl)],
+    ['a repoURL with a variable', ofArgo('{{url}}')],
+  ])('in %s may supply a field', async (_, text) => {
+    const editor = await typeUnder(text);
+    expect(await editor.diagnostics(file)).toEqual([]);
+  });
+});
+
+it.each([
+  ['Flux', imagePatch('${APP}'), []],
+  ['Flux without a kustomization', imagePatch('w${REST}'), []],
+  ['Argo CD', imagePatch('{{ .name }}'), []],
+  ['Flux', { ...imagePatch('web'), target: { labelSelector: 'app=${APP}' } }, []],
+  ['Flux', { patch: deployment.replace('web', '${APP}') }, []],
+  ['Flux', imagePatch('${APP}-db'), [`${file}:14 missing-field`]],
+])('under %s, a target with a variable counts if it can match (%#)', async (name, patch, shown) => {
+  const editor = await type(withoutImage, layouts[name]([patch]));
+  expect(await editor.summary()).toEqual(shown);
+});
+
+it.each([
+  ['missing fields and errors', layouts['Flux without a kustomization']([{ patch: deployment }])],
+  [
+    'errors',
+    { 'base/kustomization.yaml': 'resources: [web.yaml]\nreplicas: [{name: web, count: 1}]' },
+  ],
+])('an invalid value that a build replaces gets a note about %s', async (subject, files) => {
+  const editor = await type(deployment.replace('replicas: 2', 'replicas: -2'), files);
+  expect(await editor.summary()).toEqual([]);
+  expect(await editor.notes(file)).toEqual([
+    `${subject} in overridden values are not reported while this file is unsaved`,
+  ]);
+});
+
+it('the target of an unsaved patch counts at the next keystroke in its base', async () => {
+  const editor = await type(withoutImage, overlay);
+  editor.open('prod/patch.yaml', `\n${overlay['prod/patch.yaml']}`);
+  expect(await editor.summary()).toEqual([]);
+  editor.replace('prod/patch.yaml', 'name: web', 'name: other');
+  editor.splice(file, Infinity, Infinity, '---\n');
+  expect(await editor.summary()).toEqual([`${file}:14 missing-field`]);
 });
 
 it.each(['an overlay', 'Flux'])(
@@ -203,8 +283,34 @@ describe('a skipped check', () => {
     ['web/other-values.yaml', /eachValues/, { 'web/other-values.yaml': 'port: 81' }, {}],
     [
       file,
-      /root that was not built$/,
+      /, because prod\/kustomization.yaml was not built$/,
       { 'prod/kustomization.yaml': 'resources: [../base, absent]\npatches: [{path: patch.yaml}]' },
+      {},
+    ],
+    [
+      'prod/patches/a.yaml',
+      /because no kustomization uses this patch$/,
+      { 'prod/patches/a.yaml': withoutImage },
+      {},
+    ],
+    [
+      'extra/a.yaml',
+      /because no kustomization includes this component$/,
+      {
+        'extra/a.yaml': withoutImage,
+        'extra/kustomization.yaml': { kind: 'Component', resources: ['a.yaml'] },
+      },
+      {},
+    ],
+    [
+      'shop/web.yaml',
+      /because a delivery that is not rendered may patch this file$/,
+      {
+        'cluster/a.yaml': fluxKustomization('shop', {
+          sourceRef: ociSource,
+          patches: [imagePatch('web')],
+        }),
+      },
       {},
     ],
     [file, /incomplete: cannot read the CRDs/, { '.frontdesk.yaml': 'validate: {crds: [a]}' }, {}],
