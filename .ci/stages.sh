@@ -4,17 +4,18 @@
 
 # The gate takes at most 30 minutes on two cores. It uses fixed seeds, so that only a change can
 # make it fail. test/tiers.mjs says which test files it has.
-gate_stages=(lint tests gate-tests browser-sample release-sample examples-sample)
+gate_stages=(lint tests gate-tests first-start browser-sample release-sample examples-sample)
 
 # The full tier has everything that the gate has: `all-tests` includes `tests` and `gate-tests`, and
 # each sample is replaced by the whole.
 full_stages=(
-  lint all-tests browser editors node-versions release installed examples mutants stress soak chaos
+  lint all-tests first-start browser editors node-versions release installed examples
+  mutants stress soak chaos
 )
 
 # These stages leave time for `lint`, which runs beside them. The others wait for it, because they
 # would time out or because they rebuild the bundle.
-stages_beside_lint=(tests gate-tests all-tests)
+stages_beside_lint=(tests gate-tests all-tests first-start)
 
 # Rendering without a GPU takes a whole core, so these tests time out if others run beside them.
 browser_tests=test/browser/
@@ -65,6 +66,16 @@ stage_all-tests() {
   echo "PROPERTY_SEED=$PROPERTY_SEED"
   npm run --silent test:all -- --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
   with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm.long. test/checkers/try/downloads/
+}
+
+# The README's first command installs fewer packages than the tests have, so it gets its own copy
+# of the files.
+stage_first-start() {
+  mkdir "$scratch/first-start"
+  git ls-files -z --cached --others --exclude-standard |
+    tar -c --null --files-from=- --ignore-failed-read | tar -x -C "$scratch/first-start"
+  cd "$scratch/first-start"
+  npm start --silent -- --help >/dev/null
 }
 
 stage_browser() {

@@ -5,7 +5,7 @@ import { nodeOptions, writeBundle } from './esbuild.mjs';
 import { entryPoints } from './project.mjs';
 
 /** The modules that the bundled CommonJS packages require(). */
-const requiredModules = ['os', 'tty', 'util'];
+const requiredModules = ['tty', 'util'];
 
 const requireBanner = [
   ...requiredModules.map((name) => `import ${name}OfBundle from 'node:${name}';`),
@@ -17,7 +17,10 @@ const clientOptions = {
   ...nodeOptions,
   entryPoints: [entryPoints.client],
   external: [],
-  alias: { 'node:module': './scripts/client-require.mjs' },
+  alias: {
+    'node:module': './scripts/client-require.mjs',
+    'supports-color': './scripts/client-supports-color.mjs',
+  },
   define: { 'import.meta.url': '""' },
 };
 

@@ -34,6 +34,7 @@ it('each flag that a page mentions exists', () => {
     'grace-period',
     'help',
     'leader-elect',
+    'listTests',
     'master',
     'max-old-space-size',
     'no-headers',
