@@ -220,20 +220,26 @@ export class ChartRenderer {
   }
 
   async #listValuesFiles(chart: string): Promise<{ files: string[]; isRequested: boolean }> {
-    const { run, selected, results, survey } = this.#deps;
-    const match = async (pattern: string, isConfined: boolean): Promise<string[]> =>
-      (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern)))
-        .filter(isFile)
-        .map(realPathOf)
-        .filter((file) => !isConfined || isInWorkTree(survey.repository.root, file));
+    const { run, selected, results, survey, checks } = this.#deps;
+    const match = async (pattern: string): Promise<string[]> =>
+      (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(isFile);
+    const isInRepository = (file: string): boolean =>
+      isInWorkTree(survey.repository.root, realPathOf(file));
+    // A pull request can change the settings, but not a flag.
+    const isFromFlag = run.bounds?.eachValues === undefined;
     const requested: string[] = [];
     for (const pattern of run.settings.eachValues) {
-      // A pull request can change the settings, but not a flag.
-      const files = await match(pattern, run.bounds?.eachValues !== undefined);
-      if (files.length > 0) results.usedPatterns.add(pattern);
-      requested.push(...files);
+      for (const file of await match(pattern)) {
+        results.usedPatterns.add(pattern);
+        if (isFromFlag || isInRepository(file)) requested.push(file);
+        else if (this.isSelected(chart)) {
+          const reason = `one of the values files ${pattern} leads out of the repository`;
+          checks.addNotRendered(chart, new NotRendered(reason), { isRequested: true });
+        }
+      }
     }
-    const files = [...new Set([...(await match(ciValues, true)), ...requested])];
+    const ciFiles = (await match(ciValues)).filter(isInRepository);
+    const files = [...new Set([...ciFiles, ...requested].map(realPathOf))];
     return { files, isRequested: requested.length > 0 || selected.isNamed(chart) };
   }
 

@@ -231,7 +231,10 @@ describe('an untrusted chart', () => {
     useFiles({ ...chart, '.frontdesk.yaml': `validate: {eachValues: ['${pattern}']}` });
     symlinkSync(join(outside, 'values'), 'linked.values');
     const { code, stdout, stderr } = await runCli(['validate', 'web']);
-    expect([code, stdout + stderr]).toEqual([0, expect.stringContaining('match no file')]);
+    expect([code, stdout + stderr]).toEqual([
+      0,
+      expect.stringMatching(/warning: .* leads out of the repository/),
+    ]);
     expect((await runCli(['validate', 'web', '--each-values', pattern])).code).toBe(1);
   });
 
