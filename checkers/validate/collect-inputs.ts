@@ -13,7 +13,11 @@ import {
   unrenderedDeliveryReason,
   type Input,
 } from './input.js';
-import { findDeliveryEdits, toFileOptions } from './kustomize/delivery-edits.js';
+import {
+  findDeliveryEdits,
+  listDeliveredNames,
+  toFileOptions,
+} from './kustomize/delivery-edits.js';
 import {
   selectRequestedTree,
   selectTrees,
@@ -248,7 +252,11 @@ function inputOf(
     return asUnlistedPatch(incompleteInput('patch', 'no kustomization uses this patch'));
   if (isWithoutPrograms && !leftovers.has(key)) {
     const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
-    if (edits !== undefined) return fileInput(file, toFileOptions(edits, key), unsavedText);
+    if (edits !== undefined)
+      return {
+        ...fileInput(file, toFileOptions(edits, key), unsavedText),
+        listBuiltNames: (written) => listDeliveredNames(written, edits),
+      };
   }
   const mayBeCompleted =
     (leftovers.has(key) || repositories.some(({ gitOps }) => gitOps.mayComplete(key))) &&

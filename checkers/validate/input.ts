@@ -17,6 +17,8 @@ export const stdinName = '<stdin>';
 /** The options that come from the run, and not from the role of an input. */
 export type RunOptions = Pick<FileOptions, 'skipsKind' | 'cache'>;
 
+export type ObjectName = NonNullable<Diagnostic['object']>;
+
 export interface Input {
   /** The file, as the report names it. */
   readonly name: string;
@@ -43,6 +45,8 @@ export interface Input {
   readonly incompleteReason?: string;
   /** Whether the check has left out the error of a value that a build may replace. */
   readonly hasOverriddenErrors?: () => boolean;
+  /** Returns an object's name in each root or delivery. For a postponed build, it is an estimate. */
+  readonly listBuiltNames?: (written: ObjectName) => ObjectName[];
   /** Finds the positions of the last check's mistakes, if that needs further renderings. */
   readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
   /** Checks a built object as its own file has it. */

@@ -228,12 +228,18 @@ function applyIgnore(
   context: IgnoreContext,
 ): { kept: Results; ignoredCount: number; unused: readonly IgnorePattern[] } {
   if (patterns.length === 0) return { kept: results, ignoredCount: 0, unused: [] };
-  const isIgnored = (diagnostic: Diagnostic): boolean =>
+  const isMatched = (diagnostic: Diagnostic): boolean =>
     patterns.some((pattern) => pattern.matches(diagnostic, context));
+  const isIgnored = (diagnostic: Diagnostic, { listBuiltNames }: Input): boolean => {
+    if (isMatched(diagnostic)) return true;
+    // A pattern names the built object, and must also apply while an editor cannot build it.
+    const names = (diagnostic.object && listBuiltNames?.(diagnostic.object)) ?? [];
+    return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
+  };
   const ignored = keepDiagnostics(results, isIgnored);
   const all = [...ignored.values()].flatMap(({ diagnostics }) => diagnostics);
   return {
-    kept: keepDiagnostics(results, (diagnostic) => !isIgnored(diagnostic)),
+    kept: keepDiagnostics(results, (diagnostic, input) => !isIgnored(diagnostic, input)),
     ignoredCount: listDiagnostics(ignored, inputs).length,
     unused: patterns.filter((pattern) => !all.some((it) => pattern.matches(it, context))),
   };

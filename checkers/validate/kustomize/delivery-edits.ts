@@ -16,6 +16,7 @@ import {
   type SourceFiles,
 } from '../../repository/source-files.js';
 import type { Survey } from '../host.js';
+import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';
 import { hasOpaquePlugin, listEdits, listPatchEdits, setsSelectors, type Edit } from './edits.js';
 import { mayBeSelected, toCandidate, withVariablesAsWildcards, type Candidate } from './target.js';
@@ -26,6 +27,8 @@ export interface DeliveryEdits {
   /** Whether something that cannot be followed, such as a remote component, may add any field. */
   readonly hasUnknownEdits: boolean;
   readonly setsNamespace: boolean;
+  /** The namespace that each delivery sets. It is empty for one that sets none. */
+  readonly namespaces: readonly string[];
 }
 
 /** The results are kept, because each keystroke asks for them. */
@@ -64,6 +67,12 @@ export function toFileOptions(
   };
 }
 
+/** Returns an object's name in each of its deliveries. */
+export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): ObjectName[] {
+  if (edits === undefined || edits.namespaces.length === 0) return [object];
+  return edits.namespaces.map((it) => ({ ...object, namespace: it || object.namespace }));
+}
+
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
@@ -95,7 +104,8 @@ class EditFinder {
         components.some((it) => it === 'unknown' || hasUnknownEffects(it)) ||
         isSet('components', patches) ||
         isSet('commonLabels', holders),
-      setsNamespace: isSet('targetNamespace', holders) || isSet('kustomize.namespace', holders),
+      setsNamespace: namespaceSettings.some((name) => isSet(name, holders)),
+      namespaces: owners.map(namespaceOf),
     };
   }
 
@@ -176,6 +186,11 @@ const listPaths = (object: SourceField): string[] =>
   ['spec.path', 'source.path', 'sources.path']
     .flatMap((name) => findSettings(object, name))
     .map(({ value }) => stringOrEmpty(value));
+
+const namespaceSettings = ['targetNamespace', 'kustomize.namespace'];
+
+const namespaceOf = (owner: SourceField): string =>
+  stringOrEmpty(namespaceSettings.flatMap((name) => findSettings(owner, name))[0]?.value);
 
 /** The settings below these keys apply only to a chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);

@@ -22,7 +22,8 @@ import {
   selectString,
   type SourceFiles,
 } from '../../repository/source-files.js';
-import type { DeliveryEdits } from './delivery-edits.js';
+import type { ObjectName } from '../input.js';
+import { listDeliveredNames, type DeliveryEdits } from './delivery-edits.js';
 import { hasOpaquePlugin, listEdits, setsSelectors, type Edit, type ScopedEdit } from './edits.js';
 import type { SelectedTree, TreeDelivery } from './select-trees.js';
 import { listChangedKeys, mayBeSelected, toCandidate } from './target.js';
@@ -194,6 +195,17 @@ export class Placement {
       path.some((key) => key === 'selector' || key === 'labels') &&
       this.#layersOf(file).some(setsSelectors)
     );
+  }
+
+  /** Estimates the name and the namespace that an object of a file has after the build. */
+  listBuiltNames(written: ObjectName, file: string): ObjectName[] {
+    let { name, namespace } = written;
+    for (const { kustomization } of this.#layersOf(file)) {
+      const { content } = kustomization;
+      name = selectString(content, 'namePrefix') + name + selectString(content, 'nameSuffix');
+      namespace = selectString(content, 'namespace') || namespace;
+    }
+    return listDeliveredNames({ ...written, name, namespace }, this.#deliveryEdits);
   }
 
   #layersOf(file: string): Layer[] {

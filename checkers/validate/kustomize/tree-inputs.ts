@@ -250,7 +250,12 @@ export class TreeInputs {
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
       const options = { completeness, isComplete, isListed: true, isOverridden };
       const incompleteReason = explainIncomplete(among[0] ?? first.checked);
-      this.#add({ ...fileInput(name, options, unsavedText), incompleteReason }, trees);
+      const listBuiltNames: Input['listBuiltNames'] = (written) =>
+        trees.flatMap((it) =>
+          isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
+        );
+      const input = fileInput(name, options, unsavedText);
+      this.#add({ ...input, incompleteReason, listBuiltNames }, trees);
     };
     const asResource = treesWith('resource');
     const asComplete = asResource.filter(hasCompleteFiles);

@@ -63,10 +63,16 @@ function findOmission({
     return `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`;
   if (hidesErrors && inputs.listPostponedRoles(file).length > 0)
     return 'errors in overridden values are not reported';
-  if (isUnsaved && report.counts.unknownValues > 0)
+  if (report.counts.unknownValues > 0 && (isWithoutPrograms || lacksDelivery(file, inputs)))
     return 'values with ${NAME} or ENC[...] are not checked';
   return undefined;
 }
+
+/** Whether a delivery names the file, but has not been rendered to give its variables their values. */
+const lacksDelivery = (file: string, { repositories, deployed }: Inputs): boolean =>
+  repositories.some(
+    ({ gitOps }) => gitOps.listFilesNaming(file, { includesRoot: false }).length > 0,
+  ) && !deployed.some((it) => it.hasRendered(file));
 
 const findIncomplete = (file: string, { all }: Inputs): Input | undefined =>
   all.find(
@@ -79,5 +85,5 @@ function explain({ file, inputs, isUnsaved, isTrusted }: CheckedFile): string {
   if (inputs.listPostponedRoles(file).length > 0) return ' while a file of its root is unsaved';
   if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
   const reason = findIncomplete(file, inputs)?.incompleteReason;
-  return reason === undefined ? '' : `, because ${reason}`;
+  return `, because ${reason ?? 'the delivery of this file is not rendered'}`;
 }

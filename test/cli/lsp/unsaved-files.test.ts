@@ -13,6 +13,7 @@ putProgramsOnPath();
 const file = 'base/web.yaml';
 const base = { 'base/kustomization.yaml': 'resources: [web.yaml]' };
 const withoutImage = deployment.replace(/ *image: .*\n/, '');
+const withVariable = deployment.replace('nginx', '${IMAGE}');
 const ociSource = { kind: 'OCIRepository', name: 'a' };
 const toKustomizations = (patch) => [{ target: { kind: 'Kustomization' }, patch: dump(patch) }];
 
@@ -171,6 +172,25 @@ it.each([
   ]);
 });
 
+it.each([
+  ['prod-web', layouts['an overlay']([]), []],
+  ['shop/web', { 'cluster/a.yaml': fluxKustomization('base', { targetNamespace: 'shop' }) }, []],
+  [
+    'prod-web',
+    { ...layouts['an overlay']([]), 'dev/kustomization.yaml': 'resources: [../base]' },
+    [`${file}:14 missing-field`],
+  ],
+])(
+  'ignoring the built name %s has one result before and after a save (%#)',
+  async (name, files, shown) => {
+    const validate = { ignore: [`missing-field:Deployment/${name}`] };
+    const editor = await type(withoutImage, { ...files, '.frontdesk.yaml': { validate } });
+    expect(await editor.summary()).toEqual(shown);
+    editor.save(file);
+    expect(await editor.summary()).toEqual(shown);
+  },
+);
+
 it('the target of an unsaved patch counts at the next keystroke in its base', async () => {
   const editor = await type(withoutImage, overlay);
   editor.open('prod/patch.yaml', `\n${overlay['prod/patch.yaml']}`);
@@ -312,6 +332,21 @@ describe('a skipped check', () => {
         }),
       },
       {},
+    ],
+    [
+      'shop/web.yaml',
+      /^values with .* the delivery of this file is not rendered$/,
+      {
+        'cluster/a.yaml': fluxKustomization('shop', { sourceRef: ociSource }),
+        'shop/web.yaml': withVariable,
+      },
+      {},
+    ],
+    [
+      'shop/web.yaml',
+      /^values with .* not trusted$/,
+      { 'shop/web.yaml': withVariable },
+      { isTrusted: false },
     ],
     [file, /incomplete: cannot read the CRDs/, { '.frontdesk.yaml': 'validate: {crds: [a]}' }, {}],
   ])('is noted in the saved %s as %s', async (name, note, more, options) => {
