@@ -1,5 +1,5 @@
 // The transfer of leadership before a graceful stop.
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { startedCluster } from './started-cluster.js';
 
 // The leader checks its quorum once per election timeout, and hears nothing for a while afterwards.
@@ -25,4 +25,28 @@ it.each([0, 1])('a leader does not hand over to follower %d, which has crashed',
   followers[index].kill();
   await settle(leader.stop());
   expect(cluster.leader?.identity.memberId).toBe(followers[1 - index].id);
+});
+
+it.each([0, 1])(
+  'a leader does not hand over to follower %d, whose log is shorter',
+  async (index) => {
+    const { cluster, leader, followers, runFor, settle, put } = await startedCluster();
+    await runFor(500);
+    followers[index].disk.extraSyncMs = 5_000;
+    await settle(put(leader, 'key'));
+    leader.node.replica.transferToBestVoter();
+    await runFor(300);
+    expect(cluster.leader?.identity.memberId).toBe(followers[1 - index].id);
+  },
+);
+
+it('a leader hands over neither to a learner nor to a voter that is connected but silent', async () => {
+  const { cluster, leader, followers, runFor } = await startedCluster();
+  const [learner, silent] = followers.map(({ id }) => id);
+  const { replica } = leader.node;
+  cluster.network.cut(silent, leader.id);
+  await runFor(1_500);
+  const membership = { voters: [leader.id, silent], learners: [learner] };
+  jest.spyOn(replica, 'membership', 'get').mockReturnValueOnce(membership);
+  expect([replica.isLeader, replica.transferToBestVoter()]).toEqual([true, false]);
 });

@@ -222,3 +222,15 @@ it('a snapshot ends with the SHA-256 of its contents', () => {
   const digest = createHash('sha256').update(whole.subarray(0, -32)).digest();
   expect(digest.equals(whole.subarray(-32))).toBe(true);
 });
+
+it("restoreBackup rejects a member's database that is damaged, and names the original", async () => {
+  const database = fs.readFileSync(join(dir, 'source/member/snap/db'));
+  // This is the number of buckets in each meta page, which LMDB itself does not check.
+  for (const metaPage of [0, database.readUInt32LE(48)]) database[metaPage + 128]++;
+  const [damaged, dataDir] = [join(dir, 'damaged.db'), join(dir, 'from-damaged')];
+  fs.writeFileSync(damaged, database);
+  await expect(restoreTo(dataDir, { file: damaged, skipHashCheck: true })).rejects.toThrow(
+    `${damaged} is damaged: a tree has`,
+  );
+  expect(fs.existsSync(dataDir)).toBe(false);
+});

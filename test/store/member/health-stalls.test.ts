@@ -1,5 +1,5 @@
 // The health of a simulated member, whose request timeout is 7 s.
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { MemberHealth } from '../../../store/member/health.js';
 import { startedCluster } from '../../store-simulation/started-cluster.js';
 
@@ -63,4 +63,25 @@ it('a member whose reads keep failing is unhealthy, also without clients, until 
   cluster.network.heal();
   await runFor(1_000);
   expect(causes).toEqual(['read', 'none']);
+});
+
+it('a member that lags is unhealthy only if it applies nothing for four request timeouts', async () => {
+  const { leader, followers, runFor, settle, put } = await startedCluster();
+  jest.spyOn(followers[0].node.replica, 'commitIndex', 'get').mockReturnValue(1_000);
+  const causes = monitor(followers[0]);
+  await runFor(3_000);
+  await settle(put(leader, 'key'));
+  await runFor(27_500);
+  expect(causes).toEqual([]);
+  await runFor(1_500);
+  expect(causes).toEqual(['apply']);
+});
+
+it('a leader whose only problem is its reads keeps its leadership', async () => {
+  const { leader, runFor } = await startedCluster();
+  const { replica } = leader.node;
+  jest.spyOn(replica, 'readProgress', 'get').mockReturnValue(0);
+  const causes = monitor(leader);
+  await runFor(9_000);
+  expect({ causes, isLeader: replica.isLeader }).toEqual({ causes: ['read'], isLeader: true });
 });

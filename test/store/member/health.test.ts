@@ -1,8 +1,12 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { sleep } from '../../../runtime/clock.js';
+import { openMember } from '../../../store/index.js';
 import { dataDirStorage } from '../../../store/member/member-storage.js';
 import { onTestFinished } from '../../support/cleanup.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { until } from '../../support/until.js';
 import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
 
@@ -75,4 +79,67 @@ it('a CORRUPT alarm makes only the member that it names unhealthy', async () => 
   expect(unhealthy.map(({ name, healthProblem }) => [name, healthProblem.cause])).toEqual([
     [damaged.name, 'corruption'],
   ]);
+});
+
+describe('a single member', () => {
+  /** After `hang(part)`, writes to the WAL or the database wait for `release()`. */
+  async function openSingleMember() {
+    const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-health-'));
+    const storage = dataDirStorage(dataDir, false);
+    const held = {};
+    const { openWalDisk, backendStorage } = storage;
+    storage.openWalDisk = () => openWalDisk(async () => held.wal);
+    const backend = await backendStorage.open();
+    backendStorage.open = async () => backend;
+    for (const method of ['commit', 'defragment']) {
+      const original = backend[method].bind(backend);
+      backend[method] = async (...args) => {
+        await held.database;
+        return original(...args);
+      };
+    }
+    const clock = new SteppedClock();
+    const member = await openMember({ storage, clock, onFatal: () => undefined });
+    let release = () => undefined;
+    onTestFinished(async () => {
+      release();
+      await member.close();
+      rmSync(dataDir, { recursive: true });
+    });
+    const hang = (part) => void (held[part] = new Promise((resolve) => (release = resolve)));
+    const runFor = async (ms: number) => {
+      for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 500) await clock.settle(500);
+    };
+    await put(member, 'key');
+    return { member, hang, runFor, release: () => release() };
+  }
+
+  it('with a stalled WAL fails linearizable reads, and serves serializable ones', async () => {
+    const { member, hang, runFor } = await openSingleMember();
+    hang('wal');
+    put(member, 'other').catch(() => undefined);
+    await runFor(10_000);
+    expect(member.healthProblem).toMatchObject({ cause: 'wal' });
+    await expect(valueOf(member, 'key')).rejects.toMatchObject({ code: 'timeout' });
+    expect(await valueOf(member, 'key', false)).toBe('v');
+  });
+
+  it('stays healthy while a commit waits for a defragmentation, but not for a later stall', async () => {
+    const { member, hang, runFor, release } = await openSingleMember();
+    // This commits the earlier writes, for which the next defragmentation would wait.
+    await member.maintenance.defragment();
+    hang('database');
+    const defragmentation = member.maintenance.defragment();
+    await runFor(1_000);
+    await put(member, 'during');
+    await runFor(40_000);
+    expect(member.healthProblem).toBeUndefined();
+    release();
+    await defragmentation;
+
+    hang('database');
+    await put(member, 'after');
+    await runFor(40_000);
+    expect(member.healthProblem).toMatchObject({ cause: 'backend' });
+  });
 });

@@ -1,7 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { openMember } from '../../../store/index.js';
+import { describe, expect, it } from '@jest/globals';
+import { leaderTermKey, openMember } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { until } from '../../support/until.js';
 import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
 
@@ -87,4 +88,40 @@ it('an update that a heap alarm exempts still needs permission', async () => {
   await updateAs('root');
   await expect(updateAs('reader')).rejects.toMatchObject({ code: 'permission-denied' });
   expect(await valueOf(member, 'key')).toBe('root');
+});
+
+describe('an update on a member whose heap is full', () => {
+  /** The clock stands still, so the member has not raised an alarm yet. */
+  async function openFullMember(value: string, options = {}) {
+    const heap = { isFull: false, isExhausted: false, usedBytes: 0, limitBytes: 0 };
+    const clock = new SteppedClock();
+    const member = await openMember({ heap, clock, onFatal: () => undefined, ...options });
+    onTestFinished(() => member.close());
+    await put(member, 'key', value);
+    heap.isFull = true;
+    return { member, heap };
+  }
+
+  it('is still fenced by the term of its leader', async () => {
+    const { member } = await openFullMember('old');
+    const { raftTerm } = await member.maintenance.status();
+    const update = (value: string, term: number) =>
+      member.store.txn({ ...txnOf([putOp('key', value)]), [leaderTermKey]: term });
+    await update('current', raftTerm);
+    await expect(update('stale', raftTerm - 1)).rejects.toMatchObject({ code: 'not-leader' });
+    expect(await valueOf(member, 'key')).toBe('current');
+  });
+
+  it('is rejected as soon as the heap is exhausted', async () => {
+    const { member, heap } = await openFullMember('old');
+    heap.isExhausted = true;
+    await expect(put(member, 'key')).rejects.toMatchObject({ code: 'no-space' });
+  });
+
+  it('is rejected if it would exceed the quota', async () => {
+    const value = 'x'.repeat(600_000);
+    const { member } = await openFullMember(value, { quotaBytes: 1_000_000 });
+    await expect(put(member, 'key', value)).rejects.toMatchObject({ code: 'no-space' });
+    await put(member, 'key', 'small');
+  });
 });

@@ -64,6 +64,20 @@ describe('leases', () => {
     expect(leases.expired()).toEqual([1n]);
   });
 
+  it('are not reported as expired until the last renewal has released them', () => {
+    const clock = new SteppedClock();
+    const { leases, of } = withLeases(clock);
+    leases.promote();
+    grant(of, 1n, 10);
+    const releases = [leases.hold(1n), leases.hold(1n)];
+    clock.advance(30_000);
+    for (const release of releases) {
+      expect(leases.expired()).toEqual([]);
+      release();
+    }
+    expect(leases.expired()).toEqual([1n]);
+  });
+
   it('report whether a checkpoint must be cleared before a renewal is acknowledged', () => {
     const clock = new SteppedClock();
     const { leases, of } = withLeases(clock);

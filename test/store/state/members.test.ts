@@ -51,6 +51,12 @@ describe('the member list', () => {
     expect(members.announcedHistory).toBe('1.abc');
   });
 
+  it('announces the first starts that it loads from the backend', async () => {
+    const started = memberWrite(member(1n, { firstStartId: 'first' }));
+    const members = await membersWith(started, historyIdWrite('1.abc'));
+    expect(members.announcedHistory).toBe('1.abc 1=first');
+  });
+
   it('is loaded from the backend, sorted by ID', async () => {
     const list = [member(2n), member(0xffffffffffffffffn, { name: 'z' }), member(16n)];
     const members = await membersWith(...list.map(memberWrite));

@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import {
   healthChecks,
   ServerState,
@@ -67,3 +67,30 @@ it('logs the reason once each time that a check starts to fail', async () => {
   ];
   expect(logged).toEqual([entry, entry]);
 });
+
+it.each([
+  ['has a stalled disk', { cause: 'wal', reason: 'the disk has stalled' }, true],
+  ['has no leader', undefined, false],
+])(
+  'a member that %s fails /readyz and /healthz, but not /livez',
+  async (_case, healthProblem, hasLeader) => {
+    const clock = new SteppedClock(0);
+    const store = openInMemoryStore(clock);
+    const status = await store.status();
+    jest.spyOn(store, 'status').mockResolvedValue({ ...status, hasLeader });
+    const range = jest.spyOn(store, 'range');
+    const state = new ServerState();
+    state.becomeReady();
+    const deps = { store, clock, node: { healthProblem } };
+    const { livez, healthz, readyz } = healthChecks(deps, { keyRoot: '/registry' }, state);
+    const listFailures = async (checks) => {
+      const results = await Promise.allSettled(checks.map(async ({ check }) => check()));
+      return checks.filter((_, i) => results[i].status === 'rejected').map(({ name }) => name);
+    };
+    expect(await listFailures(livez)).toEqual([]);
+    // A linearizable read would need a quorum.
+    expect(range.mock.calls).toMatchObject([[{ linearizable: false }]]);
+    expect(await listFailures(healthz)).toEqual(['etcd']);
+    expect(await listFailures(readyz)).toEqual(['etcd', 'etcd-readiness']);
+  },
+);

@@ -116,3 +116,17 @@ it('a write that was only queued when it failed is not proposed to the next lead
   await control;
   expect(await valueOf(a, 'late')).toBeUndefined();
 }, 30_000);
+
+it('each loss of the leader aborts the requests before it, and no later one', async () => {
+  const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
+  const leaderTimeout = new NoLeaderTimeout(elections, clock, 1_000);
+  for (let loss = 0; loss < 2; loss++) {
+    const signal = await leaderTimeout.run((given) => Promise.resolve(given));
+    elections.change(false);
+    clock.advance(2_999);
+    expect(signal.aborted).toBe(false);
+    clock.advance(1);
+    expect(signal.aborted).toBe(true);
+    elections.change(true);
+  }
+});

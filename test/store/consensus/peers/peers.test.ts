@@ -10,7 +10,11 @@ import {
 } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../runtime/clock.js';
 import type { Message } from '../../../../store/consensus/raft/message.js';
+import { Connection } from '../../../../store/consensus/peers/connection.js';
+import { ForwardStream } from '../../../../store/consensus/peers/forward-stream.js';
+import { identityHeaders } from '../../../../store/consensus/peers/service.js';
 import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peers.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { FaultyPort } from '../../../support/faulty-port.js';
 import { freePorts } from '../../../support/free-ports.js';
 import type { SnapshotMessage, TransportHandlers } from '../../../../store/consensus/transport.js';
@@ -135,6 +139,21 @@ describe('the peer transport', () => {
       expect(await follower.forward(2n, Buffer.of(1), 1)).toBe('accepted');
       leader.setPeers([], [1n]);
       await expect(follower.forward(2n, Buffer.of(1), 1)).rejects.toThrow('has been removed');
+    });
+
+    it('are rejected if they come from another cluster', async () => {
+      const { url } = await start({ clusterId: 5n, memberId: 2n });
+      const connection = new Connection({
+        url,
+        tls: undefined,
+        clock: systemClock,
+        electionMs: 60_000,
+      });
+      onTestFinished(() => connection.destroy());
+      const headers = identityHeaders({ clusterId: 6n, memberId: 1n }, 2n, false);
+      await expect(new ForwardStream(connection, headers).forward(Buffer.of(1), 1)).rejects.toThrow(
+        'cluster',
+      );
     });
 
     it('fail when the leader stops', async () => {

@@ -1,10 +1,13 @@
 // Tests KV.RangeStream over gRPC, and its handler with a client that reads on demand.
 import { getEventListeners } from 'node:events';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Replica } from '../../../../store/consensus/replica.js';
+import { StoreError } from '../../../../store/errors.js';
 import { resolveCaller } from '../../../../store/etcd-server/caller-identity.js';
 import { methodType } from '../../../../store/etcd-server/codec.js';
 import { kvService } from '../../../../store/etcd-server/services/kv-service.js';
 import { bytes, put, putOp, text, txnOf } from '../../../contracts/operations.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { until } from '../../../support/until.js';
 import { RawClient } from '../raw-client.js';
 import { runApi } from '../running-api.js';
@@ -99,7 +102,7 @@ describe('RangeStream', () => {
     ['a count', { ...prefix, count_only: true, limit: 1 }],
     ['ascending keys', { ...prefix, sort_order: 1 }],
   ])('splits the response of Range for %s, with the summary last', async (_, request) => {
-    await put(store, 'k/later', 'v');
+    await store.txn(txnOf([putOp('k/later', 'v'), putOp('k/1400', 'changed')]));
     const { responses, failure } = await collect(request);
     expect(failure).toBeUndefined();
     expect(readable({ ...responses.at(-1), kvs: responses.flatMap(({ kvs }) => kvs) })).toEqual(
@@ -138,6 +141,17 @@ describe('RangeStream', () => {
     expect(keysOf(stream.responses)).toEqual(keys);
     expect(stream.responses.at(-1)).toMatchObject({ header: { revision: 2 }, count: 1500 });
     expect(getEventListeners(stream.signal, 'abort')).toEqual([]);
+  });
+
+  it('needs a quorum, unless it is serializable', async () => {
+    onTestFinished(() => jest.restoreAllMocks());
+    jest.spyOn(Replica.prototype, 'canReadAtOnce', 'get').mockReturnValue(false);
+    jest.spyOn(Replica.prototype, 'confirmRead').mockRejectedValue(new StoreError('timeout'));
+    expect(await collect(prefix)).toMatchObject({
+      responses: [],
+      failure: { details: 'etcdserver: request timed out' },
+    });
+    expect(keysOf((await collect({ ...prefix, serializable: true })).responses)).toEqual(keys);
   });
 
   it('does not delay a compaction of its revision, and then fails', async () => {

@@ -1,0 +1,21 @@
+import { expect, it } from '@jest/globals';
+import { onlyUpdates } from '../../../store/state/only-updates.js';
+import { put, putOp, txnOf } from '../../contracts/operations.js';
+import { openInMemoryStore } from '../../support/in-memory-store.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
+
+it.each([
+  [true, 'a value that grows by 1,024 bytes', txnOf([putOp('old', 'x'.repeat(1_025))])],
+  [false, 'a value that grows by 1,025 bytes', txnOf([putOp('old', 'x'.repeat(1_026))])],
+  [false, 'a new key after an update', txnOf([putOp('old'), putOp('new')])],
+  [false, 'a new key in the failure branch', { ...txnOf([]), failure: [putOp('new')] }],
+  [
+    false,
+    'a new key in a nested transaction',
+    txnOf([{ type: 'txn', txn: txnOf([putOp('new')]) }]),
+  ],
+])('onlyUpdates is %s for %s', async (expected, _case, txn) => {
+  const store = openInMemoryStore(new SteppedClock());
+  await put(store, 'old', 'x');
+  expect(await onlyUpdates(txn, store)).toBe(expected);
+});
