@@ -97,6 +97,16 @@ describe('apply --prune', () => {
     );
   });
 
+  it('keeps an object that was applied through another API group', async () => {
+    const involvedObject = { kind: 'Pod', name: 'web', namespace: 'default' };
+    const event = { ...settings('started'), kind: 'Event', involvedObject };
+    const flags = ['--prune', '--all', '--prune-allowlist=events.k8s.io/v1/Event'];
+    expect(await apply([event], ...flags)).toMatchObject({
+      code: 0,
+      stdout: 'event/started created\n',
+    });
+  });
+
   it('warns that -n does not limit cluster-scoped kinds', async () => {
     await apply([namespace('old')]);
     expect(await apply([settings('a')], '--prune', '--all', '-n', 'default')).toMatchObject({
@@ -110,6 +120,11 @@ describe('apply --prune', () => {
     [
       'a label is a number',
       [settings('b'), settings('a', { labels: { app: 'shop', v: 1 } })],
+      '1 object failed',
+    ],
+    [
+      'the labels are a list',
+      [settings('b'), settings('a', { labels: ['app'] })],
       '1 object failed',
     ],
     ['a file is invalid', [settings('b'), 'a: ['], '1 file could not be read'],
@@ -217,6 +232,29 @@ describe('apply --force', () => {
     const { code, stderr } = await apply([frozen({ size: 'large' })], '--force');
     expect(await read()).toEqual(before);
     expect([code, stderr]).toEqual([1, expect.stringContaining('the object has been modified')]);
+  });
+
+  it('deletes nothing if the update fails with a server error', async () => {
+    await apply([settings('a')]);
+    const before = await read();
+    cli.inject({ match: { verb: 'patch' }, action: { type: 'error', code: 500 } });
+    const { code } = await apply([frozen({ size: 'large' })], '--force');
+    expect([code, await read()]).toEqual([1, before]);
+  });
+
+  it('keeps an object that another client has created again since the refusal', async () => {
+    await apply([frozen({ size: 'small' })]);
+    const dryRun = cli.inject({
+      match: { verb: 'create' },
+      action: { type: 'hold', at: 'before-commit' },
+      times: 1,
+    });
+    const forcing = apply([frozen({ size: 'large' })], '--force');
+    await dryRun.applied();
+    await cli.client().delete(settings('a'));
+    const created = await cli.client().create(settings('a'));
+    dryRun.release();
+    expect([(await forcing).code, await read()]).toEqual([1, created]);
   });
 
   it('restores the object if its replacement cannot be created', async () => {

@@ -218,6 +218,20 @@ describe('onGone', () => {
     expect(errors).toEqual(['onGone failed for Website default/a: not yet']);
   });
 
+  it('is not called for an object that matches the selector again', async () => {
+    const finishers = [];
+    const website = await label(await applyWebsite('a'), 'yes');
+    const onGone = (key) => calls.push(`gone ${key}`);
+    void run(() => new Promise((resolve) => finishers.push(resolve)), { for: selected, onGone });
+    await expectCalls('a1');
+    await label(website, null);
+    await label(website, 'yes');
+    await label(await applyWebsite('b'), 'yes');
+    await expectCalls('b1');
+    finishers[0]();
+    await expectCalls('a1');
+  });
+
   it('waits for the running call, and comes before the call for a new object of the name', async () => {
     const finishers = [];
     const website = await applyWebsite('a');
@@ -392,6 +406,24 @@ describe('leader election', () => {
     await run(undefined, { leaderElection, onStarted });
     expect(calls).toEqual(Array(5).fill('me'));
     expect(errors).toEqual(['onStarted failed: late']);
+  });
+
+  it('renews the Lease after the signal, for as long as a call runs', async () => {
+    let endCall;
+    const onStarted = () => new Promise((resolve) => (endCall = resolve));
+    const running = run(undefined, { leaderElection, onStarted });
+    await until(() => endCall !== undefined);
+    const readRenewTime = async () => (await client.get(lease)).spec.renewTime;
+    stop.abort();
+    const before = await readRenewTime();
+    try {
+      clock.nowMs = 2000;
+      expect(clock.fire((delayMs) => delayMs === 2000)).toEqual([2000]);
+      await until(async () => (await readRenewTime()) !== before);
+    } finally {
+      endCall();
+      await running;
+    }
   });
 
   it('starts no call after a pause beyond the deadline, aborts the running one, and rejects', async () => {

@@ -18,12 +18,32 @@ beforeEach(() => cluster.reset());
 const readHolder = async () =>
   (await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity;
 
+const giveLeaseTo = (holderIdentity) =>
+  client.apply(
+    {
+      ...kinds.Lease,
+      metadata: { name: 'test' },
+      spec: { holderIdentity, leaseDurationSeconds: 15 },
+    },
+    { force: true },
+  );
+
 function startReplica(identity, options = {}) {
   const clock = new ManualClock();
   const stop = new AbortController();
-  const replica = { isLeader: false, reports: [], attemptAt };
+  const replica = { isLeader: false, reports: [], clock, attemptAt, stopAndRelease };
+  // A test sets `beforeResponse` to act between a request and its response.
+  const delayed =
+    (verb) =>
+    (...args) =>
+      client[verb](...args).finally(() => replica.beforeResponse?.(verb));
+  const delayedClient = { change: delayed('change'), create: delayed('create') };
   const report = (it) => replica.reports.push(it.message ?? it);
-  const deps = { client, clock, onError: report, onLost: report, onStandby: report };
+  const onLost = (error) => {
+    replica.isLeader = false;
+    report(error);
+  };
+  const deps = { client: delayedClient, clock, onError: report, onLost, onStandby: report };
   const election = new LeaderElection({ name: 'test', identity, ...options }, deps);
   const running = election.acquire(stop.signal).then(() => {
     replica.isLeader = true;
@@ -42,6 +62,11 @@ function startReplica(identity, options = {}) {
     clock.nowMs = nowMs;
     clock.fire(isWait);
     await until(() => clock.has(isWait));
+  }
+  async function stopAndRelease() {
+    stop.abort();
+    await running;
+    await election.release();
   }
   return replica;
 }
@@ -70,3 +95,75 @@ it('a duration with a fraction of a second is rounded up, so that no candidate t
   const { spec } = await client.get({ ...kinds.Lease, name: 'test' });
   expect(spec.leaseDurationSeconds).toBe(11);
 });
+
+it("a leader's deadline counts from the start of its last renewal, and holds while a request hangs", async () => {
+  const leader = startReplica('leader');
+  const { clock } = leader;
+  await until(() => leader.isLeader);
+  leader.beforeResponse = () => (clock.nowMs += 4000);
+  await leader.attemptAt(2000);
+
+  let respond;
+  leader.beforeResponse = () => new Promise((resolve) => (respond = resolve));
+  clock.fire((delayMs) => delayMs === 0);
+  await until(() => respond !== undefined);
+  // The timer of the deadline was set at 6 s.
+  clock.nowMs = 12_000;
+  clock.fire((delayMs) => delayMs === 6000);
+  respond();
+  expect(leader.reports).toEqual(['lost the Lease test: failed to renew lease within 10s']);
+});
+
+it('a candidate does not lead if the response to its claim arrives at the deadline', async () => {
+  const candidate = startReplica('candidate');
+  candidate.beforeResponse = () => (candidate.clock.nowMs = 10_000);
+  await until(
+    () => candidate.reports.length > 0 || candidate.clock.has((delayMs) => delayMs <= 2000),
+  );
+  expect(await readHolder()).toBe('candidate');
+  expect(candidate).toMatchObject({ isLeader: false, reports: [] });
+});
+
+it('a candidate does not lead if another creates the Lease first', async () => {
+  const candidate = startReplica('candidate');
+  candidate.beforeResponse = () => giveLeaseTo('other');
+  await until(() => candidate.clock.has((delayMs) => delayMs <= 2000));
+  expect([candidate.isLeader, await readHolder()]).toEqual([false, 'other']);
+});
+
+it('a candidate waits for the whole duration of a Lease that was deleted', async () => {
+  await giveLeaseTo('other');
+  const candidate = startReplica('candidate');
+  await candidate.attemptAt(0);
+  await client.delete({ ...kinds.Lease, name: 'test' });
+  await candidate.attemptAt(14_999);
+  expect(candidate.isLeader).toBe(false);
+  await candidate.attemptAt(15_000);
+  expect(candidate.isLeader).toBe(true);
+});
+
+it('a leader stops at the first renewal that finds another holder', async () => {
+  const leader = startReplica('leader');
+  await until(() => leader.isLeader);
+  await giveLeaseTo('other');
+  leader.clock.fire((delayMs) => delayMs <= 2000);
+  await until(() => !leader.isLeader);
+  expect([leader.reports, await readHolder()]).toEqual([['lost the Lease test to other'], 'other']);
+});
+
+it('a leader that stops does not release a Lease that another has taken', async () => {
+  const leader = startReplica('leader');
+  await until(() => leader.isLeader);
+  await giveLeaseTo('other');
+  await leader.stopAndRelease();
+  expect(await readHolder()).toBe('other');
+});
+
+it.each([{ leaseDurationMs: 10_000 }, { retryPeriodMs: 10_000 }])(
+  'the option %j, which equals the renew deadline, is rejected',
+  (options) => {
+    expect(() => new LeaderElection({ name: 'test', ...options }, {})).toThrow(
+      'leaseDurationMs > renewDeadlineMs > retryPeriodMs',
+    );
+  },
+);

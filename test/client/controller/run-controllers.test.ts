@@ -11,6 +11,7 @@ import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';
+import { ManualClock } from '../list-watch/manual-clock.js';
 
 let cluster, client, stop, calls, errors;
 beforeAll(async () => {
@@ -131,6 +132,41 @@ describe('healthPort', () => {
     stop.abort();
     await running;
     expect(await probe(healthPort, '/healthz')).toBe('closed');
+  });
+
+  it('is not ready while it waits for a call to end after the signal', async () => {
+    const [healthPort] = await freePorts(1);
+    async function onStarted() {
+      calls.push(await probe(healthPort, '/readyz'));
+      stop.abort();
+      calls.push(await probe(healthPort, '/readyz'), await probe(healthPort, '/healthz'));
+    }
+    await run([{ for: kinds.Secret, reconcile, onStarted }], { healthPort });
+    expect(calls).toEqual([200, 503, 200]);
+  });
+
+  it('is not ready in a former standby, which fills its caches only after the election', async () => {
+    const [healthPort] = await freePorts(1);
+    const spec = { holderIdentity: 'other', leaseDurationSeconds: 3600 };
+    const lease = await create(kinds.Lease, 'test', { spec });
+    const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    onTestFinished(() => print.mockRestore());
+    async function list(...args) {
+      calls.push((await client.get(lease)).spec.holderIdentity, await probe(healthPort, '/readyz'));
+      return client.list(...args);
+    }
+    const clock = new ManualClock();
+    const options = { healthPort, clock, leaderElection: { name: 'test', identity: 'me' } };
+    void run([{ for: kinds.Secret, reconcile }], options, {
+      list,
+      watch: client.watch,
+      change: client.change,
+    });
+    await until(() => print.mock.calls.length > 0);
+    clock.nowMs = 3_600_000;
+    await clock.skipBackoff();
+    await until(() => calls.length > 0);
+    expect(calls).toEqual(['me', 503]);
   });
 
   it('is ready in a standby, which says that it waits', async () => {
