@@ -14,9 +14,11 @@ describe('a link out of the repository', () => {
   it.each([
     ['../outside', 'shared'],
     ['../outside/a.yaml', 'shared.yaml'],
+    ['.git/a.yaml', 'shared.yaml'],
   ])('to %s is followed only if the user names it', async (target, link) => {
     useFiles({
       'inside/.git/HEAD': '',
+      'inside/.git/a.yaml': configMap('private: text'),
       'inside/own.yaml': configMap(),
       'outside/a.yaml': configMap('private: text'),
     });

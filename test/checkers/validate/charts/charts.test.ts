@@ -66,6 +66,13 @@ describe('a mistake in a chart', () => {
     expect(stdout).not.toContain('battery-staple');
   });
 
+  it('in the syntax of a values file does not show the line above it', async () => {
+    useFiles({ ...chart, [ci]: 'password: battery-staple\nport: 80: 80\n' });
+    const report = await validate();
+    expect(report.diagnostics).toMatchObject([{ file: ci, code: 'syntax' }]);
+    expect(JSON.stringify(report)).not.toContain('battery-staple');
+  });
+
   it('is not blamed on a value that only has the same text', async () => {
     const files = edit(chart, service, '{{ .Values.type }}', '{{ print "Wrong" }}');
     useFiles({ ...files, [ci]: 'type: Wrong' });

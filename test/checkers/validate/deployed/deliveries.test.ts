@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { useFiles } from '../../../support/use-files.js';
+import { useRepository } from '../../repository/private-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { chart, check, edit, validate } from '../check.js';
 
@@ -68,6 +69,21 @@ spec:
           memory: \${MEMORY}
 `,
 };
+
+const dbSecret = (entry, namespace = 'flux-system') => `apiVersion: v1
+kind: Secret
+metadata: {name: db, namespace: ${namespace}}
+stringData:
+  ${entry}
+`;
+
+async function expectRefusal(link) {
+  const report = await validate();
+  expect(report.notRendered.map(({ reason }) => reason)).toContain(
+    `${link} leads out of the repository`,
+  );
+  expect(JSON.stringify(report)).not.toContain('PRIVATE');
+}
 
 describe('a Flux Kustomization', () => {
   it('completes the objects of its directory, which is not also judged alone', async () => {
@@ -150,6 +166,50 @@ describe('a Flux Kustomization', () => {
     expect(JSON.stringify(report)).not.toMatch(/correct.horse/i);
   });
 
+  it.each([
+    ['a variable', './shop', '  postBuild: {substitute: {NAME: "${PASSWORD}"}}'],
+    ['its path', './teams/${PASSWORD}', ''],
+    [
+      'a failed substitution',
+      './script',
+      '  namePrefix: ${PASSWORD}\n  postBuild: {substitute: {A: b}}',
+    ],
+    ['a component', './shop', '  components: ["${PASSWORD}"]'],
+  ])(
+    "has no diagnostic with what %s takes from its parent's Secret",
+    async (_field, path, rest) => {
+      const postBuild = '  postBuild: {substituteFrom: [{kind: Secret, name: db}]}';
+      useFiles({
+        [top]: `${kustomization('top', './teams', postBuild)}\n---\n${dbSecret('PASSWORD: Correct_Horse')}`,
+        [shop]: kustomization('shop', path, rest),
+        'script/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: "${A"}',
+        'shop/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: "${NAME}"}',
+      });
+      const output = JSON.stringify((await validate()).diagnostics);
+      expect(output).toContain('<hidden>');
+      expect(output).not.toMatch(/correct.horse/i);
+    },
+  );
+
+  it('reads no kustomization.yaml that is a link out of the repository', async () => {
+    useRepository(
+      { [top]: kustomization('top', './shop'), '../outside/a.yaml': 'PRIVATE: a' },
+      { 'shop/kustomization.yaml': '../outside/a.yaml' },
+    );
+    await expectRefusal('shop/kustomization.yaml');
+  });
+
+  it('copies no link out of the repository from beside a plugin', async () => {
+    const files = {
+      [top]: kustomization('top', './shop'),
+      'shop/kustomization.yaml': 'transformers: [prefix.yaml]',
+      'shop/prefix.yaml': 'apiVersion: builtin\nkind: PrefixTransformer\nmetadata: {name: a}',
+      '../outside/token': 'PRIVATE',
+    };
+    useRepository(files, { 'shop/token': '../outside/token' });
+    await expectRefusal('shop/token');
+  });
+
   it('may have many variables in its path', async () => {
     const path = `./${'${a}a'.repeat(20)}/x`;
     useFiles({
@@ -230,6 +290,24 @@ data:
     expect(await check({ paths: file })).toEqual([`${file}:${line} invalid-value`]);
   });
 
+  it.each([
+    [
+      'an invalid field',
+      '{apiVersion: v1, kind: ConfigMap, metadata: {name: {{ .Values.user }} }}',
+    ],
+    ['a failure of Helm', '{{ fail .Values.user }}'],
+  ])('shows no value from a Secret for %s', async (_case, template) => {
+    const release = files[file].replace(/valuesFrom:.*/s, 'valuesFrom: [{kind: Secret, name: db}]');
+    const secret = dbSecret(
+      'values.yaml: |\n    pin: Battery_Staple\n    user: Correct_Horse',
+      'default',
+    );
+    useFiles({ ...chart, 'web/templates/a.yaml': template, [file]: `${release}\n---\n${secret}` });
+    const report = await validate();
+    expect(JSON.stringify(report.diagnostics)).toContain('<hidden>');
+    expect(JSON.stringify(report)).not.toMatch(/correct.horse|battery.staple/i);
+  });
+
   it('with a remote chart is counted, and nothing is downloaded', async () => {
     const source = `{apiVersion: source.toolkit.fluxcd.io/v1, kind: HelmRepository, metadata: {name: a}, spec: {url: "https://charts.invalid"}}`;
     const release = files[file].replace(
@@ -282,6 +360,21 @@ ${source}
     const values = { 'common.yaml': 'type: NodePort', 'prod.yaml': 'type: Wrong' };
     useFiles({ ...chart, ...values, 'argo/a.yaml': application(source) });
     expect(await check()).toEqual(['prod.yaml:1 invalid-value']);
+  });
+
+  it.each([
+    ['values file', 'path: web\n    helm: {valueFiles: [../prod/a.yaml]}'],
+    ['manifest', 'path: prod'],
+  ])('reads no %s that is a link out of the repository', async (_role, source) => {
+    useRepository(
+      {
+        ...chart,
+        'argo/a.yaml': application(`    ${source}`),
+        '../outside/a.yaml': 'type: PRIVATE',
+      },
+      { 'prod/a.yaml': '../outside/a.yaml' },
+    );
+    await expectRefusal('prod/a.yaml');
   });
 
   it('is followed from the chart that writes it', async () => {

@@ -1,0 +1,15 @@
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { GitOpsFiles } from '../../../checkers/repository/gitops-files.js';
+import { privateDirectories, useRepository } from './private-files.js';
+
+it.each(privateDirectories)('GitOpsFiles takes no delivery from a link into %s', (directory) => {
+  const application = 'apiVersion: argoproj.io/v1alpha1\nkind: Application';
+  const file = `${directory}/a.yaml`;
+  const root = useRepository(
+    { 'own.yaml': application, [file]: application },
+    { 'link.yaml': file },
+  );
+  const { deliveries } = new GitOpsFiles(root, ['own.yaml', 'link.yaml'], new Map());
+  expect([...deliveries]).toEqual([join(root, 'own.yaml')]);
+});

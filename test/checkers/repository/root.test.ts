@@ -1,0 +1,28 @@
+import { resolve } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { isInWorkTree, mayRead } from '../../../checkers/repository/root.js';
+
+const root = resolve('/shop');
+
+it.each([
+  ['.', true],
+  ['..data/a.yaml', true],
+  ['.github/a.yaml', true],
+  ['..', false],
+  ['../shop-private/a.yaml', false],
+  ['.git/config', false],
+  ['.GIT/config', false],
+  ['vendor/lib/.git/config', false],
+])('isInWorkTree for %s is %s', (path, expected) => {
+  expect(isInWorkTree(root, resolve(root, path))).toBe(expected);
+});
+
+it.each([
+  ['/base/a.yaml', true, true],
+  ['/base/a.yaml', false, false],
+  ['/base/.git/config', true, false],
+  ['/other/a.yaml', true, false],
+  ['/shop/.git/config', false, false],
+])('mayRead for %s from /base, with trustsBases %s, is %s', (path, trustsBases, expected) => {
+  expect(mayRead({ root, trustsBases }, resolve(path), resolve('/base'))).toBe(expected);
+});

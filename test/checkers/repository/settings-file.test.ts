@@ -1,0 +1,9 @@
+import { expect, it } from '@jest/globals';
+import { SettingsFile } from '../../../checkers/repository/settings-file.js';
+import { privateDirectories, useRepository } from './private-files.js';
+
+it.each(privateDirectories)('a settings file that is a link into %s is not read', (directory) => {
+  const file = `${directory}/a.yaml`;
+  useRepository({ [file]: 'validate: {}' }, { '.frontdesk.yaml': file });
+  expect(() => new SettingsFile('.frontdesk.yaml')).toThrow('is a link that leaves the repository');
+});
