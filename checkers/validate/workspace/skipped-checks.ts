@@ -1,7 +1,12 @@
 // Says which checks an open file has not had. `validate` lists those under "Not checked", but in an
 // editor, a file without a diagnostic looks correct.
 import { dirname, resolve } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
+import { resolveKind } from '../../../client/diagnostics/resolve-kind.js';
 import { isInside } from '../../repository/root.js';
+import type { SourceFiles } from '../../repository/source-files.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { FileRole } from '../file-roles.js';
 import type { Input } from '../input.js';
@@ -13,14 +18,39 @@ interface CheckedFile {
   readonly role: FileRole;
   readonly inputs: Inputs;
   readonly report: ValidateReport;
+  readonly sources: SourceFiles;
+  readonly catalog: KindCatalog;
   readonly isUnsaved: boolean;
   readonly isTrusted: boolean;
 }
 
 /** Returns messages such as `the chart is not rendered while this file is unsaved`. */
 export function listSkippedChecks(checked: CheckedFile): string[] {
-  const { file, inputs, report } = checked;
-  if (inputs.isExcluded(file) || isMarkedAlready(checked)) return [];
+  if (checked.inputs.isExcluded(checked.file) || isMarkedAlready(checked)) return [];
+  return [...listSkippedRenderings(checked), ...listMissingSchemas(checked)];
+}
+
+function listMissingSchemas({ file, report, sources, catalog }: CheckedFile): string[] {
+  if (report.counts.objectsWithoutSchema === 0) return [];
+  const hasWarning = (kind: string): boolean =>
+    report.diagnostics.some(
+      (it) => it.file === file && it.code === 'missing-schema' && it.object?.kind === kind,
+    );
+  const kinds = new Set<string>();
+  for (const { value } of sources.objectsOf(file)) {
+    if (!isJsonObject(value)) continue;
+    const name = { apiVersion: getString(value, 'apiVersion'), kind: getString(value, 'kind') };
+    if (name.apiVersion === '' || name.kind === '' || hasWarning(name.kind)) continue;
+    if (resolveKind(name, value, catalog, 'complete').type === 'no-schema') kinds.add(name.kind);
+  }
+  return [...kinds].map(
+    (kind) =>
+      `${kind} has no schema, so only its metadata is checked; set crds or schemaLocation in .frontdesk.yaml`,
+  );
+}
+
+function listSkippedRenderings(checked: CheckedFile): string[] {
+  const { file, report } = checked;
   const notRendered = (report.notRendered ?? [])
     .filter((it) => resolve(it.file) === file || isInChart(file, it.file))
     .map(({ name, reason }) => `${name} is not rendered, because ${reason}`);

@@ -174,6 +174,8 @@ export class Workspace {
             inputs,
             role: folder.host.roles.of(file),
             report: result,
+            sources: folder.host.sources,
+            catalog: folder.run.catalog,
             isUnsaved,
             isTrusted: this.#isTrusted,
           });

@@ -132,7 +132,7 @@ describe('a manifest', () => {
   });
 });
 
-it('other YAML, chart templates and kinds without a schema get no diagnostic', async () => {
+it('other YAML, chart templates and kinds without a schema get no error or warning', async () => {
   const files = {
     '.github/workflows/ci.yaml': 'on: push\njobs: {a: {steps: [{run: make}]}}\n',
     'compose.yaml': 'services:\n  web: [\n',
@@ -154,6 +154,18 @@ it('other YAML, chart templates and kinds without a schema get no diagnostic', a
 });
 
 describe('a custom resource', () => {
+  it.each([
+    ['its CRD exists', 'crd.yaml', crd('string')],
+    ['its kind is skipped', '.frontdesk.yaml', 'validate: {skip: [Widget]}'],
+  ])('has a note in its own file until %s', async (_when, file, text) => {
+    const files = { 'a.yaml': widget, 'kustomization.yaml': 'resources: [a.yaml]' };
+    const editor = await edit(files, Object.keys(files));
+    expect(await editor.notes('a.yaml')).toEqual([expect.stringContaining('Widget has no schema')]);
+    expect(await editor.notes('kustomization.yaml')).toEqual([]);
+    editor.writeToDisk(file, text);
+    expect(await editor.notes('a.yaml')).toEqual([]);
+  });
+
   it("follows its CRD on the disk and in the editor, and the disk's again after a close", async () => {
     const editor = await edit({ 'crds/a.yaml': crd('string'), 'a.yaml': widget }, ['a.yaml']);
     expect(await editor.summary()).toEqual([]);

@@ -273,7 +273,7 @@ describe('a skipped check', () => {
     ['web/values.yaml', 'the chart is not rendered'],
     ['cluster/a.yaml', 'the delivery is not rendered'],
   ])('is noted in %s until that is saved', async (name, note) => {
-    const editor = await open(name);
+    const editor = await open(name, { '.frontdesk.yaml': 'validate: {skip: [Kustomization]}' });
     editor.splice(name, 0, 0, '# A comment\n');
     expect(await editor.notes(name)).toEqual([`${note} while this file is unsaved`]);
     editor.save(name);
