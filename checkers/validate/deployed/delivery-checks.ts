@@ -67,8 +67,9 @@ export class DeliveryChecks {
     const remote = (remoteBases?.urls ?? []).map(
       (url) => new RemoteSource(describeRemoteBase(url)),
     );
+    const secrets = provenance.listSecrets(owner);
     for (const reason of [...omissions, ...remote]) {
-      results.addNotRendered('delivery', key, provenance.fileOf(owner), reason);
+      results.addNotRendered('delivery', key, provenance.fileOf(owner), reason, secrets);
       const { type, message, advice = '', isCertain = false } = reason.mistake ?? {};
       // `try` reports the other mistakes, which are references to objects.
       if (type !== 'missing-path' || message === undefined || hasPlaceholder(message)) continue;
@@ -113,16 +114,24 @@ export class DeliveryChecks {
       // Before Flux 2.9, an undefined variable is empty, and the check of the object judges that.
       if (severity !== 'error' || use?.manifest.written === undefined) continue;
       const at = findUse(use.manifest.written, `\${${use.name}`);
-      this.#add({ at, code: 'build-failed', message, hint: advice.replace(/^; /, '') }, trees[0]);
+      const hint = advice.replace(/^; /, '');
+      this.#add({ at, code: 'build-failed', message, hint }, trees[0], delivery);
     }
   }
 
   /** Reports the parts of a tree that its build has left out. */
-  #addGaps({ tree, index }: SelectedTree, { omittedCharts = [] }: Build): void {
+  #addGaps(
+    { tree, index, delivery = noDelivery }: SelectedTree,
+    { omittedCharts = [] }: Build,
+  ): void {
     for (const { at, reason } of tree.obstacles) {
       if (fieldNameOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
       const message = `built only in part, because ${reason}`;
-      this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
+      this.#add(
+        { at, isAtKey: true, severity: 'warning', code: 'not-built', message },
+        tree,
+        delivery,
+      );
     }
     // The build has succeeded, so it was that of Flux, which drops such a field.
     for (const mistake of index.read(tree.top.file).mistakes)
@@ -130,6 +139,7 @@ export class DeliveryChecks {
         this.#add(
           { ...mistake, severity: 'warning', message: `Flux ignores the ${mistake.message}` },
           tree,
+          delivery,
         );
   }
 
@@ -154,7 +164,7 @@ export class DeliveryChecks {
       const explain = (): Finding =>
         explainBuildFailure(buildFailure, withPatchesOf(delivery, tree), this.#deps.index.sources);
       for (const finding of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
-        this.#addFailure(finding, tree, owner);
+        this.#addFailure(finding, tree, delivery, owner);
     } else if (error.source !== undefined) {
       // The files of a plain Argo CD directory are checked as they are.
       if (tree !== undefined) this.#addUnreadable(message, error.source, tree);
@@ -164,14 +174,19 @@ export class DeliveryChecks {
   }
 
   /** A failure about a field that only the delivery sets, such as a component, is placed there. */
-  #addFailure(finding: Finding, tree: Tree, owner: KubeObject | undefined): void {
+  #addFailure(
+    finding: Finding,
+    tree: Tree,
+    delivery: TreeDelivery,
+    owner: KubeObject | undefined,
+  ): void {
     const { at, ...mistake } = finding;
     const { content } = tree.top;
     const isInTop = at.document === content.document;
     const isWritten =
       content.document.value !== null && memberAt(content.value, at.path) !== undefined;
     if (owner === undefined || !isInTop || isWritten) {
-      this.#add(finding, tree, undefined, tree.mistakes.length === 0);
+      this.#add(finding, tree, delivery, tree.mistakes.length === 0);
       return;
     }
     const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (value) => value === at.value);
@@ -200,7 +215,7 @@ export class DeliveryChecks {
   #add(
     finding: Finding,
     tree: Tree | undefined,
-    delivery = noDelivery,
+    delivery: TreeDelivery,
     mayBeExplained = false,
   ): void {
     const diagnostic = delivery.redact(placeFinding(finding, this.#deps.selected.nameOf));

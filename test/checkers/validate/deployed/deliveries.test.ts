@@ -175,21 +175,23 @@ describe('a Flux Kustomization', () => {
       '  namePrefix: ${PASSWORD}\n  postBuild: {substitute: {A: b}}',
     ],
     ['a component', './shop', '  components: ["${PASSWORD}"]'],
-  ])(
-    "has no diagnostic with what %s takes from its parent's Secret",
-    async (_field, path, rest) => {
-      const postBuild = '  postBuild: {substituteFrom: [{kind: Secret, name: db}]}';
-      useFiles({
-        [top]: `${kustomization('top', './teams', postBuild)}\n---\n${dbSecret('PASSWORD: Correct_Horse')}`,
-        [shop]: kustomization('shop', path, rest),
-        'script/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: "${A"}',
-        'shop/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: "${NAME}"}',
-      });
-      const output = JSON.stringify((await validate()).diagnostics);
-      expect(output).toContain('<hidden>');
-      expect(output).not.toMatch(/correct.horse/i);
-    },
-  );
+    [
+      'a failed patch',
+      './shop',
+      `  patches: [{target: {kind: ConfigMap}, patch: '- {op: replace, value: a, path: "/a/\${PASSWORD}"}'}]`,
+    ],
+  ])("reports nothing that %s takes from its parent's Secret", async (_field, path, rest) => {
+    const postBuild = '  postBuild: {substituteFrom: [{kind: Secret, name: db}]}';
+    useFiles({
+      [top]: `${kustomization('top', './teams', postBuild)}\n---\n${dbSecret('PASSWORD: Correct_Horse')}`,
+      [shop]: kustomization('shop', path, rest),
+      'script/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: "${A"}',
+      'shop/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: "${NAME}"}',
+    });
+    const output = JSON.stringify(await validate());
+    expect(output).toContain('<hidden>');
+    expect(output).not.toMatch(/correct.horse/i);
+  });
 
   it('reads no kustomization.yaml that is a link out of the repository', async () => {
     useRepository(
