@@ -34,7 +34,7 @@ export const tierTable = [
     patterns: [
       'checkers/test-controller/{advice,all-faults,first-run,kopf,recovery,verdicts}.long',
       'checkers/test-controller/{pod/toys,programs/sweep,test-controller}.long',
-      'checkers/try/{charts,gitops,inputs,origins,phases}.long',
+      'checkers/try/{charts,gitops,helm-charts,inputs,origins,phases}.long',
       'checkers/try/cases/{base,changed-files,fresh-installation,run-repository}.long',
       'checkers/try/downloads/{remote-charts,version-tags}.long',
       'checkers/try/gitops/{deliveries,flux-and-helm,flux-cli,given-repositories}.long',

@@ -1,7 +1,7 @@
-import { existsSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { cacheChart, refusingRepository } from './downloads/cached-chart.js';
 import { url } from './gitops/flux-objects.js';
+import { install, kustomization } from './helm-charts-project.js';
 import { object } from './objects.js';
 import { putProgramsOnPath } from './programs-on-path.js';
 import {
@@ -16,18 +16,11 @@ import { runTry } from './run-try.js';
 
 putProgramsOnPath();
 
-const kustomization = (entry: object, fields: object = {}) => ({
-  'app/kustomization.yaml': {
-    helmCharts: [{ name: 'web', releaseName: 'web', ...entry }],
-    ...fields,
-  },
-});
 const remote = { repo: refusingRepository, version: '1.0.0', valuesFile: 'values.yaml' };
 const application = object('argoproj.io/v1alpha1', 'Application')('app', {
   spec: { source: { repoURL: url, path: 'app' }, destination: { namespace: 'default' } },
 });
 
-const install = () => runTry('app', '--phases=install', '--chart-cache=../cache');
 const namesOf = ({ objects }) => objects.map(({ name }) => name);
 
 /** Resolves to the errors and the findings of the change. */
@@ -225,42 +218,5 @@ describe('an entry of helmCharts', () => {
     const configMapGenerator = [{ name: 'default', behavior: 'merge', literals: ['a=b'] }];
     enterRepository({ ...chart('app/charts/web'), ...kustomization({}, { configMapGenerator }) });
     expect((await install()).errors).toEqual([expect.stringContaining('runs before the chart')]);
-  });
-
-  // The results are those of `kustomize build --enable-helm` 5.8.1.
-  const replacing = { ...inline, valuesMerge: 'replace' };
-  it.each([
-    [{ valuesFile: '../values.yaml' }, 'charts', ['values.yaml']],
-    [{ valuesFile: 'link.yaml' }, 'charts', ['app/link.yaml']],
-    [{ additionalValuesFiles: ['../values.yaml'] }, 'charts', ['values.yaml']],
-    [{ valuesFile: '../values.yaml', ...replacing }, 'charts', []],
-    [inline, '../charts', ['charts/web/values.yaml']],
-    [replacing, '../charts', []],
-  ])('applies the load restrictor to %j with a chart in %s', async (entry, chartHome, refused) => {
-    enterRepository({
-      ...chart('app/charts/web'),
-      ...chart('charts/web'),
-      ...kustomization(entry, { helmGlobals: { chartHome } }),
-      'values.yaml': { name: 'file' },
-    });
-    symlinkSync('../values.yaml', 'app/link.yaml');
-    expect(await install()).toMatchObject({
-      code: refused.length,
-      errors: refused.map((it) => expect.stringContaining(`'${it}' is not in or below 'app'`)),
-    });
-  });
-
-  it.each([
-    [{ releaseName: '--output-dir=written' }, 'is no name for a release'],
-    [{ releaseName: null, nameTemplate: '{{ env "HOME" }}' }, 'nameTemplate is not evaluated'],
-    [{ name: 'link' }, 'leads out of the repository'],
-  ])('does not give %j to Helm', async (entry, reason) => {
-    enterRepository({ ...chart('app/charts/web'), ...kustomization(entry) });
-    writeFiles(chart('../outside'));
-    symlinkSync('../../../outside', 'app/charts/link');
-    const report = await install();
-    expect(report.notRendered).toMatchObject([{ reason: expect.stringContaining(reason) }]);
-    expect(report.objects).toEqual([]);
-    expect(existsSync('written')).toBe(false);
   });
 });

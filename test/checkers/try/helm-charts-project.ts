@@ -1,0 +1,11 @@
+// A project whose kustomization, in app/, has one entry of helmCharts.
+import { runTry } from './run-try.js';
+
+export const kustomization = (entry: object, fields: object = {}) => ({
+  'app/kustomization.yaml': {
+    helmCharts: [{ name: 'web', releaseName: 'web', ...entry }],
+    ...fields,
+  },
+});
+
+export const install = () => runTry('app', '--phases=install', '--chart-cache=../cache');
