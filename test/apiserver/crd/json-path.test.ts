@@ -84,3 +84,15 @@ describe('JSONPath', () => {
     },
   );
 });
+
+it.each([
+  ['==', [2]],
+  ['!=', [1, 3]],
+  ['<', [1]],
+  ['<=', [1, 2]],
+  ['>', [3]],
+  ['>=', [2, 3]],
+])('the filter operator %s 2 selects %j', (operator, expected) => {
+  const items = [1, 2, 3].map((count) => ({ count }));
+  expect(parseJsonPath(`.items[?(@.count${operator}2)].count`)({ items })).toEqual(expected);
+});

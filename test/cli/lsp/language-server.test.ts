@@ -504,3 +504,15 @@ it('an untitled buffer is checked', async () => {
     diagnostics: [{ code: 'unknown-field' }],
   });
 });
+
+it('the error of a closed file is cleared while another closed file keeps its own', async () => {
+  const kustomization = 'resources: [a.yaml, b.yaml]';
+  const namespace = (name) => `{apiVersion: v1, kind: Namespace, metadata: {name: ${name}}}`;
+  const files = { 'a.yaml': namespace('A'), 'b.yaml': namespace('B') };
+  const editor = await edit({ ...files, 'kustomization.yaml': kustomization }, [
+    'kustomization.yaml',
+  ]);
+  expect(await editor.summary()).toEqual(['a.yaml:1 invalid-value', 'b.yaml:1 invalid-value']);
+  editor.writeToDisk('a.yaml', namespace('a'));
+  expect(await editor.summary()).toEqual(['b.yaml:1 invalid-value']);
+});

@@ -32,6 +32,13 @@ describe('download', () => {
     expect(requests.map((it) => it.url)).toEqual(['/a', '/b?c']);
   });
 
+  it('resolves a second redirect against the target of the first', async () => {
+    const redirects = ['/v2/index', 'app.yaml'].map((location) => reply(302, { location }));
+    const { url, requests } = await serve(...redirects, ok);
+    await read(url);
+    expect(requests.map((it) => it.url)).toEqual(['/a', '/v2/index', '/v2/app.yaml']);
+  });
+
   it.each([
     ['a 429', reply(429)],
     ['a 503', reply(503)],

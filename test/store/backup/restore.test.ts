@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
@@ -12,6 +12,7 @@ import { bufferSource } from './buffer-source.js';
 import { restoreBackup, type RestoreResult } from '../../../store/backup/restore.js';
 import { saveSnapshot } from '../../../store/backup/save.js';
 import { openMember, type Member } from '../../../store/index.js';
+import { onTestFinished } from '../../support/cleanup.js';
 
 let dir = '';
 let file = '';
@@ -233,4 +234,14 @@ it("restoreBackup rejects a member's database that is damaged, and names the ori
     `${damaged} is damaged: a tree has`,
   );
   expect(fs.existsSync(dataDir)).toBe(false);
+});
+
+it('restoreBackup rejects the database of a running member, by an absolute or a relative path', async () => {
+  const member = await openAt(join(dir, 'running'));
+  onTestFinished(() => member.close());
+  const database = join(dir, 'running/member/snap/db');
+  for (const path of [database, relative('.', database)]) {
+    const restoring = restoreTo(join(dir, 'from-running'), { file: path, skipHashCheck: true });
+    await expect(restoring).rejects.toThrow('in use');
+  }
 });
