@@ -36,6 +36,13 @@ run_tests() {
   npm run --silent test:all -- "${patterns[@]/#//}"
 }
 
+# Builds, and then removes NODE_EXTRA_CA_CERTS for the rest of a stage that downloads nothing more.
+# Node.js parses that file at every start, which can take four times as long as the start itself.
+prepare_offline_tests() {
+  node scripts/prepare.mjs --tests --playground
+  unset NODE_EXTRA_CA_CERTS
+}
+
 stage_lint() {
   # The build holds a lock that the tests wait for, so it keeps its priority.
   node scripts/prepare.mjs --tests --playground
@@ -53,6 +60,7 @@ stage_tests() { npm test; }
 stage_gate-tests() {
   need_packages "${gate_programs[@]}"
   need_kubernetes
+  prepare_offline_tests
   node scripts/test.mjs gate --testPathIgnorePatterns="/$browser_tests"
 }
 
@@ -96,6 +104,7 @@ stage_editors() {
 stage_browser-sample() {
   need_browser
   need_packages etcdctl
+  prepare_offline_tests
   node scripts/test.mjs gate "/$browser_tests"
 }
 
@@ -122,6 +131,7 @@ stage_release() {
 }
 
 stage_release-sample() {
+  prepare_offline_tests
   npm run --silent test:release -- test/e2e/readme. test/cluster/testing/ \
     test/cli/commands/{apply,delete,describe,get,serve,wait}
 }

@@ -4,7 +4,7 @@ import Sequencer from '@jest/test-sequencer';
 
 /** These take minutes, mostly in other processes. */
 const slowest =
-  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade)\.long\./;
+  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade|recovery|cluster-recovery)\.long\./;
 
 const rankOf = ({ path }) => Number(slowest.test(path)) + Number(path.includes('.long.'));
 
