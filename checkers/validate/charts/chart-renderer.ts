@@ -222,7 +222,9 @@ export class ChartRenderer {
   async #listValuesFiles(chart: string): Promise<{ files: string[]; isRequested: boolean }> {
     const { run, selected, results, survey, checks } = this.#deps;
     const match = async (pattern: string): Promise<string[]> =>
-      (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(isFile);
+      (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(
+        isFile,
+      );
     const isInRepository = (file: string): boolean =>
       isInWorkTree(survey.repository.root, realPathOf(file));
     // A pull request can change the settings, but not a flag.
