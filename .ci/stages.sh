@@ -23,6 +23,9 @@ editor_tests=test/editors/
 
 gate_programs=(etcd etcdctl haproxy bwrap ip openssl docker-registry faketime curl strace)
 
+# With Go's default, kubectl spends about a third of its start on garbage collection.
+export GOGC=${GOGC:-400}
+
 # run_tests PATH...: runs every test below the paths, whatever its tier. A path may be the start of
 # several file names. Jest ignores one that matches nothing, so a renamed test would be missed
 # without the check.

@@ -6,7 +6,10 @@ import Sequencer from '@jest/test-sequencer';
 const slowest =
   /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade|recovery|cluster-recovery)\.long\./;
 
-const rankOf = ({ path }) => Number(slowest.test(path)) + Number(path.includes('.long.'));
+/** The contracts and the smoke test are small files, but the slowest ones of `npm test`. */
+const slow = /\.long\.|\/test\/(contracts\/|e2e\/smoke\.)/;
+
+const rankOf = ({ path }) => Number(slowest.test(path)) + Number(slow.test(path));
 
 export default class SlowestFirst extends Sequencer {
   sort(tests) {
