@@ -3,7 +3,11 @@
 import { dirname, join } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  stringOrEmpty,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -49,6 +53,9 @@ export interface ChartChecksDeps {
   readonly provenance: Provenance;
   readonly results: DeployedResults;
 }
+
+/** What is known of a case even if Helm has not run. */
+type ChartRequest = Pick<ChartCase, 'isRequested' | 'owner'>;
 
 /** One object of a case. */
 interface ChartObject {
@@ -312,18 +319,15 @@ export class ChartChecks {
       .find(({ value }) => value !== undefined);
   }
 
-  #redact(diagnostic: Diagnostic, { owner }: ChartCase): Diagnostic {
-    return redactDiagnostic(
-      diagnostic,
-      owner === undefined ? [] : this.#deps.provenance.listSecrets(owner),
-    );
+  #redact(diagnostic: Diagnostic, request: ChartRequest): Diagnostic {
+    return redactDiagnostic(diagnostic, this.#listSecrets(request));
   }
 
-  addNotRendered(
-    chart: string,
-    reason: NotRendered,
-    request: Pick<ChartCase, 'isRequested'>,
-  ): void {
+  #listSecrets({ owner }: ChartRequest): readonly JsonObject[] {
+    return owner === undefined ? [] : this.#deps.provenance.listSecrets(owner);
+  }
+
+  addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
     const warning = this.#recordGap(chart, reason, request);
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
     if (warning !== undefined)
@@ -331,16 +335,13 @@ export class ChartChecks {
   }
 
   /** Returns a warning only for a chart that the user has asked for. */
-  #recordGap(
-    chart: string,
-    reason: NotRendered,
-    { isRequested }: Pick<ChartCase, 'isRequested'>,
-  ): Diagnostic | undefined {
+  #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic | undefined {
     const name = portableNameOf(chart) || '.';
-    this.#deps.results.addNotRendered('chart', name, join(chart, 'Chart.yaml'), reason);
-    if (!isRequested) return undefined;
-    return {
-      file: this.#deps.selected.nameOf(join(chart, 'Chart.yaml')),
+    const file = join(chart, 'Chart.yaml');
+    this.#deps.results.addNotRendered('chart', name, file, reason, this.#listSecrets(request));
+    if (!request.isRequested) return undefined;
+    const warning: Diagnostic = {
+      file: this.#deps.selected.nameOf(file),
       range: { line: 1, column: 1, endColumn: 2 },
       severity: 'warning',
       code: 'not-built',
@@ -348,6 +349,7 @@ export class ChartChecks {
       hint:
         reason instanceof NeedsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
     };
+    return this.#redact(warning, request);
   }
 }
 

@@ -379,6 +379,24 @@ ${source}
     await expectRefusal('prod/a.yaml');
   });
 
+  it('shows no value from a Secret in the reason why its chart was not checked', async () => {
+    const source = `    path: web
+    targetRevision: v1.0.0
+    helm: {valueFiles: ["\${TENANT}.yaml"]}`;
+    const postBuild = '  postBuild: {substituteFrom: [{kind: Secret, name: db}]}';
+    useFiles({
+      ...chart,
+      [top]: kustomization('top', './argo', `  targetNamespace: argocd\n${postBuild}`),
+      'cluster/secret.yaml': dbSecret('TENANT: Correct_Horse'),
+      'argo/a.yaml': application(source),
+    });
+    const report = await validate({ paths: ['web', 'argo'] });
+    const reason = 'the values file web/<hidden>.yaml does not exist';
+    expect(report.notRendered).toMatchObject([{ reason }]);
+    expect(JSON.stringify(report.diagnostics)).toContain(reason);
+    expect(JSON.stringify(report)).not.toMatch(/correct.horse/i);
+  });
+
   it('is followed from the chart that writes it', async () => {
     useFiles({
       ...chart,
