@@ -1,5 +1,5 @@
 // Runs the examples in the help of each command, in bash and in the order of the help.
-import { readdir, rm, symlink } from 'node:fs/promises';
+import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { commands } from '../../cli/command-table.js';
@@ -19,6 +19,7 @@ const sessions = [
       'log',
       'blame',
       'kubeconfig',
+      'cluster-info',
       'create',
       'run',
       'label',
@@ -37,6 +38,7 @@ const sessions = [
       'explain',
       'api-resources',
       'delete',
+      'config',
     ],
     // The examples name the revision 100, which must be before their first Pod.
     setup: `start_server --simulated-nodes=1
@@ -73,7 +75,8 @@ it.each([...sessions, ...otherNames.map((name) => ({ names: [name], setup: '' })
   async ({ names, setup }) => {
     const directory = await createProject();
     onTestFinished(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
-    await symlink(join(root, 'manifests'), join(directory, 'manifests'));
+    // `validate` renders no chart behind a link that leads out of the project.
+    await cp(join(root, 'manifests'), join(directory, 'manifests'), { recursive: true });
     const helps = await Promise.all(names.map((name) => commands[name].help()));
     const lines = helps.flatMap(({ examples }) => examples.map(([, line]) => toScript(line)));
     await runScript([setup, ...lines, 'touch "$STATE/finished"'].join('\n'), directory);
