@@ -45,5 +45,8 @@ export default {
   reporters: ['default', '<rootDir>/test/support/jest/plain-summary.mjs'],
   // The extra worker uses the time that the others spend waiting for timers and the disk.
   maxWorkers: Math.min(availableParallelism() + 1, 8),
+  // Each concurrent test starts a cluster and its clients. With Jest's default of five on two
+  // cores, Helm's requests time out.
+  maxConcurrency: Math.min(availableParallelism() + 1, 5),
   workerIdleMemoryLimit: '1GB',
 };

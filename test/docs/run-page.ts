@@ -71,7 +71,9 @@ export async function runScript(
   };
   await once(shell, 'close');
   timeout.onabort = null;
-  if (shell.exitCode !== 0) throw new Error(`the page's commands failed:\n${output.slice(-4000)}`);
+  if (shell.exitCode === 0) return;
+  const outcome = timeout.aborted ? 'timed out' : 'failed';
+  throw new Error(`the page's commands ${outcome}:\n${output.slice(-4000)}`);
 }
 
 /** Returns the script for one `$` line and its output, and adds that output to `expected`. */

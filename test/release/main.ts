@@ -100,6 +100,7 @@ function runJest(files, directory) {
     transform: {},
     testTimeout: 120_000,
     maxWorkers: Math.min(availableParallelism() + 1, 8),
+    maxConcurrency: Math.min(availableParallelism() + 1, 5),
   };
   const jest = [join(root, 'node_modules/jest/bin/jest.js'), '--config', JSON.stringify(config)];
   const { stderr } = spawnSync(process.execPath, [...jest, '--json', '--outputFile', outputFile], {
