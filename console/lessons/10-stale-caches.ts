@@ -35,7 +35,12 @@ export const staleCaches: Lesson = {
         answer: 1,
       },
       command: controllerLoop('naive', 'naive-$i'),
-      completesOn: [{ type: 'put', plural: 'pods', version: 1, times: 3 }, { type: 'late' }],
+      // One member reports both, and so in order. A `put` comes from the console's own watch, and
+      // the last one can arrive after the late events.
+      completesOn: [
+        { type: 'response', verb: 'create', plural: 'pods', code: 201, times: 3 },
+        { type: 'late' },
+      ],
       explanation:
         'The first row, named after your client, is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived after the loop. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
     },

@@ -1,5 +1,6 @@
 // Tests how console events complete the steps of a lesson.
 import { describe, expect, it } from '@jest/globals';
+import { staleCaches } from '../../../console/lessons/10-stale-caches.js';
 import type { Lesson, ActionMatcher } from '../../../console/lessons/lesson.js';
 import { LessonProgress } from '../../../console/lessons/progress.js';
 import { ActionDetector } from '../../../console/lessons/action-detector.js';
@@ -32,6 +33,19 @@ const member = 'member-1';
 const put = (at: number, key: string, version = 1): ConsoleEvent => ({
   ...{ type: 'changed', at, member, revision: at, more: 0 },
   changes: [{ key, type: 'put', bytes: 10, version, summary: '' }],
+});
+
+it("completes the naive controller's step although the console's watch is behind", () => {
+  const created = (at) => [
+    { type: 'request', at, member, id: `${at}`, verb: 'create', plural: 'pods', path: '' },
+    { type: 'response', at, member, id: `${at}`, code: 201 },
+  ];
+  const events = [
+    ...[1, 2, 3].flatMap(created),
+    { type: 'late', at: 4, member, id: 'watch', revision: 1 },
+    ...[1, 2, 3].map((n) => put(4 + n, `/registry/pods/default/naive-${n}`)),
+  ];
+  expect(countCompletedSteps(lessonOf(staleCaches.steps[1].completesOn), events)).toBe(1);
 });
 
 describe('a lesson step', () => {
