@@ -54,7 +54,7 @@ export interface ChartChecksDeps {
   readonly results: DeployedResults;
 }
 
-/** What is known of a case even if Helm has not run. */
+/** The fields of a case that are available before Helm runs. */
 type ChartRequest = Pick<ChartCase, 'isRequested' | 'owner'>;
 
 /** One object of a case. */
