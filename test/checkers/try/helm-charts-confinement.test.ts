@@ -44,4 +44,15 @@ describe('an entry of helmCharts', () => {
     expect(report.objects).toEqual([]);
     expect(existsSync('written')).toBe(false);
   });
+
+  it('reads no values file outside the repository, even if the load restrictor allows it', async () => {
+    const entry = { valuesFile: 'link.yaml', ...replacing };
+    enterRepository({ ...chart('app/charts/web'), ...kustomization(entry) });
+    writeFiles({ '../outside.yaml': { name: 'private' } });
+    symlinkSync('../../outside.yaml', 'app/link.yaml');
+    expect(await install()).toMatchObject({
+      errors: [expect.stringContaining('app/link.yaml leads out of the repository')],
+      objects: [],
+    });
+  });
 });

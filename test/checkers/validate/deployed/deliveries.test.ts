@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { useFiles } from '../../../support/use-files.js';
 import { useRepository } from '../../repository/private-files.js';
@@ -193,6 +195,21 @@ describe('a Flux Kustomization', () => {
     expect(output).not.toMatch(/correct.horse/i);
   });
 
+  it("shows no Secret's value in the warning about a generated name", async () => {
+    const postBuild = '  postBuild: {substituteFrom: [{kind: Secret, name: db}]}';
+    useFiles({
+      [top]: `${kustomization('top', './shop', postBuild)}\n---\n${dbSecret('NAME: correct-horse')}`,
+      'shop/kustomization.yaml': 'resources: [pod.yaml]\nconfigMapGenerator: [{name: env}]',
+      [pod]: `apiVersion: v1
+kind: Pod
+metadata: {name: "\${NAME}", namespace: shop}
+spec: {containers: [{name: web, image: web, envFrom: [{configMapRef: {name: env}}]}]}`,
+    });
+    const report = await validate();
+    expect(report.diagnostics).toMatchObject([{ code: 'generated-name-not-used' }]);
+    expect(JSON.stringify(report)).not.toContain('correct-horse');
+  });
+
   it('reads no kustomization.yaml that is a link out of the repository', async () => {
     useRepository(
       { [top]: kustomization('top', './shop'), '../outside/a.yaml': 'PRIVATE: a' },
@@ -210,6 +227,23 @@ describe('a Flux Kustomization', () => {
     };
     useRepository(files, { 'shop/token': '../outside/token' });
     await expectRefusal('shop/token');
+  });
+
+  it("reads no outside file that a patch names in a plugin's configuration", async () => {
+    useRepository({
+      [top]: kustomization('top', './shop'),
+      'shop/kustomization.yaml': 'resources: [settings.yaml]\ntransformers: [plugins]',
+      'shop/settings.yaml': flux[settings],
+      'shop/plugins/patch.yaml':
+        '{apiVersion: builtin, kind: PatchTransformer, metadata: {name: a}, target: {kind: ConfigMap}}',
+      '../outside/patch.yaml': '- {op: add, path: /metadata/name, value: PRIVATE}',
+    });
+    const patch = `- {op: add, path: /path, value: '${resolve('../outside/patch.yaml')}'}`;
+    const plugins = { resources: ['patch.yaml'], patches: [{ target: { name: 'a' }, patch }] };
+    writeFileSync('shop/plugins/kustomization.yaml', JSON.stringify(plugins));
+    const output = JSON.stringify(await validate());
+    expect(output).not.toContain('PRIVATE');
+    expect(output).toContain('changes the configuration of plugins');
   });
 
   it('may have many variables in its path', async () => {
