@@ -89,7 +89,7 @@ async function runJest() {
   const defaults = [
     'quick',
     ...(paths.length > 0 ? ['gate'] : []),
-    ...(paths.some((path) => path.includes('.long.')) ? ['full'] : []),
+    ...(paths.some((path) => path.includes('.long')) ? ['full'] : []),
   ];
   const tiers = tierList === 'default' ? defaults : tierList.split(',');
 
