@@ -86,9 +86,10 @@ async function buildPage() {
 try {
   const html = await buildPage();
   mkdirSync(fromRoot('dist/site'), { recursive: true });
-  // A failed build must not leave half a page.
-  writeFileSync(fromRoot(`${output}.new`), html);
-  renameSync(fromRoot(`${output}.new`), fromRoot(output));
+  // A failed build must not leave half a page. The workers of a test run can build at the same time.
+  const temporaryFile = fromRoot(`${output}.${process.pid}.new`);
+  writeFileSync(temporaryFile, html);
+  renameSync(temporaryFile, fromRoot(output));
   console.log(`${output}: ${(gzipSync(html).length / 1e6).toFixed(2)} MB gzipped`);
 } catch (error) {
   // esbuild has already printed its errors.
