@@ -185,6 +185,7 @@ const refusesHelmCharts: Exception = {
 
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
+  '8d5ad49d': [],
   '12faba05': [],
   '31766d5b': [
     refusesHelmCharts,

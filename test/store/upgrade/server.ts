@@ -19,6 +19,7 @@ export const recordedCommits = [
   'f2188568',
   '31766d5b',
   '12faba05',
+  '8d5ad49d',
 ];
 
 export const fixturePath = (name) =>
