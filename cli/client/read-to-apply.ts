@@ -20,15 +20,20 @@ interface InputFlags extends ManifestLocations {
   readonly selector?: string | undefined;
 }
 
+export interface ApplyInput extends ManifestSet {
+  /** The locations of the documents in which one object may have overwritten another. */
+  readonly mergedDocuments: readonly string[];
+}
+
 /** Returns the manifests that match -l. Throws if the files are valid and none does. */
-export async function readToApply(flags: InputFlags, host: ClientHost): Promise<ManifestSet> {
+export async function readToApply(flags: InputFlags, host: ClientHost): Promise<ApplyInput> {
   if (flags.selector === undefined) return readAll(flags, host);
   const isSelected = await compileSelector(flags.selector);
-  const { manifests: all, errors } = await readAll(flags, host);
+  const { manifests: all, errors, mergedDocuments } = await readAll(flags, host);
   const manifests = all.filter(({ object }) => isSelected(object));
   if (manifests.length + errors.length === 0)
     throw new UsageError(`no objects match the selector ${JSON.stringify(flags.selector)}`);
-  return { manifests, errors };
+  return { manifests, errors, mergedDocuments };
 }
 
 async function compileSelector(text: string): Promise<(object: KubeObject) => boolean> {
@@ -54,12 +59,19 @@ async function compileSelector(text: string): Promise<(object: KubeObject) => bo
   };
 }
 
-async function readAll(flags: InputFlags, host: ClientHost): Promise<ManifestSet> {
+async function readAll(flags: InputFlags, host: ClientHost): Promise<ApplyInput> {
   const { kustomize: directory } = flags;
-  if (directory === undefined) return readManifestSet(flags, host.manifests);
+  if (directory === undefined) {
+    const mergedDocuments: string[] = [];
+    const set = await readManifestSet(flags, {
+      ...host.manifests,
+      onMergedDocument: (source) => mergedDocuments.push(source),
+    });
+    return { ...set, mergedDocuments };
+  }
   if (flags.filename !== undefined || flags.recursive === true)
     throw new UsageError('-k cannot be used with -f or -R');
   const manifests = await host.renderKustomization(directory);
   if (manifests.length === 0) throw new UsageError(`no objects in ${directory}`);
-  return { manifests, errors: [] };
+  return { manifests, errors: [], mergedDocuments: [] };
 }

@@ -12,8 +12,9 @@ import {
   reportWarning,
   type ClientHost,
 } from '../client/host.js';
+import { explainIncompleteInput } from '../client/incomplete-input.js';
 import type { PruneCandidate, Pruner } from '../client/pruner.js';
-import { readToApply } from '../client/read-to-apply.js';
+import { readToApply, type ApplyInput } from '../client/read-to-apply.js';
 import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
 import type { Writer } from '../client/writer.js';
 
@@ -37,7 +38,7 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
   }
   checkFlags(flags, host);
   const printer = flags.output === undefined ? undefined : await loadPrinter(flags, host);
-  let set: ManifestSet;
+  let set: ApplyInput;
   try {
     set = await readToApply(flags, host);
   } catch (error) {
@@ -53,7 +54,7 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
     const pruner = flags.prune === true ? await openPruner(context) : undefined;
     const applied = await applyAll(context, set.manifests);
     if (applied.length === set.manifests.length && set.errors.length === 0)
-      return pruner === undefined ? 0 : await pruneAll(context, pruner, applied);
+      return pruner === undefined ? 0 : await pruneAll(context, pruner, set, applied);
     reportFailures(context, set, applied.length);
     return 1;
   } finally {
@@ -130,6 +131,7 @@ const openPruner = async ({ client, flags }: ApplyContext): Promise<Pruner> =>
 async function pruneAll(
   { flags, host, printer }: ApplyContext,
   pruner: Pruner,
+  input: ApplyInput,
   applied: readonly AppliedManifest[],
 ): Promise<number> {
   let candidates: PruneCandidate[];
@@ -138,6 +140,11 @@ async function pruneAll(
   } catch (error) {
     reportError(host, error);
     reportNotPruned(host, 'a kind could not be listed; --prune-allowlist chooses the kinds');
+    return 1;
+  }
+  const reason = await explainIncompleteInput(candidates, input, flags, host.manifests);
+  if (reason !== undefined) {
+    reportNotPruned(host, reason);
     return 1;
   }
   const onWarning = (text: string): void => {

@@ -13,6 +13,7 @@ import {
   reportWarning,
   type ClientHost,
 } from '../client/host.js';
+import { explainIncompleteInput } from '../client/incomplete-input.js';
 import { Pruner } from '../client/pruner.js';
 import { readToApply } from '../client/read-to-apply.js';
 import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
@@ -59,7 +60,8 @@ const serverSideOf = (flags: Flags): boolean | undefined =>
   flags['server-side'] ?? (flags.prune ? false : undefined);
 
 async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
-  const { manifests, errors } = await readToApply(flags, host);
+  const input = await readToApply(flags, host);
+  const { manifests, errors } = input;
   for (const error of errors) reportError(host, maskError(error));
   let exitCode = errors.length === 0 ? exitCodes.same : exitCodes.failed;
   const print = (text: string): void => {
@@ -91,15 +93,21 @@ async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
       }
     }
     if (pruner === undefined) return exitCode;
-    if (exitCode === exitCodes.failed)
-      host.stderr('frontdesk: nothing would be pruned, because of the errors above\n');
-    else
-      for (const { object } of await pruner.findCandidates(applied))
-        print(formatRemoval(object, host.screen));
+    if (exitCode === exitCodes.failed) return reportNotPruned(host, 'of the errors above');
+    const candidates = await pruner.findCandidates(applied);
+    const reason = await explainIncompleteInput(candidates, input, flags, host.manifests);
+    if (reason !== undefined) return reportNotPruned(host, reason);
+    for (const { object } of candidates) print(formatRemoval(object, host.screen));
     return exitCode;
   } finally {
     client.close();
   }
+}
+
+/** Returns the exit code. */
+function reportNotPruned(host: ClientHost, reason: string): number {
+  host.stderr(`frontdesk: nothing would be pruned, because ${reason}\n`);
+  return exitCodes.failed;
 }
 
 /** Returns an empty string if applying the manifest would change nothing. */

@@ -113,6 +113,13 @@ export class Locator {
     return { ...this.atField(problem, placed), fixes };
   }
 
+  /** Whether a repeated key may hide a whole object, as after a missing "---", or "-" in a List. */
+  get mayMergeObjects(): boolean {
+    return this.#sourceMap.repeatedKeys.some(({ path }) =>
+      /^(?:items\.\d+\.)*(?:kind|metadata|items)$/.test(path.join('.')),
+    );
+  }
+
   /**
    * If `kind` is repeated, the document holds several objects. Each later one gets one diagnostic,
    * and `objectStarts` has its line.

@@ -1,6 +1,6 @@
 // Reads the manifests that -f names from this machine's files, standard input or a URL.
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, realpath } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.js';
 import { expandGlob, findManifestFiles } from '../../runtime/glob.js';
@@ -10,20 +10,52 @@ import type { ManifestInputs } from './manifests.js';
 export const localInputs: ManifestInputs = {
   exists: existsSync,
   read: readInputs,
+  readSkipped,
   onWarning: (text) => process.stderr.write(`Warning: ${text}\n`),
 };
+
+const isUrl = (argument: string): boolean => /^https?:\/\//.test(argument);
 
 async function* readInputs(
   argument: string,
   recursive: boolean,
 ): AsyncGenerator<[name: string, bytes: Uint8Array]> {
   if (argument === '-') yield ['standard input', await buffer(process.stdin)];
-  else if (/^https?:\/\//.test(argument)) yield [hideUrlSecrets(argument), await readUrl(argument)];
+  else if (isUrl(argument)) yield [hideUrlSecrets(argument), await readUrl(argument)];
   else {
     const paths = await expandGlob(argument);
     if (paths.length === 0) throw new Error(`${argument} does not exist`);
     for (const file of await findManifestFiles(paths, { recursive }))
       yield [file, await readFile(file)];
+  }
+}
+
+async function* readSkipped(
+  argument: string,
+  recursive: boolean,
+): AsyncGenerator<[name: string, bytes: Uint8Array]> {
+  if (argument === '-' || isUrl(argument)) return;
+  const directories: string[] = [];
+  const onSkip = (directory: string): void => {
+    directories.push(directory);
+  };
+  const paths = await expandGlob(argument, onSkip);
+  const files = await findManifestFiles(paths, { recursive, onSkip });
+  // A directory without manifests of its own was probably meant to be read with -R.
+  if (files.length === 0) directories.push(...paths);
+  // Links can form a cycle, or lead to a file that was read.
+  const visited = new Set(await Promise.all(files.map((file) => realpath(file).catch(() => file))));
+  const visit = async (path: string): Promise<boolean> => {
+    const target = await realpath(path);
+    if (visited.has(target)) return false;
+    visited.add(target);
+    return true;
+  };
+  // The list grows during this loop.
+  for (const directory of directories) {
+    if (!(await visit(directory))) continue;
+    for (const file of await findManifestFiles([directory], { recursive: true, onSkip }))
+      if (existsSync(file) && (await visit(file))) yield [file, await readFile(file)];
   }
 }
 

@@ -41,8 +41,16 @@ export interface ManifestInputs {
     argument: string,
     recursive: boolean,
   ) => AsyncIterable<NamedBytes> | Iterable<NamedBytes>;
+  /** Yields the files in the directories that `read` does not enter, such as node_modules. */
+  readonly readSkipped?: ManifestInputs['read'];
   readonly onWarning: (text: string, diagnostic?: Diagnostic) => void;
+  /** Receives the location of each document in which one object may have overwritten another. */
+  readonly onMergedDocument?: (source: string) => void;
 }
+
+/** Returns the arguments of -f. The name of an existing file may contain a comma. */
+export const splitFilename = (filename: string, inputs: ManifestInputs): string[] =>
+  inputs.exists(filename) ? [filename] : filename.split(',');
 
 /** Throws if a path does not exist, or if the files are valid but hold no objects. */
 export async function readManifestSet(
@@ -52,8 +60,7 @@ export async function readManifestSet(
   if (filename === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
   const files: SourceManifest[][] = [];
   const errors: ManifestError[] = [];
-  // The name of an existing file may contain a comma.
-  for (const argument of inputs.exists(filename) ? [filename] : filename.split(',')) {
+  for (const argument of splitFilename(filename, inputs)) {
     if (argument === '') throw new UsageError('a file name given with -f may not be empty');
     for await (const [name, bytes] of inputs.read(argument, recursive)) {
       try {
@@ -103,12 +110,14 @@ async function readManifestFile(
 
 /** As in kubectl, the last value of a repeated key counts. */
 async function warnOfRepeatedKeys(
-  { parsed, document }: DocumentWithText,
+  { parsed, document, line }: DocumentWithText,
   name: string,
-  { onWarning }: ManifestInputs,
+  { onWarning, onMergedDocument }: ManifestInputs,
 ): Promise<void> {
   const { Locator } = await import('../diagnostics/locator.js');
-  for (const diagnostic of new Locator(name, parsed).findRepeatedKeys().diagnostics) {
+  const locator = new Locator(name, parsed);
+  if (locator.mayMergeObjects) onMergedDocument?.(describeSource(name, { document, line }));
+  for (const diagnostic of locator.findRepeatedKeys().diagnostics) {
     const source = describeSource(name, {
       document,
       line: diagnostic.range?.line ?? parsed.firstLine,

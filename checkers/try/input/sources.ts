@@ -30,7 +30,7 @@ export function requireLocalProject(path: string): void {
 /** Returns the existing paths that a value of `-f` names. */
 export async function expandFilename(filename: string): Promise<string[]> {
   const patterns = existsSync(filename) ? [filename] : filename.split(',');
-  return (await Promise.all(patterns.map(expandGlob))).flat();
+  return (await Promise.all(patterns.map((pattern) => expandGlob(pattern)))).flat();
 }
 
 /**
