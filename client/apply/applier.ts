@@ -5,7 +5,6 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import { isCrd, isNamespace, namesConflictOf } from './apply-order.js';
 import { ServerError, type ApiClient } from '../api-client.js';
 import { applyClientSide, applyServerSide } from './apply-object.js';
-import { applyWithForce } from './force-apply.js';
 import { dryRunSuffixes, nameOf, namespaceOf } from '../manifests/manifests.js';
 import {
   fieldValidations,
@@ -109,9 +108,12 @@ export class Applier {
       new HttpEndpoint(this.#client, path, this.#writeOptions);
     let result: string;
     try {
-      result = await (this.#options.force === true
-        ? applyWithForce({ client: this.#client, endpoint, path, label }, object)
-        : this.#applyObject(endpoint, object));
+      if (this.#options.force === true) {
+        // This module loads the rules of quotas, which no other apply needs.
+        const { applyWithForce } = await import('./force-apply.js');
+        const context = { client: this.#client, endpoint, resource, path, label };
+        result = await applyWithForce(context, object);
+      } else result = await this.#applyObject(endpoint, object);
     } catch (error) {
       const isNotFound = error instanceof ServerError && error.code === 404;
       if (!isNotFound || dryRun === 'none' || !this.#createdNamespaces.has(namespace)) throw error;

@@ -69,13 +69,45 @@ export async function applyClientSide(
       if (live === undefined) throw error;
     }
   }
-  const before = live;
-  if (wasAppliedServerSide(live, endpoint.options.fieldManager)) {
-    // Only managedFields record what that apply set, so the server removes the dropped fields.
-    live = (await endpoint.patch('apply', forServerSide(configuration), { force: true })) ?? live;
+  const isChanged = wasAppliedServerSide(live, endpoint.options.fieldManager)
+    ? await patchAfterServerSide(endpoint, { configuration, desired, live })
+    : await patchLive(endpoint, desired, live);
+  return isChanged ? 'configured' : 'unchanged';
+}
+
+/**
+ * Only managedFields record what a server-side apply set, so one more such apply removes the fields
+ * that the manifest has dropped. kubectl does not send that request, so its refusal must neither
+ * fail the apply nor make --force delete the object. Resolves to false if nothing has changed.
+ */
+async function patchAfterServerSide(
+  endpoint: ObjectEndpoint,
+  { configuration, desired, live }: Record<'configuration' | 'desired' | 'live', KubeObject>,
+): Promise<boolean> {
+  const removeDroppedFields = async (current: KubeObject): Promise<KubeObject | ServerError> => {
+    const manifest = rebasePrecondition(forServerSide(configuration), live, current);
+    try {
+      return (await endpoint.patch('apply', manifest, { force: true })) ?? current;
+    } catch (error) {
+      if (error instanceof ServerError && error.code === 422) return error;
+      throw error;
+    }
+  };
+  let applied = await removeDroppedFields(live);
+  if (applied instanceof ServerError) {
+    // The patch can remove the cause, such as the defaults of a Deployment's previous strategy.
+    const isChanged = await patchLive(endpoint, desired, live);
+    if (endpoint.options.dryRun !== 'none') return isChanged;
+    applied = await removeDroppedFields((await endpoint.get()) ?? live);
+    if (applied instanceof ServerError) {
+      endpoint.options.onWarning(
+        `the fields of an earlier server-side apply were kept, because they cannot be removed: ${applied.message}`,
+      );
+      return isChanged;
+    }
   }
-  const isPatched = await patchLive(endpoint, rebasePrecondition(desired, before, live), live);
-  return isPatched || contentOf(live) !== contentOf(before) ? 'configured' : 'unchanged';
+  const isPatched = await patchLive(endpoint, rebasePrecondition(desired, live, applied), applied);
+  return isPatched || contentOf(applied) !== contentOf(live);
 }
 
 /** Sends the three-way patch. Resolves to false if there is nothing to change. */

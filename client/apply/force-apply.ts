@@ -1,15 +1,15 @@
 // `apply --force`: deletes and creates an object that the server refuses to update, for example
 // because an immutable field has changed.
-import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../api-client.js';
-import { HttpEndpoint, type ObjectEndpoint } from '../object-endpoint.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { ServerError } from '../api-client.js';
 import { applyClientSide, withoutNulls, type ApplyResult } from './apply-object.js';
+import { checkReplacement, isOverQuota, type ReplacementContext } from './check-replacement.js';
 import { deleteObject, waitUntilGone, warnOfFinalizers } from './delete-object.js';
 
-export interface ForceContext {
-  readonly client: ApiClient;
-  readonly endpoint: ObjectEndpoint;
-  readonly path: string;
+const quotaRetryIntervalMs = 250;
+const maxQuotaRetries = 40;
+
+export interface ForceContext extends ReplacementContext {
   /** Names the object, as in `job.batch/migrate`. */
   readonly label: string;
 }
@@ -29,45 +29,41 @@ export async function applyWithForce(
     const isRefused = error instanceof ServerError && refusals.includes(error.code);
     const live = isRefused ? await context.endpoint.get() : undefined;
     if (live === undefined) throw error;
-    await checkCreation(context, manifest);
+    await checkReplacement(context, live, forCreation(manifest));
     await replace(context, live, manifest);
     return 'configured';
   }
 }
 
-const forCreation = (object: KubeObject): Json =>
-  withoutNulls({ ...object, metadata: { ...object.metadata, resourceVersion: null } });
+// Safe because the copy keeps its apiVersion, kind and metadata.
+const forCreation = (object: KubeObject): KubeObject =>
+  withoutNulls({
+    ...object,
+    metadata: { ...object.metadata, resourceVersion: null },
+  }) as KubeObject;
 
-/**
- * Rejects if the server would refuse the new object too, so that a mistake in a manifest deletes
- * nothing. The server finds that the name is taken only after validation and admission.
- */
-async function checkCreation(
-  { client, endpoint, path }: ForceContext,
+/** In Kubernetes, a controller lowers a quota's usage some time after the deletion. */
+async function createAfterDeletion(
+  { client, endpoint }: ForceContext,
   manifest: KubeObject,
-): Promise<void> {
-  const dryRun = new HttpEndpoint(client, path, {
-    ...endpoint.options,
-    dryRun: 'server',
-    // The real creation repeats the warnings.
-    onWarning: () => undefined,
-  });
-  try {
-    await dryRun.create(forCreation(manifest));
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
-    // The live object may be what holds the address, the node port or the quota.
-    const mayPassAfterDeletion = /is already allocated|exceeded quota/.test(error.message);
-    if (error.code !== 409 && !mayPassAfterDeletion) throw error;
+): Promise<ApplyResult> {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await applyClientSide(endpoint, manifest);
+    } catch (error) {
+      if (!isOverQuota(error) || retries === maxQuotaRetries) throw error;
+      await client.pause(quotaRetryIntervalMs);
+    }
   }
 }
 
 /** If the creation fails, it creates the deleted object again, as kubectl does. */
 async function replace(
-  { client, endpoint, path, label }: ForceContext,
+  context: ForceContext,
   live: KubeObject,
   manifest: KubeObject,
 ): Promise<void> {
+  const { client, endpoint, path, label } = context;
   const { onWarning } = endpoint.options;
   const deletion = await deleteObject(client, path, {
     ...endpoint.options,
@@ -76,7 +72,7 @@ async function replace(
   warnOfFinalizers(label, deletion, onWarning);
   await waitUntilGone(client, path, deletion);
   try {
-    await applyClientSide(endpoint, manifest);
+    await createAfterDeletion(context, manifest);
   } catch (error) {
     const outcome = await endpoint.create(forCreation(live)).then(
       () => 'was created again with its previous content',

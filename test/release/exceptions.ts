@@ -183,10 +183,17 @@ const refusesHelmCharts: Exception = {
   reason: 'try refused every helmCharts entry, and now names the chart that is missing',
 };
 
+const deletesServiceInVain: Exception = {
+  file: 'test/cli/commands/apply-prune.test.ts',
+  title: /restores the object if its replacement cannot be created/,
+  message: /Received string: .*provided IP is already allocated/,
+  reason: "--force deleted a Service that asked for another's address, and now fails before that",
+};
+
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
-  '8d5ad49d': [],
-  '12faba05': [],
+  '8d5ad49d': [deletesServiceInVain],
+  '12faba05': [deletesServiceInVain],
   '31766d5b': [
     refusesHelmCharts,
     rejectsKubectlFlags,

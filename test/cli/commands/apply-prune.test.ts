@@ -1,7 +1,10 @@
 // Tests -l, --prune and --force. test/differential/apply.long.test.ts compares them with kubectl.
+import { symlink } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { widgets } from '../../support/cluster-in-process.js';
 import { namespace } from '../../support/objects.js';
+import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 
 const cli = useCli();
@@ -177,6 +180,86 @@ describe('apply --prune', () => {
   });
 });
 
+describe('--prune with input that may be incomplete', () => {
+  const yaml = (name: string) =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, labels: {app: shop}}\n`;
+  const list = 'apiVersion: v1\nkind: List\nitems:\n';
+  const item = (text: string) => `- ${text.trim().replaceAll('\n', '\n  ')}\n`;
+
+  it.each([
+    ['a "---" is missing', yaml('a') + yaml('b')],
+    ['a "-" is missing in a List', list + item(yaml('a') + yaml('b'))],
+    ['two Lists are joined', list + item(yaml('a')) + list + item(yaml('b'))],
+    ['an object follows a List', list + item(yaml('b')) + yaml('a')],
+    ['-l leaves out the joined document', `${yaml('b')}---\n${yaml('a')}metadata: {name: c}`],
+    [
+      'JSON repeats the metadata',
+      `{"metadata":{"name":"a"},${JSON.stringify(settings('b')).slice(1)}`,
+    ],
+  ])('prunes nothing if %s', async (_case, text) => {
+    await apply([settings('a'), settings('b')]);
+    const stderr = expect.stringContaining('pruned, because a repeated key may hide an object in ');
+    expect(await run('diff', [text], '--prune', '-lapp')).toMatchObject({ code: 2, stderr });
+    expect(await apply([text], '--prune', '-lapp')).toMatchObject({ code: 1, stderr });
+    expect(await stored()).toBe('a b');
+  });
+
+  it('prunes despite a repeated label', async () => {
+    await apply([settings('a')]);
+    const text = yaml('b').replace('app: shop', 'app: shop, app: shop');
+    expect([(await apply([text], '--prune', '-lapp')).code, await stored()]).toEqual([0, 'b']);
+  });
+
+  let treeCount = 0;
+  /** Stores a, b and c. Then prunes with a in prod/web, `content` in `file`, and the links. */
+  async function pruneTree(args: string, file: string, content = yaml('b'), links = {}) {
+    await apply([settings('a'), settings('b'), settings('c')]);
+    const tree = `tree-${treeCount++}`;
+    await cli.write(`${tree}/${file}`, content);
+    const root = join(await cli.write(`${tree}/prod/web/app.yaml`, yaml('a')), '../../..');
+    const allLinks = { 'prod/linked': '../common', 'prod/web/cycle': '..', ...links };
+    for (const [path, target] of Object.entries(allLinks)) await symlink(target, join(root, path));
+    const words = args.split(' ').map((word) => (word.startsWith('-') ? word : join(root, word)));
+    return cli.run('apply', '--prune', '-lapp', ...words);
+  }
+
+  it.each(['prod/*/*.yaml', 'prod/*/app.yaml'])('reads a linked directory for %s', async (glob) => {
+    const { code } = await pruneTree(`-f ${glob}`, 'common/app.yaml');
+    expect([code, await stored()]).toEqual([0, 'a b']);
+  });
+
+  it('prunes nothing if a glob matches a broken link', async () => {
+    const links = { 'common/app.yaml': 'old.yaml' };
+    const { stderr } = await pruneTree('-f prod/*/app.yaml', 'common/new.yaml', yaml('b'), links);
+    expect([stderr, await stored()]).toEqual([expect.stringContaining('app.yaml'), 'a b c']);
+  });
+
+  it.each([
+    ['-R -f prod', 'prod/node_modules/x/node_modules/y/b.yaml', yaml('b')],
+    ['-R -f prod', 'prod/node_modules/invalid/b.yaml', `${yaml('b')}data: [`],
+    ['-R -f prod', 'prod/.git/b.yaml', yaml('b')],
+    ['-R -f prod', 'common/b.yaml', yaml('b')],
+    ['-f prod/**/*.yaml', 'common/b.yaml', yaml('b')],
+    ['-f prod/*/*.yaml', 'prod/node_modules/b.yaml', yaml('b')],
+    ['-f base -f prod/web', 'base/nested/b.yaml', yaml('b')],
+  ])('prunes nothing if %s skips %s', async (args, file, content) => {
+    const { code, stderr } = await pruneTree(args, file, content);
+    expect(stderr).toMatch(
+      /nothing was pruned, because configmap\/b is in .*b\.yaml, which was skipped/,
+    );
+    expect([code, await stored()]).toEqual([1, 'a b c']);
+  });
+
+  it.each([
+    ['another name', yaml('bc')],
+    ['another namespace', yaml('b, namespace: blog')],
+    ['no manifest', '{"name": "b"}'],
+  ])('prunes if a skipped file has %s', async (_case, content) => {
+    const { code } = await pruneTree('-R -f prod', 'prod/node_modules/b.yaml', content);
+    expect([code, await stored()]).toEqual([0, 'a']);
+  });
+});
+
 describe('diff --prune', () => {
   it('shows the removal of a Secret without its values', async () => {
     await apply([settings('a'), { ...settings('b'), kind: 'Secret', data: { key: 'czNjcmV0' } }]);
@@ -257,16 +340,159 @@ describe('apply --force', () => {
     expect([(await forcing).code, await read()]).toEqual([1, created]);
   });
 
-  it('restores the object if its replacement cannot be created', async () => {
-    const service = (name: string, clusterIP: string) => ({
-      ...settings(name, {}, { spec: { clusterIP, ports: [{ port: 80 }] } }),
-      kind: 'Service',
+  it('deletes nothing if the dry run has a conflict other than the name', async () => {
+    await apply([frozen({ size: 'small' })]);
+    const before = await read();
+    cli.inject({
+      match: { verb: 'create' },
+      action: { type: 'error', code: 409, reason: 'Conflict' },
     });
-    await apply([service('a', '10.0.0.50'), service('b', '10.0.0.51')]);
-    const { code, stderr } = await apply([service('a', '10.0.0.51')], '--force');
-    expect(code).toBe(1);
-    expect(stderr).toContain('service/a was deleted, and was created again');
-    expect((await cli.client().get(service('a', '')))['spec'].clusterIP).toBe('10.0.0.50');
+    const { code } = await apply([frozen({ size: 'large' })], '--force');
+    expect([code, await read()]).toEqual([1, before]);
+  });
+
+  const holdNext = (verb: string) =>
+    cli.inject({
+      match: { verb, resource: 'configmaps' },
+      action: { type: 'hold', at: 'before-commit' },
+      times: 1,
+    });
+
+  it('restores the object if its replacement cannot be created', async () => {
+    await apply([frozen({ size: 'small' })]);
+    const deletion = holdNext('delete');
+    const forcing = apply([frozen({ size: 'large' })], '--force');
+    await deletion.applied();
+    cli.inject({ match: { verb: 'create' }, action: { type: 'error', code: 500 }, times: 1 });
+    deletion.release();
+    const { code, stderr } = await forcing;
+    expect(stderr).toContain('configmap/a was deleted, and was created again');
+    expect([code, (await read())['data']]).toEqual([1, { size: 'small' }]);
+  });
+
+  async function addQuota(name: string, hard: object) {
+    const quota = await cli.client().create(withSpec('ResourceQuota', { hard }, name));
+    await until(async () => (await cli.client().get(quota))['status']?.used !== undefined);
+    return quota;
+  }
+
+  it('retries the creation while a quota is still exceeded after the deletion', async () => {
+    await apply([frozen({ size: 'small' })]);
+    const deletion = holdNext('delete');
+    const forcing = apply([frozen({ size: 'large' })], '--force');
+    await deletion.applied();
+    const quota = await addQuota('counts', { configmaps: '0' });
+    const first = holdNext('create');
+    deletion.release();
+    await first.applied();
+    const second = holdNext('create');
+    first.release();
+    await second.applied();
+    await cli.client().delete(quota);
+    second.release();
+    expect([(await forcing).code, (await read())['data']]).toEqual([0, { size: 'large' }]);
+  });
+
+  const withSpec = (kind: string, spec: object, name = 'a') => settings(name, {}, { kind, spec });
+  const claim = (storage: string, storageClassName?: string) =>
+    withSpec('PersistentVolumeClaim', {
+      accessModes: ['ReadWriteOnce'],
+      resources: { requests: { storage } },
+      storageClassName,
+    });
+
+  async function force(manifest) {
+    const before = await cli.client().get(manifest);
+    const { code, stderr } = await apply([manifest], '--force');
+    const { metadata, spec } = await cli.client().get(manifest);
+    return { code, stderr, spec, isReplaced: metadata.uid !== before.metadata.uid };
+  }
+
+  it('changes the strategy and drops a field in place after a server-side apply', async () => {
+    const labels = { app: 'shop' };
+    const template = { metadata: { labels }, spec: { containers: [{ name: 'a', image: 'a' }] } };
+    const deployment = (spec: object) => ({
+      ...withSpec('Deployment', { selector: { matchLabels: labels }, template, ...spec }),
+      apiVersion: 'apps/v1',
+    });
+    await apply([deployment({ minReadySeconds: 5 })], '--server-side');
+    const changed = deployment({ strategy: { type: 'Recreate' } });
+    expect((await run('diff', [changed])).stdout).toContain('+    type: Recreate');
+    const { spec, ...result } = await force(changed);
+    expect(result).toEqual({ code: 0, stderr: '', isReplaced: false });
+    expect([spec.strategy, spec.minReadySeconds]).toEqual([{ type: 'Recreate' }, undefined]);
+    expect((await apply([changed])).stdout).toBe('deployment.apps/a unchanged\n');
+  });
+
+  it('keeps a claim whose manifest drops an immutable field of a server-side apply', async () => {
+    await apply([claim('1Gi', 'fast')], '--server-side');
+    expect(await force(claim('1Gi'))).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('the fields of an earlier server-side apply were kept'),
+      spec: { storageClassName: 'fast' },
+      isReplaced: false,
+    });
+  });
+
+  it.each([
+    ['2Gi', { code: 0, isReplaced: true }],
+    ['3Gi', { code: 1, isReplaced: false, stderr: expect.stringContaining('exceeded quota') }],
+  ])('replaces a claim by one of %s only if it fits every quota', async (size, result) => {
+    await apply([claim('1Gi', 'slow')]);
+    await addQuota('counts', { persistentvolumeclaims: '1' });
+    await addQuota('sizes', { 'requests.storage': '2Gi' });
+    expect(await force(claim(size, 'fast'))).toMatchObject(result);
+  });
+
+  describe('with a Service that holds a fixed address and node ports', () => {
+    const http = { name: 'http', port: 80, nodePort: 30080 };
+    const service = (spec: object) =>
+      withSpec('Service', {
+        type: 'LoadBalancer',
+        loadBalancerClass: 'example.com/new',
+        clusterIP: '10.0.0.50',
+        externalTrafficPolicy: 'Local',
+        healthCheckNodePort: 30081,
+        ports: [http, { ...http, name: 'quic', protocol: 'UDP' }],
+        ...spec,
+      });
+    const other = {
+      type: 'NodePort',
+      clusterIP: '10.0.0.51',
+      ports: [{ port: 1, nodePort: 30001 }],
+    };
+    const live = [
+      service({ loadBalancerClass: 'example.com/old' }),
+      withSpec('Service', other, 'b'),
+    ];
+
+    it('replaces it to change an immutable field', async () => {
+      await apply(live);
+      const manifest = service({});
+      expect(await force(manifest)).toMatchObject({
+        code: 0,
+        isReplaced: true,
+        spec: manifest.spec,
+      });
+    });
+
+    it.each([
+      ['a port without a name', { ports: [http, { port: 443 }] }, 'ports[1].name: Required'],
+      ['a repeated node port', { ports: [http, { ...http, name: 'b', port: 81 }] }, '[1].nodePort'],
+      ["another Service's node port", { ports: other.ports }, '30001'],
+      ["another Service's address", { clusterIP: other.clusterIP }, '10.0.0.51'],
+      ['a health check on a node port', { healthCheckNodePort: 30080 }, '30080'],
+      ['an unused health check port', { externalTrafficPolicy: 'Cluster' }, 'healthCheckNodePort'],
+      [
+        'node ports on a ClusterIP',
+        { type: 'ClusterIP', ports: [{ nodePort: 30080 }] },
+        'nodePort: Forbidden',
+      ],
+    ])('deletes nothing for %s', async (_case, spec, message) => {
+      await apply(live);
+      const stderr = expect.stringContaining(message);
+      expect(await force(service(spec))).toMatchObject({ code: 1, stderr, isReplaced: false });
+    });
   });
 });
 

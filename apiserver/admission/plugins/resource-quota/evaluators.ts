@@ -93,10 +93,12 @@ const evaluators: Readonly<Record<string, QuotaEvaluator>> = {
   },
 };
 
-const cache = new WeakMap<Resource, QuotaEvaluator>();
+type CountedResource = Pick<Resource, 'group' | 'plural' | 'scope' | 'virtual'>;
+
+const cache = new WeakMap<CountedResource, QuotaEvaluator>();
 
 /** Returns the evaluator for a resource, or undefined if quotas cannot count it. */
-export function getQuotaEvaluator(resource: Resource): QuotaEvaluator | undefined {
+export function getQuotaEvaluator(resource: CountedResource): QuotaEvaluator | undefined {
   const { scope, plural, virtual } = resource;
   if (scope !== 'Namespaced' || plural === 'events' || virtual) return undefined;
   const cached = cache.get(resource);

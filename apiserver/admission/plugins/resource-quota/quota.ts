@@ -24,7 +24,7 @@ export interface Quota {
 
 export const getQuota = memoizeByEntry(readQuota);
 
-function readQuota(object: KubeObject): Quota {
+export function readQuota(object: KubeObject): Quota {
   const spec = getObject(object, 'spec');
   const status = getObject(object, 'status');
   const specHard = getObject(spec, 'hard') ?? {};
