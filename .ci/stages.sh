@@ -74,6 +74,7 @@ stage_all-tests() {
   export TEST_STALLED_WATCH=1 TEST_ALL_UPGRADES=1
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
   export FIELD_CASES=${FIELD_CASES:-30000}
+  export APPLY_HISTORIES=${APPLY_HISTORIES:-30}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
   npm run --silent test:all -- --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
   with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm.long. test/checkers/try/downloads/
