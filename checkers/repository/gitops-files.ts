@@ -5,8 +5,9 @@ import { closeSync, openSync, readSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { append } from '../append.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
+import { listGeneratedPaths } from './generated-paths.js';
 import { isInWorkTree, portablePath } from './root.js';
-import { readText } from './source-files.js';
+import { parseFields, readText } from './source-files.js';
 
 const kindPattern = (names: string): RegExp =>
   new RegExp(`\\bkind["']?\\s*:\\s*["']?(?:${names})\\b`);
@@ -47,7 +48,7 @@ export const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
 const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])+)/g;
 
 /** A delivery with none of these fields adds no field to an object, apart from a namespace. */
-const completingField = /\b(?:patches|components)["']?\s*:/;
+export const completingField = /\b(?:patches|components)["']?\s*:/;
 
 /** Whether a path has the parts, with some text between each two. A regular expression would backtrack. */
 function matchesParts(path: string, [first = '', ...rest]: readonly string[]): boolean {
@@ -88,7 +89,9 @@ export class GitOpsFiles {
       if (signs[type].every((sign) => sign.test(text))) this[type].add(file);
     if (!this.deliveries.has(file)) return;
     this.#mayAddFields ||= completingField.test(text);
-    for (const [, path = ''] of text.matchAll(pathField)) this.#addPath(file, path);
+    const sets = text.includes('ApplicationSet') ? parseFields(file, text) : [];
+    for (const [, written = ''] of text.matchAll(pathField))
+      for (const path of listGeneratedPaths(written, sets)) this.#addPath(file, path);
   }
 
   #addPath(file: string, written: string): void {
@@ -112,11 +115,5 @@ export class GitOpsFiles {
   /** Whether any delivery has patches or components. */
   get mayAddFields(): boolean {
     return this.#mayAddFields;
-  }
-
-  /** Whether a delivery may add fields to the objects of a directory or a file. */
-  mayComplete(path: string): boolean {
-    // The path `./` more often means the root of another repository.
-    return this.#mayAddFields && this.listFilesNaming(path, { includesRoot: false }).length > 0;
   }
 }

@@ -1,5 +1,7 @@
 // Turns the paths and kustomizations that the user names into inputs.
 import { basename, resolve } from 'node:path';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { uniqueBy } from '../append.js';
 import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
@@ -16,6 +18,8 @@ import {
 import {
   findDeliveryEdits,
   listDeliveredNames,
+  mayDeliveryComplete,
+  mayHaveCompletingDelivery,
   toFileOptions,
 } from './kustomize/delivery-edits.js';
 import {
@@ -24,6 +28,7 @@ import {
   type SelectedTree,
   type Selection,
 } from './kustomize/select-trees.js';
+import { toCandidate } from './kustomize/target.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes } from './kustomize/tree-outcome.js';
 import type { Run } from './prepare-run.js';
@@ -243,13 +248,13 @@ function inputOf(
     return skippedInput(file, role === 'chart-template' ? role : 'other');
   }
   if (role === 'other') return skippedInput(file, role);
-  const incompleteInput = (completeness: 'patch' | 'partial', incompleteReason: string): Input => ({
-    ...fileInput(file, { completeness }, unsavedText),
+  const patchInput = (incompleteReason: string): Input => ({
+    ...fileInput(file, { completeness: 'patch' }, unsavedText),
     incompleteReason,
   });
-  if (role === 'patch') return incompleteInput('patch', 'this file is a patch for kubeadm');
+  if (role === 'patch') return patchInput('this file is a patch for kubeadm');
   if (unlistedPatches.has(key))
-    return asUnlistedPatch(incompleteInput('patch', 'no kustomization uses this patch'));
+    return asUnlistedPatch(patchInput('no kustomization uses this patch'));
   if (isWithoutPrograms && !leftovers.has(key)) {
     const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
     if (edits !== undefined)
@@ -258,12 +263,22 @@ function inputOf(
         listBuiltNames: (written) => listDeliveredNames(written, edits),
       };
   }
+  const isLeftover = leftovers.has(key);
+  const naming = repositories.filter((it) => mayHaveCompletingDelivery(key, it));
+  const isComplete = (object: JsonObject): boolean => {
+    if (isLeftover && getString(object, 'apiVersion').includes('.toolkit.fluxcd.io/')) return false;
+    const candidate = toCandidate(object, { file: key, value: object });
+    return !naming.some((it) => mayDeliveryComplete(candidate, key, it, sources));
+  };
   const mayBeCompleted =
-    (leftovers.has(key) || repositories.some(({ gitOps }) => gitOps.mayComplete(key))) &&
-    !deployed.some((it) => it.hasRendered(key));
+    (isLeftover || naming.length > 0) &&
+    !deployed.some((it) => it.hasRendered(key)) &&
+    sources.objectsOf(key).some(({ value }) => isJsonObject(value) && !isComplete(value));
   if (!mayBeCompleted) return fileInput(file, {}, unsavedText);
-  const reason = leftovers.has(key) ? 'no kustomization lists this file' : unrenderedDeliveryReason;
-  return incompleteInput('partial', reason);
+  return {
+    ...fileInput(file, { completeness: 'partial', isComplete }, unsavedText),
+    incompleteReason: isLeftover ? 'no kustomization lists this file' : unrenderedDeliveryReason,
+  };
 }
 
 /** No root applies the patch, so a mistake in it fails nothing yet. */

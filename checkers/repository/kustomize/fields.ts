@@ -95,3 +95,12 @@ export const mayBeDirectory = (role: PathRole): boolean =>
 
 /** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
 export const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
+
+/** The `namespace` of a kustomization fills in some of these. */
+export const namespacedReferences: Readonly<Record<string, string>> = {
+  ClusterRoleBinding: 'subjects',
+  MutatingWebhookConfiguration: 'webhooks.clientConfig.service',
+  ValidatingWebhookConfiguration: 'webhooks.clientConfig.service',
+  APIService: 'spec.service',
+  CustomResourceDefinition: 'spec.conversion.webhook.clientConfig.service',
+};

@@ -1,10 +1,12 @@
 // Finds what Flux and Argo CD objects may change in a directory, without rendering them. An editor
-// needs that while a file is unsaved. In doubt, a patch counts as applied.
+// needs that while a file is unsaved, and any run needs it for a delivery that cannot be rendered.
+// In doubt, a patch counts as applied.
 import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import { variable } from '../../repository/gitops-files.js';
+import { completingField, variable } from '../../repository/gitops-files.js';
+import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import { findBase } from '../../repository/kustomize/kustomization.js';
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
 import { hasNamedSegment, SourceResolver } from '../../repository/model/source-resolver.js';
@@ -32,7 +34,7 @@ export interface DeliveryEdits {
 }
 
 /** The results are kept, because each keystroke asks for them. */
-const editsBySurvey = new WeakMap<Survey['gitOps'], Map<string, DeliveryEdits | undefined>>();
+const findersBySurvey = new WeakMap<Survey['gitOps'], EditFinder>();
 
 /**
  * Returns undefined if no delivery names the path or a directory above it.
@@ -43,12 +45,31 @@ export function findDeliveryEdits(
   survey: Survey,
   sources: SourceFiles,
 ): DeliveryEdits | undefined {
-  const { gitOps } = survey;
-  const editsByPath = editsBySurvey.get(gitOps) ?? new Map<string, DeliveryEdits | undefined>();
-  editsBySurvey.set(gitOps, editsByPath);
-  if (!editsByPath.has(path)) editsByPath.set(path, new EditFinder(survey, sources).find(path));
-  return editsByPath.get(path);
+  const finder = findersBySurvey.get(survey.gitOps) ?? new EditFinder(survey, sources);
+  findersBySurvey.set(survey.gitOps, finder);
+  return finder.find(path);
 }
+
+/** Whether a delivery that names `path` may add fields to one of its objects. */
+export function mayDeliveryComplete(
+  candidate: Candidate,
+  path: string,
+  survey: Survey,
+  sources: SourceFiles,
+): boolean {
+  if (!mayHaveCompletingDelivery(path, survey)) return false;
+  const found = findDeliveryEdits(path, survey, sources);
+  if (found === undefined) return false;
+  return (
+    found.hasUnknownEdits ||
+    (found.setsNamespace && getString(candidate.object, 'kind') in namespacedReferences) ||
+    found.edits.some(({ target }) => mayBeSelected(candidate, target))
+  );
+}
+
+/** This needs no parsing. The path `./` more often means the root of another repository. */
+export const mayHaveCompletingDelivery = (path: string, { gitOps }: Survey): boolean =>
+  gitOps.mayAddFields && gitOps.listFilesNaming(path, { includesRoot: false }).length > 0;
 
 /** Returns how to check a delivered file that no kustomization lists. */
 export function toFileOptions(
@@ -76,7 +97,9 @@ export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): O
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
+  readonly #editsByPath = new Map<string, DeliveryEdits | undefined>();
   #resolver: SourceResolver | undefined;
+  #patchesOfDeliveries: SourceField[] | undefined;
 
   constructor(survey: Survey, sources: SourceFiles) {
     this.#survey = survey;
@@ -84,6 +107,11 @@ class EditFinder {
   }
 
   find(path: string): DeliveryEdits | undefined {
+    if (!this.#editsByPath.has(path)) this.#editsByPath.set(path, this.#search(path));
+    return this.#editsByPath.get(path);
+  }
+
+  #search(path: string): DeliveryEdits | undefined {
     const { gitOps } = this.#survey;
     if (gitOps.listFilesNaming(path).length === 0) return undefined;
     const objects = [...gitOps.deliveries].flatMap((it) => this.#sources.objectsOf(it));
@@ -91,7 +119,7 @@ class EditFinder {
     const owners = objects.filter((object) => this.#mayDeliver(object, path, namingFiles));
     if (owners.length + namingFiles.length === 0) return undefined;
     const components = owners.flatMap((owner) => this.#readComponents(owner));
-    const patches = this.#listPatchesOfDeliveries(objects);
+    const patches = (this.#patchesOfDeliveries ??= this.#listPatchesOfDeliveries(objects));
     const isSet = (name: string, holders: readonly SourceField[]): boolean =>
       holders.some((it) => findSettings(it, name).length > 0 || isOperationOn(it, name));
     const holders = [...owners, ...patches];
@@ -102,6 +130,7 @@ class EditFinder {
       ],
       hasUnknownEdits:
         components.some((it) => it === 'unknown' || hasUnknownEffects(it)) ||
+        objects.some((it) => namingFiles.includes(it.file) && hasTemplatedEdits(it)) ||
         isSet('components', patches) ||
         isSet('commonLabels', holders),
       setsNamespace: namespaceSettings.some((name) => isSet(name, holders)),
@@ -181,6 +210,15 @@ class EditFinder {
 
 const isDeliveryKind = ({ value }: SourceField): boolean =>
   /^(?:Kustomization|ResourceSet|Application|ApplicationSet)$/.test(getString(value, 'kind'));
+
+/** The patches in a template cannot be read: in that of a chart, or in a string of a generator. */
+function hasTemplatedEdits({ document, value }: SourceField): boolean {
+  const templates =
+    document.error === undefined
+      ? ['templatePatch', 'resourcesTemplate'].map((name) => getString(value, 'spec', name))
+      : [document.text];
+  return templates.some((text) => completingField.test(text));
+}
 
 const listPaths = (object: SourceField): string[] =>
   ['spec.path', 'source.path', 'sources.path']

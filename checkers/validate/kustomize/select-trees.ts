@@ -12,7 +12,8 @@ import { isKustomizationFile, requireKustomization } from '../../repository/kust
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
 import { readText, type SourceField } from '../../repository/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
-import { findDeliveryEdits, type DeliveryEdits } from './delivery-edits.js';
+import { findDeliveryEdits, mayDeliveryComplete, type DeliveryEdits } from './delivery-edits.js';
+import type { Candidate } from './target.js';
 import type { Trace } from './trace-field.js';
 
 export interface SelectedTree {
@@ -20,8 +21,8 @@ export interface SelectedTree {
   readonly index: KustomizationIndex;
   /** The argument of `-k`, if that has selected the tree. */
   readonly requestedAs?: string;
-  /** Whether a delivery that was not rendered names the tree, and may add fields to its objects. */
-  readonly mayBeCompleted?: boolean;
+  /** Whether a delivery that was not rendered names the tree, and may add fields to an object. */
+  readonly mayBeCompleted?: (candidate: Candidate) => boolean;
   /** It is set in place of `delivery` while an editor cannot render the deliveries. */
   readonly deliveryEdits?: DeliveryEdits | undefined;
   /** It is set if a Flux or Argo CD object has built the tree, with settings of its own. */
@@ -81,7 +82,9 @@ export function selectTrees(
       const deliveryEdits = isWithoutPrograms
         ? findDeliveryEdits(directory, survey, index.sources)
         : undefined;
-      const mayBeCompleted = deliveryEdits?.hasUnknownEdits ?? gitOps.mayComplete(directory);
+      const mayBeCompleted = (candidate: Candidate): boolean =>
+        deliveryEdits?.hasUnknownEdits ??
+        mayDeliveryComplete(candidate, directory, survey, index.sources);
       trees.push({ tree, index, deliveryEdits, mayBeCompleted });
     }
     if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);

@@ -3,7 +3,11 @@
 import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import {
   checkDocument,
   checkText,
@@ -34,6 +38,7 @@ import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
 import { placeFinding, Placement } from './placement.js';
 import type { SelectedTree } from './select-trees.js';
+import { toCandidate } from './target.js';
 import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
 
 interface CheckedTree extends SelectedTree {
@@ -179,7 +184,9 @@ export class TreeInputs {
 
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
     const { origin, document, isExternal } = built;
-    const { placement, delivery, mayBeCompleted = false } = checked;
+    const { placement, delivery, tree } = checked;
+    const mayBeCompleted =
+      checked.mayBeCompleted?.(toCandidate(built.object, origin, tree)) === true;
     const locate: FileOptions['locate'] = (problem, { fixes = [] }) => {
       const diagnostic = placement.atBuiltField(problem, fixes, built);
       return delivery?.redact(diagnostic) ?? diagnostic;
@@ -246,7 +253,11 @@ export class TreeInputs {
         );
       const isComplete: FileOptions['isComplete'] = (object) =>
         completeness === 'partial' &&
-        among.some((it) => awaitsBuild(it) && !it.placement.mayComplete(object, file));
+        among.some(
+          (it) =>
+            isCompleteIn(it, object, file) ||
+            (awaitsBuild(it) && !it.placement.mayComplete(object, file)),
+        );
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
       const options = { completeness, isComplete, isListed: true, isOverridden };
       const incompleteReason = explainIncomplete(among[0] ?? first.checked);
@@ -258,7 +269,13 @@ export class TreeInputs {
       this.#add({ ...input, incompleteReason, listBuiltNames }, trees);
     };
     const asResource = treesWith('resource');
-    const asComplete = asResource.filter(hasCompleteFiles);
+    const asComplete = asResource.filter(
+      (it) =>
+        hasCompleteFiles(it) &&
+        it.index.sources
+          .objectsOf(file)
+          .every(({ value }) => !isJsonObject(value) || isCompleteIn(it, value, file)),
+    );
     const asPatch = treesWith('patch');
     if (asComplete.length > 0) checkAlone('complete', asComplete);
     else if (asResource.length > 0) checkAlone('partial', asResource);
@@ -278,14 +295,12 @@ export class TreeInputs {
   }
 }
 
-const hasCompleteFiles = ({
-  tree,
-  outcome,
-  deliveryEdits,
-  mayBeCompleted = false,
-}: CheckedTree): boolean =>
+const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
+  hasCompleteFiles(checked) &&
+  checked.mayBeCompleted?.(toCandidate(object, { file, value: object }, checked.tree)) !== true;
+
+const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolean =>
   !tree.top.isComponent &&
-  !mayBeCompleted &&
   (deliveryEdits?.edits.length ?? 0) === 0 &&
   outcome.type !== 'undelivered' &&
   addsNoFields(tree);
@@ -303,7 +318,9 @@ const isPostponed = ({ outcome: { type }, deliveryEdits }: CheckedTree): boolean
 
 /** Whether an editor has postponed a root whose edits are all known. */
 const awaitsBuild = (checked: CheckedTree): boolean =>
-  isPostponed(checked) && !checked.tree.top.isComponent && checked.mayBeCompleted !== true;
+  isPostponed(checked) &&
+  !checked.tree.top.isComponent &&
+  checked.deliveryEdits?.hasUnknownEdits !== true;
 
 /** Flux's `targetNamespace` is also given to a subject that names a ServiceAccount of the build. */
 function isCompletedByFlux(

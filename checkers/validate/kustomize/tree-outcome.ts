@@ -7,6 +7,7 @@ import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js'
 import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { buildTree, type Build } from '../../repository/kustomize/build-tree.js';
+import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import {
@@ -122,15 +123,6 @@ function isUnambiguous({ layers, resources }: Tree, sources: SourceFiles): boole
     !objects.some(({ document }) => ambiguousScalar.test(document.text))
   );
 }
-
-/** The `namespace` of a kustomization fills in some of these. */
-const namespacedReferences: Readonly<Record<string, string>> = {
-  ClusterRoleBinding: 'subjects',
-  MutatingWebhookConfiguration: 'webhooks.clientConfig.service',
-  ValidatingWebhookConfiguration: 'webhooks.clientConfig.service',
-  APIService: 'spec.service',
-  CustomResourceDefinition: 'spec.conversion.webhook.clientConfig.service',
-};
 
 const lacksNamespaceInReference = (object: SourceField): boolean =>
   Object.entries(namespacedReferences)

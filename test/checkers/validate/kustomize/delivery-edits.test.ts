@@ -1,0 +1,79 @@
+import { describe, expect, it } from '@jest/globals';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { check } from '../check.js';
+
+putProgramsOnPath();
+
+const podNamed = (name: string): string =>
+  `apiVersion: v1\nkind: Pod\nmetadata: {name: ${name}}\nspec: {containers: [{name: shell}]}\n`;
+
+const patchFor = (name: string): string =>
+  `kustomize: {patches: [{target: {name: ${name}}, patch: '[{op: add, path: /spec/containers/0/image, value: a}]'}]}`;
+
+const applicationSet = (
+  generator: string,
+  source = '',
+  spec = '',
+): string => `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: apps}
+spec:
+  generators: [${generator}]
+  template: {spec: {source: {path: '{{path}}', ${source}}}}
+  ${spec}
+`;
+
+const inApps = '{git: {directories: [{path: apps/*}]}}';
+const patch = patchFor('debug');
+const missingImage = ['apps/debug/pod.yaml:4 missing-field'];
+
+const files = {
+  'apps/debug/pod.yaml': podNamed('debug'),
+  'argo/unrelated.yaml': applicationSet('{list: {elements: [{path: web}]}}', patch),
+};
+
+describe('a Pod without an image, beside an ApplicationSet', () => {
+  it.each([
+    ['without patches', applicationSet(inApps)],
+    ['that patches another object', applicationSet(inApps, patchFor('web'))],
+    ['for other directories', applicationSet('{git: {directories: [{path: web/*}]}}', patch)],
+    ['for other files', applicationSet('{git: {files: [{path: web/**/a.json}]}}', patch)],
+  ])('%s, is an error', async (_case, set) => {
+    useFiles({ ...files, '.git/HEAD': '', 'argo/apps.yaml': set });
+    expect(await check()).toEqual(missingImage);
+    expect(await check({ paths: 'apps/debug/pod.yaml' })).toEqual(missingImage);
+  });
+
+  it.each([
+    ['that patches it', applicationSet(inApps, patch)],
+    [
+      'whose paths are unknown',
+      applicationSet('{plugin: {}}, {list: {elements: [{path: a}]}}', patch),
+    ],
+    [
+      'whose patches are a template',
+      applicationSet(inApps, '', 'templatePatch: "patches: {{.all}}"'),
+    ],
+    [
+      'with a remote component',
+      applicationSet(inApps, 'kustomize: {components: ["https://a.invalid"]}'),
+    ],
+  ])('%s, passes', async (_case, set) => {
+    useFiles({ ...files, 'argo/apps.yaml': set });
+    expect(await check()).toEqual([]);
+  });
+
+  it.each([
+    ['a plain file', {}],
+    ['a list of files', { 'apps/debug/kustomization.yaml': 'resources: [pod.yaml]' }],
+    ['a build', { 'apps/debug/kustomization.yaml': 'resources: [pod.yaml]\nnamePrefix: a-' }],
+  ])('that patches only its neighbor in %s, is an error', async (_case, kustomization) => {
+    useFiles({
+      ...kustomization,
+      'apps/debug/pod.yaml': `${podNamed('debug')}---\n${podNamed('web')}`,
+      'argo/apps.yaml': applicationSet(inApps, patchFor('web')),
+    });
+    expect(await check()).toEqual(missingImage);
+  });
+});
