@@ -25,7 +25,10 @@ import type { Controller, ControllerSettings } from './framework/types.js';
 import { startCrdControllers } from './crd/crd-controllers.js';
 import { eventCleanerName, startEventCleaner } from './event-ttl.js';
 import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.js';
-import { startGarbageCollector } from './garbage-collector/garbage-collector.js';
+import {
+  garbageCollectorName,
+  startGarbageCollector,
+} from './garbage-collector/garbage-collector.js';
 import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.js';
 import {
   defaultServiceAccount,
@@ -72,7 +75,7 @@ const controllers: readonly Controller[] = [
   { name: 'flow-control', start: startFlowControl, isCore: true },
   { name: 'service-claims', start: startServiceAllocationRepair, isCore: true },
   { name: 'namespace', start: startNamespaceDeletion },
-  { name: 'garbage-collector', start: startGarbageCollector },
+  { name: garbageCollectorName, start: startGarbageCollector },
   {
     name: 'serviceaccount-controller',
     start: startDefaultServiceAccounts,

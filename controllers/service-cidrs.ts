@@ -11,7 +11,7 @@ import { serviceCidrFinalizer } from '../apiserver/kinds/networking/service-cidr
 import { getStrings } from '../apiserver/apimachinery/field-accessors.js';
 import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
 import { controllerIdentity, whileUnchanged } from './framework/client.js';
-import { listerFor, resourceFor } from './framework/listed-kinds.js';
+import { resourceFor } from './framework/listed-kinds.js';
 import { startReconciler } from './framework/reconcile/start-reconciler.js';
 import { removeFinalizer, update, updateCopy } from './framework/reconcile/writes.js';
 import type { ControllerContext } from './framework/types.js';
@@ -34,16 +34,13 @@ const inUse: Condition = {
 
 export function startServiceCidrs(context: ControllerContext): Promise<void> {
   const resource = resourceFor(context.api, 'ServiceCIDR');
-  const serviceCidrs = listerFor(context.api, 'ServiceCIDR');
-  const terminatingNames = (): string[] =>
-    serviceCidrs.listCached().flatMap((entry) => (isTerminating(entry) ? entry.name : []));
   return startReconciler(context, {
     kind: 'ServiceCIDR',
     identity: controllerIdentity('service-cidrs-controller'),
     watches: {
       // A new ServiceCIDR may cover the addresses of a terminating one.
-      ServiceCIDR: terminatingNames,
-      IPAddress: ({ after }) => (after === undefined ? terminatingNames() : []),
+      ServiceCIDR: () => 'all',
+      IPAddress: ({ after }) => (after === undefined ? 'all' : []),
     },
     reconcile: async (cidr, { cluster, now }) => {
       const { name, deletionTimestamp, finalizers = [] } = cidr.metadata;
@@ -56,9 +53,9 @@ export function startServiceCidrs(context: ControllerContext): Promise<void> {
         const metadata = { ...cidr.metadata, finalizers: [...finalizers, serviceCidrFinalizer] };
         return { writes: [update({ ...cidr, metadata })] };
       }
-      const others = serviceCidrs
-        .listCached()
-        .filter((entry) => entry.name !== name && !isTerminating(entry));
+      const others = (await cluster('ServiceCIDR').list()).filter(
+        (entry) => entry.name !== name && !isTerminating(entry),
+      );
       if (await isNeeded(cidr, others, await cluster('IPAddress').list()))
         return withCondition(inUse);
       if (!hasFinalizer) return {};

@@ -70,7 +70,7 @@ export class ControllerManager {
     await startSharedInformers({ ...this.#deps, cache, onChange: this.#dispatch });
     for (const [name, reconciler] of reconcilers) this.#add(name, reconciler);
     for (const kind of observedKinds)
-      for (const object of cache.list(kind)) this.#dispatch(kind, undefined, object);
+      for (const object of cache.listReadable(kind)) this.#dispatch(kind, undefined, object);
   }
 
   /** The controllers that have keys queued or in progress. */

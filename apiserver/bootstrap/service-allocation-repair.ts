@@ -22,6 +22,7 @@ import { decodeKey, encodeKey } from '../storage/keys.js';
 import { prefixEnd, type Op } from '../../store/index.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { UnreadableValue } from '../storage/decryption-state.js';
 
 export interface ServiceAllocationRepair {
   /** Restores the allocations of the Service at `namespace/name`. */
@@ -56,7 +57,10 @@ async function releaseStalePorts(deps: ApiDeps, services: Resource): Promise<voi
   const used = new Set(ports.map((port) => `${deps.layout.root}${nodePortKeyPrefix}${port}`));
   for (const entry of cache.all()) {
     await yieldBeforeItem(entry.sizeBytes);
-    for (const { key } of getAllocations(deps, services, entry)) used.add(key);
+    const allocations = getAllocations(deps, services, entry);
+    // That Service may have any port.
+    if (allocations === 'unknown') return;
+    for (const { key } of allocations) used.add(key);
   }
   for (const { key, modRevision } of kvs.filter((kv) => !used.has(decodeKey(kv.key)))) {
     const isUnchanged = { key, target: 'mod', result: 'equal', number: modRevision } as const;
@@ -83,7 +87,8 @@ async function* servicesMissingAllocations(
     for (const name of await listKeySuffixes(deps.store, prefix)) allocated.add(prefix + name);
   for (const entry of entries) {
     await yieldBeforeItem(entry.sizeBytes);
-    if (getAllocations(deps, services, entry).some(({ key }) => !allocated.has(key)))
+    const allocations = getAllocations(deps, services, entry);
+    if (allocations !== 'unknown' && allocations.some(({ key }) => !allocated.has(key)))
       yield entry.path;
   }
 }
@@ -93,7 +98,7 @@ async function restoreAllocations(deps: ApiDeps, services: Resource, path: strin
   for (let isDone = false; !isDone;) {
     const service = await deps.caches.for(services).get(path, { type: 'fresh' });
     const allocations = service === undefined ? [] : getAllocations(deps, services, service);
-    if (service === undefined || allocations.length === 0) return;
+    if (service === undefined || allocations === 'unknown' || allocations.length === 0) return;
     const key = encodeKey(service.key);
     const { succeeded } = await mapStoreErrors(
       deps.store.txn({
@@ -131,10 +136,11 @@ function getAllocations(
   deps: ApiDeps,
   services: Resource,
   entry: StoredEntry,
-): readonly Allocation[] {
+): readonly Allocation[] | 'unknown' {
   try {
     return deps.storage.for(services).allocationsOf(entry.parse());
-  } catch {
+  } catch (error) {
+    if (error instanceof UnreadableValue) return 'unknown';
     // The stored value is not a valid Service; it was written directly to the store.
     return [];
   }

@@ -19,6 +19,7 @@ export class ResourceRegistry {
   #byKind = new Map<string, Resource>();
   #groups: readonly RegisteredGroup[] = [];
   #generation = 0;
+  readonly #listeners = new Set<() => void>();
 
   /**
    * The resources that clients see. The others belong to another release or are switched off, and
@@ -39,6 +40,13 @@ export class ResourceRegistry {
 
   find(group: string, version: string, plural: string): Resource | undefined {
     return this.#byPlural.get(group)?.get(version)?.get(plural);
+  }
+
+  /** Returns the version of a resource that has the highest priority. */
+  findPreferred(group: string, plural: string): Resource | undefined {
+    for (const plurals of this.#byPlural.get(group)?.values() ?? [])
+      if (plurals.has(plural)) return plurals.get(plural);
+    return undefined;
   }
 
   findKind(group: string, version: string, kind: string): Resource | undefined {
@@ -64,6 +72,15 @@ export class ResourceRegistry {
 
   get generation(): number {
     return this.#generation;
+  }
+
+  /**
+   * Calls the listener after resources were added or removed. The call is a microtask, because the
+   * update of a CRD does both. Returns a function that unsubscribes.
+   */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   /** Adds resources, replacing any with the same group, version and plural name. */
@@ -133,6 +150,7 @@ export class ResourceRegistry {
       return versions.length === 0 ? [] : { name, versions };
     });
     this.#generation += 1;
+    for (const listener of this.#listeners) void Promise.resolve().then(listener);
   }
 }
 

@@ -5,6 +5,7 @@ import type { StoredEntry } from './cache/entry.js';
 import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
 import { sleep, type Clock } from '../../runtime/clock.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { UnreadableValue } from './decryption-state.js';
 
 /** A change to an object since the last notification. At least one of the states is set. */
 export interface InformerEvent {
@@ -18,6 +19,8 @@ export interface InformerHandlers {
   readonly onChange: (change: InformerEvent) => void;
   /** Called when the cache is reset. Notifications then lag until it has been loaded again. */
   readonly onReset?: () => void;
+  /** Called after each list, and when an unreadable object has been replaced or deleted. */
+  readonly onKnown?: () => void;
 }
 
 export interface InformerOptions extends InformerHandlers {
@@ -33,41 +36,70 @@ export interface Informer {
   readonly synced: Promise<void>;
   /** Resolves when the signal aborts or the kind is no longer served. */
   readonly ended: Promise<void>;
+  /** False until a list has been delivered, and again from a reset of the cache to the next list. */
+  readonly isSynced: boolean;
+  /**
+   * Returns the objects that exist, but that `onChange` could not decrypt or decode. They are
+   * delivered again after the encryption keys have been reloaded.
+   */
+  unreadablePaths(): Iterable<string>;
 }
 
 const retryMs = 500;
+
+interface InformerContext extends InformerOptions {
+  isSynced: boolean;
+  /** Maps the path of each unreadable object to its last delivered state, if there was one. */
+  readonly unreadable: Map<string, StoredEntry | undefined>;
+}
 
 export function startInformer(options: InformerOptions): Informer {
   let onSynced = (): void => undefined;
   const synced = new Promise<void>((resolve) => {
     onSynced = resolve;
   });
-  const withSafeHandler = { ...options, onChange: reportErrors(options) };
-  return { synced, ended: runInformer(withSafeHandler, onSynced).finally(onSynced) };
+  const context: InformerContext = { ...options, isSynced: false, unreadable: new Map() };
+  return {
+    synced,
+    ended: runInformer(context, onSynced).finally(onSynced),
+    get isSynced() {
+      return context.isSynced;
+    },
+    unreadablePaths: () => context.unreadable.keys(),
+  };
 }
 
-/** A value written directly to the store may be malformed, and must not block other objects. */
-const reportErrors =
-  ({ onChange, cache }: InformerOptions): InformerOptions['onChange'] =>
-  (change) => {
-    try {
+/** An object that cannot be read must not block the others. */
+function deliver(context: InformerContext, change: InformerEvent): void {
+  const { unreadable, onChange } = context;
+  const { path, after } = change;
+  const wasUnreadable = unreadable.has(path);
+  const before = wasUnreadable ? unreadable.get(path) : change.before;
+  try {
+    if (!wasUnreadable) {
       onChange(change);
-    } catch (error) {
-      cache()?.reportFailure(error);
+      return;
     }
-  };
+    unreadable.delete(path);
+    if (before !== undefined || after !== undefined) onChange({ path, before, after });
+    if (context.isSynced) context.onKnown?.();
+  } catch (error) {
+    if (error instanceof UnreadableValue && after !== undefined) unreadable.set(path, before);
+    context.cache()?.reportFailure(error);
+  }
+}
 
-async function runInformer(options: InformerOptions, onSynced: () => void): Promise<void> {
-  const { clock, signal } = options;
+async function runInformer(context: InformerContext, onSynced: () => void): Promise<void> {
+  const { clock, signal } = context;
   let previous: PreviousState = { known: new Map(), isComplete: true };
   while (!signal.aborted) {
-    const cache = options.cache();
+    const cache = context.cache();
     if (cache === undefined) {
-      for (const before of previous.known.values()) notifyDeleted(options, before);
+      for (const before of previous.known.values()) notifyDeleted(context, before);
       return;
     }
     try {
-      previous = await listAndWatch(options, cache, previous, onSynced);
+      previous = await listAndWatch(context, cache, previous, onSynced);
     } catch (error) {
       // The cache cannot be loaded, for example because the store has no leader.
       cache.reportFailure(error);
@@ -85,32 +117,39 @@ interface PreviousState {
 
 /** Lists and watches until the cache is reset. */
 async function listAndWatch(
-  options: InformerOptions,
+  context: InformerContext,
   cache: WatchCache,
   previous: PreviousState,
   onSynced: () => void,
 ): Promise<PreviousState> {
-  const { signal, onChange } = options;
+  const { signal } = context;
   const subscription = new Subscription();
   let atReset: KnownEntries = new Map();
   const end = (known: KnownEntries): void => {
     atReset = known;
+    context.isSynced = false;
     subscription.end();
-    options.onReset?.();
+    context.onReset?.();
   };
-  const { entries, stop } = await cache.follow({ changed: onChange, lost: end });
+  const changed = (change: InformerEvent): void => {
+    deliver(context, change);
+  };
+  const { entries, stop } = await cache.follow({ changed, lost: end });
   const unsubscribe = (): void => {
     stop();
+    context.isSynced = false;
     subscription.end();
   };
   if (signal.aborted) unsubscribe();
   else signal.addEventListener('abort', unsubscribe, { once: true });
-  const isComplete = await resync(options, { cache, entries, previous, subscription });
-  if (isComplete) {
+  const isComplete = await resync(context, { cache, entries, previous, subscription });
+  if (isComplete && !subscription.hasEnded) {
     // This call lasts as long as the cache, and would keep these objects in memory after a deletion.
     entries.length = 0;
     previous.known = new Map();
+    context.isSynced = true;
     onSynced();
+    context.onKnown?.();
     await subscription.ended;
   }
   signal.removeEventListener('abort', unsubscribe);
@@ -149,14 +188,14 @@ interface ResyncContext {
  * by the subscription. Returns false if it was interrupted.
  */
 async function resync(
-  options: InformerOptions,
+  context: InformerContext,
   { cache, entries, previous: { known, isComplete }, subscription }: ResyncContext,
 ): Promise<boolean> {
-  const { costFactor = 1 } = options;
+  const { costFactor = 1 } = context;
   for (const before of known.values()) {
     await yieldBeforeItem();
     if (subscription.hasEnded) return false;
-    if (cache.at(before.path) === undefined) notifyDeleted(options, before);
+    if (cache.at(before.path) === undefined) notifyDeleted(context, before);
   }
   for (const { path, sizeBytes } of entries) {
     await yieldBeforeItem(sizeBytes * costFactor);
@@ -164,10 +203,11 @@ async function resync(
     const after = cache.at(path);
     const before = known.get(path);
     // After an interrupted resync, `known` can hold objects that were never delivered.
-    if (after === undefined || (isComplete && before?.revision === after.revision)) continue;
+    const wasDelivered = isComplete && !context.unreadable.has(path);
+    if (after === undefined || (wasDelivered && before?.revision === after.revision)) continue;
     const isRecreated = before !== undefined && uidOf(before) !== uidOf(after);
-    if (isRecreated) notifyDeleted(options, before);
-    options.onChange({ path, before: isRecreated ? undefined : before, after });
+    if (isRecreated) notifyDeleted(context, before);
+    deliver(context, { path, before: isRecreated ? undefined : before, after });
   }
   return !subscription.hasEnded;
 }
@@ -180,8 +220,8 @@ function uidOf(entry: StoredEntry): string | undefined {
   }
 }
 
-const notifyDeleted = ({ onChange }: InformerOptions, before: StoredEntry): void => {
-  onChange({ path: before.path, before, after: undefined });
+const notifyDeleted = (context: InformerContext, before: StoredEntry): void => {
+  deliver(context, { path: before.path, before, after: undefined });
 };
 
 /** Merges the state before an interrupted resync with the cache's contents at the interruption. */

@@ -29,6 +29,7 @@ import { ExtensionServer, type ExtensionServerDeps } from './extension-server.js
 import type { CheckResult } from './resolve-service.js';
 import type { ControllerApi } from '../../controllers/framework/controller-api.js';
 import { listerFor } from '../../controllers/framework/listed-kinds.js';
+import type { Informer } from '../../apiserver/storage/informer.js';
 
 export interface AggregatorDeps extends Pick<
   ExtensionServerDeps,
@@ -51,6 +52,9 @@ const openApiPath = /^\/openapi\/v3\/apis\/([^/]+)\/([^/.]+)$/;
 const dotSegment = /\/\.\.?(?:\/|$)/;
 const metricsApiService = 'v1beta1.metrics.k8s.io';
 
+/** The name of an APIService is `version.group`. */
+const groupVersionOf = (name: string): string => name.replace(/^([^.]*)\.(.*)$/, '$2/$1');
+
 export class Aggregator implements AggregatedApis {
   readonly #deps: AggregatorDeps;
   /** By the name of the APIService, which is `version.group`. */
@@ -58,6 +62,7 @@ export class Aggregator implements AggregatedApis {
   readonly #listeners = new Set<() => void>();
   /** The APIService names of the group versions that this server implements. */
   readonly #builtIn: ReadonlySet<string>;
+  #informer: Informer | undefined;
   #versions: readonly AggregatedVersion[] = [];
   #resources: readonly AggregatedResource[] = [];
 
@@ -85,12 +90,14 @@ export class Aggregator implements AggregatedApis {
       unobserve();
       for (const server of this.#servers.values()) server.stop();
     });
-    await listerFor(api, 'APIService').watch({
+    this.#informer = listerFor(api, 'APIService').watch({
       signal,
+      onKnown: this.#refresh,
       onChange: ({ path, after }) => {
         this.#register(path, getObject(after?.read(), 'spec'));
       },
-    }).synced;
+    });
+    await this.#informer.synced;
   }
 
   #register(name: string, spec: JsonObject | undefined): void {
@@ -151,8 +158,13 @@ export class Aggregator implements AggregatedApis {
   }
 
   unavailable(): readonly string[] {
-    const failing = this.#activeServers().filter(({ endpoint }) => endpoint === undefined);
-    return failing.map(({ version: { group, version } }) => `${group}/${version}`).sort();
+    const failing = this.#activeServers()
+      .filter(({ endpoint }) => endpoint === undefined)
+      .map(({ version: { group, version } }) => `${group}/${version}`);
+    const unreadable = [...(this.#informer?.unreadablePaths() ?? [])]
+      .filter((name) => !this.#builtIn.has(name))
+      .map(groupVersionOf);
+    return [...failing, ...unreadable].sort();
   }
 
   onChange(listener: () => void): () => void {

@@ -31,6 +31,7 @@ import {
   type InformerHandlers,
 } from '../../apiserver/storage/informer.js';
 import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.js';
+import { absent, present, unknown, type Lookup } from '../../controllers/framework/lookup.js';
 
 export function createControllerApi(deps: ApiDeps): ControllerApi {
   const { clock, store, caches } = deps;
@@ -117,12 +118,11 @@ class CacheLister implements Lister {
     return cache.all(namespace);
   }
 
-  getCached(key: string): StoredEntry | undefined {
-    return this.#cache.at(key);
-  }
-
-  listCached(namespace?: string): StoredEntry[] {
-    return this.#cache.all(namespace);
+  getCached(key: string): Lookup<StoredEntry> {
+    const cache = this.#cache;
+    const entry = cache.at(key);
+    if (entry !== undefined) return present(entry);
+    return cache.isLoaded ? absent : unknown(`the list of ${this.#resource.plural} is incomplete`);
   }
 
   async sync(): Promise<number> {
@@ -153,14 +153,6 @@ function createDirectStorage(deps: ApiDeps): DirectStorage {
     serviceAllocationRepair: (services) => createServiceAllocationRepair(deps, services),
     seedMissing: (objects) => seedMissing(deps, objects),
     publishAddress: (address, servers) => publishAddress(deps, address, servers),
-    isDecodable: (resource, { value, modRevision }) => {
-      try {
-        deps.caches.for(resource).kind.codec.decode(value, modRevision);
-        return true;
-      } catch {
-        return false;
-      }
-    },
     withQuotaLock: (quotas, namespace, work) =>
       deps.storage.withLockHandle(async (lock) => {
         await lock.acquire(deps.layout.prefix(quotas, namespace));

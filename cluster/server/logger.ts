@@ -19,6 +19,7 @@ export const logMessages = {
   'response failed': 'error',
   'health check failed': 'warn',
   'controller failed': 'error',
+  'controller is waiting': 'warn',
   'background task failed': 'error',
   'workloads do not run without --simulated-nodes': 'info',
   'file reloaded': 'info',
@@ -79,6 +80,7 @@ export interface LogLine {
 /** These failures recur, so an identical line is written only once a minute. */
 const recurringFailures: readonly LogMessage[] = [
   'controller failed',
+  'controller is waiting',
   'background task failed',
   'connection limit reached',
 ];

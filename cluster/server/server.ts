@@ -42,12 +42,12 @@ import { hintAtSimulation } from './simulation-hint.js';
 import { deferWhileAlarmed } from './storage-backend/defer-while-alarmed.js';
 import { openEncryption } from './storage-backend/encryption.js';
 import { openStore } from './storage-backend/open-store.js';
-import {
-  isTransientStoreError,
-  retryUntilStoreAvailable,
-} from './storage-backend/read-retry-store.js';
+import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
 import { MemberRemovedError } from './storage-backend/types.js';
 import type { ApiDeps } from '../../apiserver/api-deps.js';
+import { CollectorHandle } from '../../controllers/framework/collector-handle.js';
+import { garbageCollectorName } from '../../controllers/garbage-collector/garbage-collector.js';
+import { logControllerFailure, logTaskFailure } from './failure-logging.js';
 
 export type { RunningServer };
 
@@ -146,6 +146,7 @@ async function serve(
     report: logControllerFailure(context),
   };
   const { settings, registration } = await joinKubernetesService(config, context, deps, served);
+  const collectsGarbage = controllers.some(({ name }) => name === garbageCollectorName);
   const options: ControllersOptions = {
     ...controllerDeps,
     ...settings,
@@ -154,6 +155,7 @@ async function serve(
     csrSigner: createCsrSigner(pki),
     rootCa: caBundle,
     aggregatedApis: aggregator,
+    garbageCollector: collectsGarbage ? new CollectorHandle() : undefined,
   };
   await startControllers(options, coreControllers);
   await serveEtcdClients(config, context, pki, caBundle);
@@ -250,21 +252,6 @@ async function joinKubernetesService(
   await registration.start();
   return { settings: { address, liveServers: () => registration.liveServers() }, registration };
 }
-
-/** Transient store errors are not logged, because the loss of quorum is already reported once. */
-const logControllerFailure =
-  ({ log }: ServerContext) =>
-  (controller: string, error: unknown, about?: string): void => {
-    if (!isTransientStoreError(error))
-      log('controller failed', { controller, ...(about !== undefined && { about }) }, error);
-  };
-
-const logTaskFailure =
-  ({ log, lifetime }: ServerContext) =>
-  (task: string, error: unknown): void => {
-    if (!lifetime.signal.aborted && !isTransientStoreError(error))
-      log('background task failed', { task }, error);
-  };
 
 /** Names the flag whose URL cannot be bound. The store reports only the address. */
 function withUrlFlag(error: unknown, { store: { peers, clients } }: Config): unknown {

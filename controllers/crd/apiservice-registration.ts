@@ -42,7 +42,7 @@ export class CrdApiServiceRegistrar {
     this.#api = context.api;
     this.#observed = observed;
     const reconcile = async (served: GroupVersion): Promise<void> => {
-      await observed.synced();
+      await observed.synced(served.group);
       await this.#reconcile(served);
     };
     this.#queue = new WorkQueue(reconcile, context);

@@ -5,17 +5,24 @@ import { CrdFinalizer } from './finalizer.js';
 import type { ControllerContext } from '../framework/types.js';
 import { CrdEstablisher } from './establishing.js';
 import { resourceFor } from '../framework/listed-kinds.js';
+import { UnknownStateError, unreadableReason } from '../framework/lookup.js';
 
 /** Resolves once every existing CRD has been delivered to the controllers. */
 export async function startCrdControllers(context: ControllerContext): Promise<void> {
   const { api } = context;
   const crdResource = resourceFor(api, 'CustomResourceDefinition');
   let revision = 0;
-  const observed = { resource: crdResource, synced: () => synced, revision: () => revision };
+  const synced = async (group: string): Promise<void> => {
+    await informer.synced;
+    for (const name of informer.unreadablePaths())
+      if (name.slice(name.indexOf('.') + 1) === group)
+        throw new UnknownStateError(unreadableReason(crdResource.kind, name));
+  };
+  const observed = { resource: crdResource, synced, revision: () => revision };
   const establisher = new CrdEstablisher(context, observed);
   const finalizer = new CrdFinalizer(context, crdResource);
   const registrar = new CrdApiServiceRegistrar(context, observed);
-  const { synced } = api.lister(crdResource).watch({
+  const informer = api.lister(crdResource).watch({
     signal: context.signal,
     onChange: ({ path, after }) => {
       revision = Math.max(revision, after?.revision ?? 0);
@@ -25,5 +32,5 @@ export async function startCrdControllers(context: ControllerContext): Promise<v
       if (object !== undefined) finalizer.onCrdChange(path, object);
     },
   });
-  await synced;
+  await informer.synced;
 }

@@ -59,7 +59,7 @@ export class CrdEstablisher {
     this.#observed = observed;
     this.#client = loopbackClient(api, 'crd-names', () => this.#preconditions);
     const reconcile = async (group: string): Promise<void> => {
-      await observed.synced();
+      await observed.synced(group);
       await this.#reconcileGroup(group);
     };
     // A single worker, because each write assumes that no other is in progress.

@@ -18,7 +18,7 @@ import {
   type ObjectRef,
 } from '../framework/client.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
-import type { ControllerApi } from '../framework/controller-api.js';
+import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
 
 export class CrdFinalizer {
   readonly #api: ControllerApi;
@@ -51,7 +51,7 @@ export class CrdFinalizer {
 
   async #finalize(name: string): Promise<void> {
     const { storage } = this.#api;
-    const object = this.#api.lister(this.#crdResource).getCached(name)?.read();
+    const object = (await this.#api.lister(this.#crdResource).get(name, anyVersion))?.read();
     if (object === undefined || !needsFinalizing(object)) return;
     const stored = storage.storedResourceOf(object);
     if (!isConditionTrue(object, 'Established') || stored === undefined) {
@@ -81,6 +81,8 @@ export class CrdFinalizer {
       return;
     }
     this.#waiting.delete(path);
+    // Once the CRD is gone, nothing can prove that these owners are absent.
+    await this.#context.garbageCollector?.collectDependentsOf(stored.kind);
     await this.#removeFinalizer(name, String(seen.revision), completed);
   }
 

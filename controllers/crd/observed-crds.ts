@@ -5,8 +5,11 @@ import type { ControllerApi } from '../framework/controller-api.js';
 
 export interface ObservedCrds {
   readonly resource: Resource;
-  /** Resolves once every existing CRD has been delivered. */
-  readonly synced: () => Promise<void>;
+  /**
+   * Resolves once every existing CRD of the API group has been delivered.
+   * @throws UnknownStateError if one of them cannot be read.
+   */
+  readonly synced: (group: string) => Promise<void>;
   /**
    * The revision of the newest delivered CRD. The cache's own revision can be ahead of it while the
    * CRDs restored by a cluster reset are still being delivered.

@@ -2,6 +2,7 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 
 export interface AggregatedResource {
   readonly isAggregated: true;
@@ -44,12 +45,16 @@ export interface AggregatedApis {
    * versions come first.
    */
   resources(): readonly AggregatedResource[];
-  /** Returns the group versions whose backends should answer and do not. */
+  /** Returns the group versions whose backend does not answer, or whose APIService is unreadable. */
   unavailable(): readonly string[];
   /** Subscribes to changes of either list, and returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
   client(user: UserInfo, signal: AbortSignal): AggregatedClient;
 }
+
+/** Discovery can announce `list` or `watch` although the backend does not serve it. */
+export const isVerbUnserved = (error: unknown): boolean =>
+  error instanceof ApiError && [404, 405].includes(error.code);
 
 /** All versions of a resource have the same key. */
 export const resourceKey = ({ plural, group }: AggregatedResource): string => `${plural}.${group}`;

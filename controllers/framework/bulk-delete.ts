@@ -1,6 +1,7 @@
 // Deletes all objects of the given resources concurrently, in one namespace or in all. Reports the
 // objects that remain because of finalizers, a grace period or a rejected deletion. Objects that
-// are waiting for a finalizer or a grace period are not deleted again.
+// are waiting for a finalizer or a grace period are not deleted again. An object that cannot be
+// read remains too, because it may have finalizers.
 import {
   ApiError,
   StaleObjectError,
@@ -20,6 +21,7 @@ import { objectRef, type ObjectRef } from './client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ControllerApi } from './controller-api.js';
+import { awaitsRemoval, terminatingMetadata } from './terminating.js';
 
 export interface RemainingObject {
   readonly resource: QualifiedResource;
@@ -43,7 +45,8 @@ export async function bulkDelete(
   const remaining: RemainingObject[] = [];
   const errorCounts = new Map<Resource, number>();
   await inParallel(listObjectRefs(api, resources, namespace), async (ref) => {
-    const entry = api.lister(ref.resource).getCached(keyFor(ref.namespace, ref.name));
+    const cached = api.lister(ref.resource).getCached(keyFor(ref.namespace, ref.name));
+    const entry = cached.state === 'present' ? cached.value : undefined;
     await yieldBeforeItem(entry?.sizeBytes);
     const { resource } = ref;
     const finalizers = terminatingFinalizers(entry);
@@ -52,7 +55,7 @@ export async function bulkDelete(
       return;
     }
     if ((errorCounts.get(resource) ?? 0) >= maxErrorsPerResource) return;
-    const survivor = await deleteOne(api, client, ref);
+    const survivor = await deleteOne(client, ref);
     if (survivor === undefined) return;
     remaining.push(survivor);
     if (survivor.deletionError) errorCounts.set(resource, (errorCounts.get(resource) ?? 0) + 1);
@@ -85,31 +88,23 @@ export function throwFirstDeletionError(remaining: readonly RemainingObject[]): 
   for (const { deletionError } of remaining) if (deletionError !== undefined) throw deletionError;
 }
 
-/** Most objects are not terminating, and a search of their bytes saves parsing them. */
-const deletionMarker = Buffer.from('"deletionTimestamp"');
-
 /**
  * Returns the finalizers of a terminating object, or undefined if it still needs a DELETE or cannot
  * be decoded.
  */
 function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[] | undefined {
   try {
-    if (entry === undefined || !viewOf(entry.bytes).includes(deletionMarker)) return undefined;
-    const { deletionTimestamp, deletionGracePeriodSeconds, finalizers = [] } = entry.metadata;
+    const metadata = entry && terminatingMetadata(entry);
     // A Pod's deletion takes two writes, and a restart or a change of leader can come between them.
-    const wasInterrupted = deletionGracePeriodSeconds === 0 && finalizers.length === 0;
-    return deletionTimestamp === undefined || wasInterrupted ? undefined : finalizers;
+    if (metadata === undefined || awaitsRemoval(metadata)) return undefined;
+    return metadata.finalizers ?? [];
   } catch {
     return undefined;
   }
 }
 
-const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
-  Buffer.from(buffer, byteOffset, length);
-
 /** Deletes one object. Returns undefined if it no longer exists. */
 async function deleteOne(
-  api: ControllerApi,
   client: LocalClient,
   ref: ObjectRef,
 ): Promise<RemainingObject | undefined> {
@@ -122,8 +117,6 @@ async function deleteOne(
     if (error instanceof WebhookDenialError)
       return { resource, finalizers: [], deletionError: error };
     if (code === 404) return undefined;
-    // An undecodable value has no finalizers, and its key would block the namespace forever.
-    if (code === 500 && (await removeUndecodable(api, ref))) return undefined;
     if (error instanceof ApiError && !affectsAllDeletions(error))
       return { resource, finalizers: [], deletionError: error };
     throw error;
@@ -135,27 +128,6 @@ const affectsAllDeletions = (error: ApiError): boolean =>
   error instanceof StaleObjectError ||
   (overloadCodes.has(error.code) && error.cause instanceof StoreError);
 const overloadCodes: ReadonlySet<number> = new Set([429, 503, 504]);
-
-/**
- * Deletes an undecodable value directly from the store. Returns false if it decodes, is absent or
- * was just rewritten.
- */
-async function removeUndecodable(
-  api: ControllerApi,
-  { resource, namespace, name }: ObjectRef,
-): Promise<boolean> {
-  const key = encodeKey(api.storage.layout.key(resource, namespace, name));
-  const [found] = (await mapStoreErrors(api.storage.store.range({ key }))).kvs;
-  if (found === undefined || api.storage.isDecodable(resource, found)) return false;
-  const { succeeded } = await mapStoreErrors(
-    api.storage.store.txn({
-      compare: [{ key, target: 'mod', result: 'equal', number: found.modRevision }],
-      success: [{ type: 'delete', key }],
-      failure: [],
-    }),
-  );
-  return succeeded;
-}
 
 async function* listObjectRefs(
   api: ControllerApi,

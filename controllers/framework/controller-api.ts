@@ -1,6 +1,6 @@
 // The interface between the API server and its controllers and simulated nodes: clients to write,
 // and listers to read. server/create-controller-api.ts implements it.
-import type { KeyValue, KeyValueStore, Tracer } from '../../store/index.js';
+import type { KeyValueStore, Tracer } from '../../store/index.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
@@ -23,6 +23,7 @@ import type { WritePrecondition } from '../../apiserver/storage/preconditions.js
 import type { Clock } from '../../runtime/clock.js';
 import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.js';
 import type { Release } from '../../apiserver/releases/release.js';
+import type { Lookup } from './lookup.js';
 
 export interface ControllerApi {
   readonly clock: Clock;
@@ -65,16 +66,17 @@ export interface ClientOptions {
 /**
  * Reads one resource from the watch cache. An entry holds an object's bytes and parses them only on
  * request. A key is `namespace/name`, or `name` for a cluster-scoped object.
+ *
+ * An object that cannot be decrypted or decoded has an entry too, so it is never taken for absent.
+ * Reading its contents throws UnreadableValue.
  */
 export interface Lister {
   /** By default, the result reflects every write that was acknowledged before the call. */
   get(key: string, version?: ReadVersion): Promise<StoredEntry | undefined>;
   /** Returns the entries in key order, as current as those of `get`. */
   list(namespace?: string, version?: ReadVersion): Promise<StoredEntry[]>;
-  /** Does not wait, and therefore finds nothing until the cache is loaded. */
-  getCached(key: string): StoredEntry | undefined;
-  /** Does not wait, and therefore finds nothing until the cache is loaded. */
-  listCached(namespace?: string): StoredEntry[];
+  /** Does not wait, so each object is unknown until the cache is loaded. */
+  getCached(key: string): Lookup<StoredEntry>;
   /** Waits until the cache reflects every acknowledged write, and returns its revision. */
   sync(): Promise<number>;
   /** Reports every existing object and then each change. */
@@ -94,7 +96,6 @@ export interface DirectStorage {
   seedMissing(objects: readonly KubeObject[]): Promise<void>;
   /** Points the `kubernetes` Service at `servers`. */
   publishAddress(address: ServerAddress, servers: readonly ServerEndpoint[]): Promise<void>;
-  isDecodable(resource: Resource, stored: KeyValue): boolean;
   /** Runs `work` while this server's writes that count against the namespace's quotas wait. */
   withQuotaLock<T>(quotas: Resource, namespace: string, work: () => Promise<T>): Promise<T>;
   /** Returns the resource of a CRD's storage version, even if that version is not served. */

@@ -8,6 +8,7 @@ import type { CsrSigner } from '../../apiserver/pki/pki.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { AggregatedApis } from './aggregated-apis.js';
 import type { ControllerApi } from './controller-api.js';
+import type { CollectorHandle } from './collector-handle.js';
 
 export interface Controller {
   /** The name used in --controllers. */
@@ -49,6 +50,8 @@ export interface ControllerSettings {
   readonly liveServers?: (() => Promise<readonly ServerEndpoint[]>) | undefined;
   /** The CA that verifies the server's certificate. If undefined, it is not published. */
   readonly rootCa?: RootCa | undefined;
+  /** Undefined if the garbage collector is disabled. */
+  readonly garbageCollector?: CollectorHandle | undefined;
   /** Undefined if aggregation is off. */
   readonly aggregatedApis?: AggregatedApis | undefined;
 }

@@ -4,6 +4,7 @@ import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { sleep } from '../../runtime/clock.js';
 import {
+  isVerbUnserved,
   resourcesWithVerbs,
   type AggregatedApis,
   type AggregatedClient,
@@ -11,6 +12,7 @@ import {
 } from '../framework/aggregated-apis.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import type { ControllerContext } from '../framework/types.js';
+import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.js';
 
 export interface AggregatedInformersDeps extends Pick<ControllerContext, 'clock' | 'signal'> {
   readonly apis: AggregatedApis;
@@ -18,59 +20,108 @@ export interface AggregatedInformersDeps extends Pick<ControllerContext, 'clock'
   readonly onUpsert: (resource: AggregatedResource, object: KubeObject) => void;
   /** It is also called for each object of a resource that is no longer served. */
   readonly onDelete: (resource: AggregatedResource, object: KubeObject) => void;
+  /** Called when objects of the resources may have stopped being unknown. */
+  readonly onKnown: (resources: readonly AggregatedResource[]) => void;
 }
 
 const retryMs = 1_000;
 
-export function startAggregatedInformers(deps: AggregatedInformersDeps): void {
-  const { apis, signal } = deps;
-  const running = new Map<string, AbortController>();
-  const wanted = () => resourcesWithVerbs(apis, ['list', 'watch', 'delete']);
-  const update = (): void => {
-    const resources = signal.aborted ? new Map<string, AggregatedResource>() : wanted();
-    for (const [key, stop] of running) {
-      if (resources.has(key)) continue;
-      stop.abort();
-      running.delete(key);
-    }
-    for (const key of resources.keys()) {
-      if (running.has(key)) continue;
-      const stop = new AbortController();
-      running.set(key, stop);
-      void runInformer(() => wanted().get(key), stop.signal, deps);
-    }
-  };
-  stopOnAbort(signal, apis.onChange(update));
-  stopOnAbort(signal, update);
-  update();
+/** The resource, custom and external metrics APIs store no objects, and are often unavailable. */
+const metricsApi = /^(custom\.|external\.)?metrics\.k8s\.io\//;
+
+/** The state of one resource's informer. */
+interface Watched {
+  readonly scope: AggregatedResource['scope'];
+  readonly stop: AbortController;
+  /** The objects that were reported, by UID. */
+  readonly known: Map<string, readonly [AggregatedResource, KubeObject]>;
+  /** True from the end of a list to the end of its watch. */
+  isSynced: boolean;
 }
 
-/** The objects that were reported, by UID. */
-type Known = Map<string, readonly [AggregatedResource, KubeObject]>;
+export class AggregatedInformers {
+  readonly #deps: AggregatedInformersDeps;
+  readonly #watched = new Map<string, Watched>();
+
+  constructor(deps: AggregatedInformersDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    const { apis, signal } = this.#deps;
+    stopOnAbort(signal, apis.onChange(this.#update));
+    stopOnAbort(signal, this.#update);
+    this.#update();
+  }
+
+  /** Looks for objects that have not been reported, in one namespace or anywhere. */
+  findUnseen(namespace: string | undefined): Absent | Unknown {
+    const { apis } = this.#deps;
+    const isDiscovered = (groupVersion: string): boolean =>
+      apis.resources().some(({ group, version }) => `${group}/${version}` === groupVersion);
+    for (const groupVersion of apis.unavailable())
+      if (!isDiscovered(groupVersion) && !metricsApi.test(groupVersion))
+        return unknown(`the extension server of ${groupVersion} has not answered`);
+    for (const [key, { scope, isSynced }] of this.#watched)
+      if (!isSynced && (namespace === undefined || scope === 'Namespaced'))
+        return unknown(`the extension server has not listed ${key}`);
+    return absent;
+  }
+
+  readonly #update = (): void => {
+    const { apis, signal, onDelete, onKnown } = this.#deps;
+    const wanted = () => resourcesWithVerbs(apis, ['list', 'watch', 'delete']);
+    const resources = signal.aborted ? new Map<string, AggregatedResource>() : wanted();
+    for (const [key, { stop, known }] of this.#watched) {
+      if (resources.has(key)) continue;
+      stop.abort();
+      this.#watched.delete(key);
+      for (const entry of known.values()) onDelete(...entry);
+    }
+    for (const [key, { scope }] of resources) {
+      if (this.#watched.has(key)) continue;
+      const watched: Watched = {
+        scope,
+        stop: new AbortController(),
+        known: new Map(),
+        isSynced: false,
+      };
+      this.#watched.set(key, watched);
+      void runInformer(() => wanted().get(key), watched, this.#deps);
+    }
+    onKnown(apis.resources());
+  };
+}
 
 async function runInformer(
   findResource: () => AggregatedResource | undefined,
-  signal: AbortSignal,
+  watched: Watched,
   deps: AggregatedInformersDeps,
 ): Promise<void> {
+  const { signal } = watched.stop;
   const client = deps.apis.client(deps.user, signal);
-  const known: Known = new Map();
   // The preferred version can change between attempts.
   for (let resource = findResource(); resource && !signal.aborted; resource = findResource()) {
-    // The status of the APIService reports a backend that fails.
-    await listAndWatch(client, resource, known, deps).catch(() => undefined);
+    try {
+      await listAndWatch(client, resource, watched, deps);
+      watched.isSynced = false;
+    } catch (error) {
+      // The status of the APIService reports a backend that fails.
+      watched.isSynced = isVerbUnserved(error);
+    }
     await sleep(deps.clock, retryMs, signal);
   }
-  for (const entry of known.values()) deps.onDelete(...entry);
 }
 
 async function listAndWatch(
   client: AggregatedClient,
   resource: AggregatedResource,
-  known: Known,
-  { onUpsert, onDelete }: AggregatedInformersDeps,
+  watched: Watched,
+  { onUpsert, onDelete, onKnown }: AggregatedInformersDeps,
 ): Promise<void> {
+  const { known } = watched;
   const report = (object: KubeObject, isDeleted: boolean): void => {
+    watched.stop.signal.throwIfAborted();
     const { uid = '' } = object.metadata;
     if (isDeleted) known.delete(uid);
     else known.set(uid, [resource, object]);
@@ -84,6 +135,10 @@ async function listAndWatch(
     const { uid = '', resourceVersion: current } = object.metadata;
     if (!known.has(uid) || known.get(uid)?.[1].metadata.resourceVersion !== current)
       report(object, false);
+  }
+  if (!watched.isSynced) {
+    watched.isSynced = true;
+    onKnown([resource]);
   }
   for await (const { type, object } of client.watch(resource, resourceVersion)) {
     if (type === 'ERROR') return;

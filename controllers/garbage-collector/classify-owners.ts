@@ -1,45 +1,53 @@
-// Classifies an object's owner references. One live owner keeps the object; an owner in foreground
-// deletion does not count as live.
-import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-
-export interface Owner {
-  readonly uid: string | undefined;
-  /** True if the owner is in foreground deletion. */
-  readonly isDeletingDependents: boolean;
-}
+// Classifies an object's owner references. One live owner keeps the object. An unknown owner counts
+// as live, and an owner in foreground deletion does not.
+import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
+import { present, type Lookup } from '../framework/lookup.js';
+import { isInForegroundDeletion } from './owner-references.js';
 
 export interface OwnerClassification {
-  /** The references to owners that are absent or in foreground deletion. */
-  readonly stale: readonly OwnerReference[];
-  /** True if an owner in foreground deletion is waiting for the object. */
-  readonly hasWaitingOwner: boolean;
+  readonly hasLiveOwner: boolean;
+  readonly absentUids: readonly string[];
+  /** The owners in foreground deletion. */
+  readonly waitingUids: readonly string[];
 }
 
-/**
- * Classifies the references. `read` returns the object that a reference names, undefined if there
- * is none, or 'unknown' if that cannot be determined. An unknown owner counts as live.
- */
+/** `lookUp` finds the object that has a reference's name, whatever its UID is. */
 export async function classifyOwners(
   references: readonly OwnerReference[],
-  read: (reference: OwnerReference) => Promise<Owner | 'unknown' | undefined>,
+  lookUp: (reference: OwnerReference) => Promise<Lookup<KubeObject>>,
 ): Promise<OwnerClassification> {
   /** Each owner is read once, however many references name it. */
-  const owners = new Map<string, Owner | 'unknown' | undefined>();
-  const stale: OwnerReference[] = [];
-  const liveUids = new Set<string>();
-  let hasWaitingOwner = false;
+  const owners = new Map<string, Lookup<Owner>>();
+  const live = new Set<string>();
+  const absent = new Set<string>();
+  const waiting = new Set<string>();
   for (const reference of references) {
     const { apiVersion, kind, name, uid } = reference;
     const key = `${apiVersion}/${kind}/${name}`;
-    if (!owners.has(key)) owners.set(key, await read(reference));
-    const owner = owners.get(key);
-    if (owner === 'unknown' || (owner?.uid === uid && !owner.isDeletingDependents))
-      liveUids.add(uid);
-    else {
-      stale.push(reference);
-      hasWaitingOwner ||= owner?.uid === uid;
-    }
+    const owner = owners.get(key) ?? summarize(await lookUp(reference));
+    owners.set(key, owner);
+    if (owner.state === 'unknown') live.add(uid);
+    else if (owner.state === 'absent' || owner.value.uid !== uid) absent.add(uid);
+    else if (owner.value.isDeletingDependents) waiting.add(uid);
+    else live.add(uid);
   }
   // References are removed by UID, so every reference with the UID of a live owner must stay.
-  return { stale: stale.filter(({ uid }) => !liveUids.has(uid)), hasWaitingOwner };
+  const isStale = (uid: string): boolean => !live.has(uid);
+  return {
+    hasLiveOwner: live.size > 0,
+    absentUids: [...absent].filter(isStale),
+    waitingUids: [...waiting].filter(isStale),
+  };
+}
+
+interface Owner {
+  readonly uid: string | undefined;
+  readonly isDeletingDependents: boolean;
+}
+
+/** An object can have thousands of owners, which must not all stay in memory. */
+function summarize(found: Lookup<KubeObject>): Lookup<Owner> {
+  if (found.state !== 'present') return found;
+  const { uid } = found.value.metadata;
+  return present({ uid, isDeletingDependents: isInForegroundDeletion(found.value) });
 }

@@ -1,46 +1,93 @@
-// The garbage collector's index from owner UID to dependents. It holds only objects that have
+// The garbage collector's index from owners to dependents. It holds only objects that have
 // ownerReferences, and makes no decisions.
-import type { AggregatedRef } from '../framework/aggregated-apis.js';
-import type { ObjectRef } from '../framework/client.js';
+import { copyString } from '../../apiserver/apimachinery/json/util.js';
+import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
+import type { Item } from './item.js';
 
-export type Dependent = (ObjectRef | AggregatedRef) & {
-  /** `<storage path>/<namespace>/<name>`: unique among all objects. */
-  readonly id: string;
-};
+/** The part of an owner reference that the graph keeps. */
+interface Edge {
+  readonly uid: string;
+  readonly kind: string;
+  readonly isBlocking: boolean;
+}
+
+/** Maps a UID or a kind of owners to their dependents, by ID. */
+type Index = Map<string, Map<string, Item>>;
 
 export class OwnerGraph {
-  readonly #dependents = new Map<string, Map<string, Dependent>>();
-  readonly #owners = new Map<string, readonly string[]>();
+  readonly #edges = new Map<string, readonly Edge[]>();
+  readonly #byUid: Index = new Map();
+  readonly #byKind: Index = new Map();
 
-  /** Replaces an object's owners. An empty list removes it from the graph. */
-  set(dependent: Dependent, ownerUids: readonly string[]): void {
-    for (const uid of this.#owners.get(dependent.id) ?? []) {
-      const siblings = this.#dependents.get(uid);
-      siblings?.delete(dependent.id);
-      if (siblings?.size === 0) this.#dependents.delete(uid);
+  /**
+   * Replaces an object's owners. An empty list removes it from the graph.
+   * @returns the UIDs of its previous owners, if anything has changed.
+   */
+  set(dependent: Item, references: readonly OwnerReference[]): readonly string[] {
+    const previous = this.#edges.get(dependent.id) ?? [];
+    if (isUnchanged(previous, references)) return [];
+    for (const { uid, kind } of previous) {
+      removeFrom(this.#byUid, uid, dependent);
+      removeFrom(this.#byKind, kind, dependent);
     }
-    if (ownerUids.length === 0) {
-      this.#owners.delete(dependent.id);
-      return;
+    const edges = references.map(toEdge);
+    for (const { uid, kind } of edges) {
+      addTo(this.#byUid, uid, dependent);
+      addTo(this.#byKind, kind, dependent);
     }
-    this.#owners.set(dependent.id, ownerUids);
-    for (const uid of ownerUids) {
-      const siblings = this.#dependents.get(uid);
-      if (siblings === undefined) this.#dependents.set(uid, new Map([[dependent.id, dependent]]));
-      else siblings.set(dependent.id, dependent);
-    }
+    if (edges.length === 0) this.#edges.delete(dependent.id);
+    else this.#edges.set(dependent.id, edges);
+    return previous.map(({ uid }) => uid);
   }
 
-  has({ id }: Dependent): boolean {
-    return this.#owners.has(id);
+  has({ id }: Item): boolean {
+    return this.#edges.has(id);
   }
 
   /** True if no object has an owner. */
   get isEmpty(): boolean {
-    return this.#owners.size === 0;
+    return this.#edges.size === 0;
   }
 
-  dependentsOf(ownerUid: string): readonly Dependent[] {
-    return [...(this.#dependents.get(ownerUid)?.values() ?? [])];
+  /** Returns an owner's dependents. References from other namespaces do not count. */
+  dependentsOf(ownerUid: string, ownerNamespace: string | undefined): readonly Item[] {
+    const all = [...(this.#byUid.get(ownerUid)?.values() ?? [])];
+    if (ownerNamespace === undefined) return all;
+    return all.filter(({ namespace }) => namespace === ownerNamespace);
   }
+
+  /** Returns the objects that have an owner of this kind, in any API group. */
+  dependentsOfKind(ownerKind: string): readonly Item[] {
+    return [...(this.#byKind.get(ownerKind)?.values() ?? [])];
+  }
+
+  /** Returns true if the dependent's reference to the owner has `blockOwnerDeletion`. */
+  blocks({ id }: Item, ownerUid: string): boolean {
+    const edges = this.#edges.get(id) ?? [];
+    return edges.some(({ uid, isBlocking }) => uid === ownerUid && isBlocking);
+  }
+}
+
+const toEdge = ({ uid, kind, blockOwnerDeletion }: OwnerReference): Edge => ({
+  uid: copyString(uid),
+  kind: copyString(kind),
+  isBlocking: blockOwnerDeletion === true,
+});
+
+const isUnchanged = (edges: readonly Edge[], references: readonly OwnerReference[]): boolean =>
+  edges.length === references.length &&
+  references.every(({ uid, kind, blockOwnerDeletion = false }, position) => {
+    const edge = edges[position];
+    return edge?.uid === uid && edge.kind === kind && edge.isBlocking === blockOwnerDeletion;
+  });
+
+function addTo(index: Index, key: string, dependent: Item): void {
+  const dependents = index.get(key) ?? new Map<string, Item>();
+  index.set(key, dependents.set(dependent.id, dependent));
+}
+
+function removeFrom(index: Index, key: string, { id }: Item): void {
+  const dependents = index.get(key);
+  dependents?.delete(id);
+  if (dependents?.size === 0) index.delete(key);
 }

@@ -1,14 +1,14 @@
 // Helpers for ownerReferences and the garbage collector's finalizers.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
+import { deletionMarker } from '../framework/terminating.js';
 
 /** The finalizers for the Orphan and Foreground propagation policies. */
 export const orphanFinalizer = 'orphan';
 export const foregroundFinalizer = 'foregroundDeletion';
 
 const ownersMarker = Buffer.from('"ownerReferences"');
-const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /**
  * Returns true if the object may have ownerReferences or is being deleted, without parsing
@@ -28,9 +28,8 @@ export const isInForegroundDeletion = ({ metadata }: KubeObject): boolean =>
   (metadata.finalizers ?? []).includes(foregroundFinalizer);
 
 export function propagationPolicyOf({
-  metadata,
-}: KubeObject): NonNullable<DeleteOptions['propagationPolicy']> {
-  const { finalizers = [] } = metadata;
+  finalizers = [],
+}: ObjectMeta): NonNullable<DeleteOptions['propagationPolicy']> {
   if (finalizers.includes(orphanFinalizer)) return 'Orphan';
   return finalizers.includes(foregroundFinalizer) ? 'Foreground' : 'Background';
 }

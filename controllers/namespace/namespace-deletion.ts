@@ -31,6 +31,9 @@ import { WorkQueue } from '../../runtime/work-queue.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';
 import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
+import { serviceUnavailable } from '../../apiserver/apimachinery/api-error.js';
+import { isUnknownState } from '../framework/lookup.js';
+import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
 
 const finalizer = 'kubernetes';
 const user = 'namespace-controller';
@@ -66,9 +69,11 @@ class NamespaceDeletionController {
       if (slash > 0 && this.#terminating.has(namespace)) this.#queue.add(namespace, namespace);
     });
     stopOnAbort(this.#context.signal, unobserve);
-    const unsubscribe = this.#context.aggregatedApis?.onChange(() => {
+    const enqueueAll = (): void => {
       for (const name of this.#terminating) this.#queue.add(name, name);
-    });
+    };
+    stopOnAbort(this.#context.signal, this.#api.resources.onChange(enqueueAll));
+    const unsubscribe = this.#context.aggregatedApis?.onChange(enqueueAll);
     if (unsubscribe) stopOnAbort(this.#context.signal, unsubscribe);
     await this.#api.lister(this.#namespaces).watch({
       signal: this.#context.signal,
@@ -95,7 +100,13 @@ class NamespaceDeletionController {
     if (entry === undefined || !needsFinalizing(entry.parse())) return;
     // A backend that does not answer may still hold objects of this namespace.
     const unavailable = this.#context.aggregatedApis?.unavailable() ?? [];
+    const { generation } = api.resources;
     const remaining = await this.#deleteContent(entry, unavailable);
+    // After the change of a CRD, a 404 may only have meant that its version is no longer served.
+    if (remaining.length === 0 && generation !== api.resources.generation) {
+      this.#queue.add(name, name);
+      return;
+    }
     const reportedVersion = await this.#updateConditions(entry, remaining, unavailable);
     if (remaining.length === 0 && unavailable.length === 0) {
       if (reportedVersion !== undefined) await this.#removeFinalizer(name, reportedVersion);
@@ -107,7 +118,7 @@ class NamespaceDeletionController {
 
   /**
    * Deletes all content and returns what remains. Other resources are not deleted while Pods are
-   * still terminating. Pods whose deletion was rejected are not waited for.
+   * still terminating or cannot be read. Pods whose deletion was rejected are not waited for.
    */
   async #deleteContent(
     entry: StoredEntry,
@@ -121,10 +132,18 @@ class NamespaceDeletionController {
     const isPods = (resource: Resource): boolean =>
       resource.group === '' && resource.plural === 'pods';
     const pods = await bulkDelete(api, client, resources.filter(isPods), namespace);
-    if (pods.some(({ deletionError }) => deletionError === undefined)) return pods;
+    const mayBeRunning = ({ deletionError }: RemainingObject): boolean =>
+      deletionError === undefined || isUnknownState(deletionError);
+    if (pods.some(mayBeRunning)) return pods;
     const others = resources.filter((resource) => !isPods(resource));
     const local = await bulkDelete(api, client, others, namespace);
-    return [...pods, ...local, ...(await this.#deleteAggregated(namespace, unavailable))];
+    const unserved = (await listUnservedResources(api, namespace)).map((resource) => ({
+      resource,
+      finalizers: [],
+      deletionError: serviceUnavailable(unservedReason(resource)),
+    }));
+    const aggregated = await this.#deleteAggregated(namespace, unavailable);
+    return [...pods, ...local, ...unserved, ...aggregated];
   }
 
   async #deleteAggregated(

@@ -1,5 +1,4 @@
 // Computes a namespace's usage of a ResourceQuota from the watch caches, yielding periodically.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { addQuantities } from '../../apiserver/apimachinery/quantity.js';
 import {
   getQuotaEvaluator,
@@ -13,43 +12,70 @@ import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import { listNamespacedResources } from '../namespace/remaining-content.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
+import { isUnknownState, UnknownStateError } from '../framework/lookup.js';
+import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
 
-export interface Usage {
+interface Usage {
   /** The usage of every resource that the quota limits. */
   readonly used: UsageList;
   /** The next time at which a Pod stops counting without being written, or Infinity. */
   readonly untilMs: number;
 }
 
+export interface NamespaceUsage extends Usage {
+  /** Says why some objects could not be counted. Their resources keep the previous usage, if any. */
+  readonly incomplete: Error | undefined;
+}
+
 export async function computeNamespaceUsage(
   api: ControllerApi,
   namespace: string,
   quota: Quota,
-): Promise<Usage> {
+): Promise<NamespaceUsage> {
   const used: UsageList = new Map(quota.specNames.map((name) => [name, countQuantity(0)]));
   const nowMs = api.clock.now();
   let untilMs = Infinity;
+  let incomplete: Error | undefined;
+  const keepPrevious = (name: string, cause: Error): void => {
+    const previous = quota.used.get(name);
+    if (previous === undefined) used.delete(name);
+    else used.set(name, previous);
+    incomplete = cause;
+  };
   for (const resource of await listNamespacedResources(api)) {
     const evaluator = getQuotaEvaluator(resource);
     if (evaluator === undefined || !quota.specNames.some(evaluator.tracks)) continue;
-    for (const entry of await api.lister(resource).list(namespace, anyVersion)) {
-      await yieldBeforeItem(evaluator.changesOnUpdate ? entry.sizeBytes : 0);
-      const charge = objectUsage(entry, evaluator, quota, nowMs);
-      if (charge.untilMs > nowMs) untilMs = Math.min(untilMs, charge.untilMs);
-      for (const [name, quantity] of charge.used) {
-        const sum = used.get(name);
-        if (sum !== undefined) used.set(name, addQuantities(sum, quantity));
+    try {
+      for (const entry of await api.lister(resource).list(namespace, anyVersion)) {
+        await yieldBeforeItem(evaluator.changesOnUpdate ? entry.sizeBytes : 0);
+        const charge = objectUsage(entry, evaluator, quota, nowMs);
+        if (charge.untilMs > nowMs) untilMs = Math.min(untilMs, charge.untilMs);
+        addUsage(used, charge.used);
       }
+    } catch (error) {
+      if (!isUnknownState(error)) throw error;
+      for (const name of quota.specNames.filter(evaluator.tracks)) keepPrevious(name, error);
     }
   }
-  return { used, untilMs };
+  for (const resource of await listUnservedResources(api, namespace)) {
+    const name = `count/${resource.plural}.${resource.group}`;
+    if (used.has(name)) keepPrevious(name, new UnknownStateError(unservedReason(resource)));
+  }
+  return { used, untilMs, incomplete };
+}
+
+/** Ignores the resources that `sums` does not have. */
+function addUsage(sums: UsageList, charges: UsageList): void {
+  for (const [name, quantity] of charges) {
+    const sum = sums.get(name);
+    if (sum !== undefined) sums.set(name, addQuantities(sum, quantity));
+  }
 }
 
 /**
  * Caches per-object usage for quotas without scopes. Most objects are unchanged between recounts.
  */
 const usageCache = new WeakMap<StoredEntry, Usage>();
-const noUsage: Usage = { used: new Map(), untilMs: Infinity };
 
 function objectUsage(
   entry: StoredEntry,
@@ -60,21 +86,9 @@ function objectUsage(
   const isUnscoped = quota.scopes.length === 0;
   const cached = isUnscoped ? usageCache.get(entry) : undefined;
   if (cached !== undefined) return cached;
-  const object = tryDecode(entry);
-  if (object === undefined) return noUsage;
+  const object = entry.read();
   const untilMs = gracePeriodEndMs(object);
   const usage = { used: new ObjectUsage(evaluator, object, nowMs).forQuota(quota), untilMs };
   if (isUnscoped && untilMs === Infinity) usageCache.set(entry, usage);
   return usage;
-}
-
-/**
- * Returns undefined for a value that cannot be decoded, such as one written directly to the store.
- */
-function tryDecode(entry: StoredEntry): KubeObject | undefined {
-  try {
-    return entry.read();
-  } catch {
-    return undefined;
-  }
 }

@@ -132,12 +132,14 @@ class QuotaController {
     if (entry === undefined) return true;
     const quota = getQuota(entry);
     const fromMs = clock.now();
-    const { used, untilMs } = await computeNamespaceUsage(this.#api, namespace, quota);
+    const { used, untilMs, incomplete } = await computeNamespaceUsage(this.#api, namespace, quota);
     this.#lastCountDurationMs = clock.now() - fromMs;
     if (untilMs < Infinity) this.#scheduleRecount(namespace, untilMs - fromMs + 1);
-    if (quota.isCounted && isUsageUnchanged(quota, used)) return true;
+    const isCurrent = quota.isCounted && isUsageUnchanged(quota, used);
+    const isWritten = isCurrent || (await this.#write(entry, used));
+    if (incomplete !== undefined) throw incomplete;
     // For a quota that was counted before, the conflicting write schedules the next recount.
-    return (await this.#write(entry, used)) || quota.isCounted;
+    return isWritten || quota.isCounted;
   }
 
   /**

@@ -5,7 +5,7 @@ import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import { authenticatedGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import type { BoundObjectRef } from '../../apiserver/auth/authentication/service-account/claims.js';
 import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { listerFor } from '../framework/listed-kinds.js';
+import { namespaceOf } from '../../apiserver/storage/cache/entry.js';
 import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.js';
 import { remove, update } from '../framework/reconcile/writes.js';
 import type { ControllerContext } from '../framework/types.js';
@@ -28,7 +28,6 @@ const controllerManagerUser: UserInfo = {
 };
 
 export function startTokenController(context: ControllerContext): Promise<void> {
-  const secrets = listerFor(context.api, 'Secret');
   return startReconciler(context, {
     kind: 'Secret',
     identity: identityFor(controllerManagerUser, tokenControllerName),
@@ -36,8 +35,8 @@ export function startTokenController(context: ControllerContext): Promise<void> 
     filter: (entry) => entry.fields['type'] === tokenType,
     watches: {
       // A new ServiceAccount must not inherit the tokens of a deleted one with the same name.
-      ServiceAccount: ({ before, after }) =>
-        before && !after ? secrets.listCached(before.namespace).map(({ path }) => path) : [],
+      ServiceAccount: ({ before, after }, tokens) =>
+        before && !after ? [...tokens].filter((key) => namespaceOf(key) === before.namespace) : [],
     },
     reconcile: async (secret, { cluster }) => {
       const { namespace = '', annotations = {} } = secret.metadata;

@@ -60,7 +60,7 @@ function findOrphans<K extends Kind>(cluster: ClusterView, owner: Observed, kind
   const { namespace } = owner.metadata;
   const [first] = Object.entries(getStringMap(selectorOf(owner), 'matchLabels'));
   if (first === undefined) return cluster.orphans(kind, namespace);
-  return cluster.byIndex(kind, orphansByLabel, keyFor(namespace, first.join('=')));
+  return cluster.byIndex(kind, orphansByLabel, keyFor(namespace, first.join('=')), namespace);
 }
 
 const orphansByLabel: Index<Observed> = (object) => {

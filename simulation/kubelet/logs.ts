@@ -138,8 +138,9 @@ function onRunEnd(
     hasEnded = true;
   };
   const check = (): void => {
+    const cached = pods.getCached(path);
     // Safe because the cache holds Pods.
-    const current = pods.getCached(path)?.read() as Pod | undefined;
+    const current = cached.state === 'present' ? (cached.value.read() as Pod) : undefined;
     const status = current && containerStatusOf(current, name);
     if (status?.state?.running === undefined || status.containerID !== run.containerID) end();
   };

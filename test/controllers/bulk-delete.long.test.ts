@@ -79,18 +79,6 @@ describe('objects are deleted concurrently', () => {
     expectBounded();
   });
 
-  it('when the namespace contains an undecodable value', async () => {
-    const key = Buffer.from('/registry/configmaps/full/garbage');
-    const value = Buffer.from('garbage');
-    await fixture.store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
-    await fixture.request('delete', { resource: 'namespaces', name: 'full' });
-    const isGone = (): boolean =>
-      fixture.deps.caches.for(fixture.resource({ resource: 'namespaces' })).at('full') ===
-      undefined;
-    expect(await iterationsUntil(isGone)).toBeLessThan(maxIterations);
-    expect((await fixture.store.range({ key })).count).toBe(0);
-  });
-
   it('as a collection', async () => {
     await fill();
     const deleting = fixture.handle('deletecollection', maps);

@@ -134,6 +134,11 @@ export class WatchCacheManager implements CacheSource {
     for (const { cache } of this.#byResource.values()) cache.dropHistory(revision);
   }
 
+  /** Makes the informers try their unreadable objects again, after the encryption keys changed. */
+  reloadUnreadable(): void {
+    for (const { cache } of [...this.#byResource.values()]) if (cache.hasUnreadable) cache.reset();
+  }
+
   /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
     this.#advanceTo(await this.revisionFetcher.revision());

@@ -7,7 +7,7 @@ import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
 import { StoredEntry, type EntryReader } from './entry.js';
 import { EntryTable } from './entry-table.js';
 import { Change } from './event-history.js';
-import { isUndecryptable } from '../decryption-state.js';
+import { isUndecryptable, UnreadableValue } from '../decryption-state.js';
 import { mapStoreErrors } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
 import { loadKind } from './initial-list.js';
@@ -50,6 +50,8 @@ export class WatchCache {
   #entries = new EntryTable();
   /** The revision the entries were loaded at; 0: not loaded. */
   #loadedAt = 0;
+  /** True if an informer has met an unreadable object since the cache was loaded. */
+  #hasUnreadable = false;
   #loading: Promise<void> | undefined;
   /** Set while the cache loads. The events are applied afterwards. */
   #eventsDuringLoad: { event: WatchEvent; path: string }[] | undefined;
@@ -175,7 +177,16 @@ export class WatchCache {
 
   /** Reports an error of the cache or of one of its informers. */
   reportFailure(error: unknown): void {
+    if (error instanceof UnreadableValue) {
+      // A missing key affects every object and every informer, and one report is enough.
+      if (this.#hasUnreadable) return;
+      this.#hasUnreadable = true;
+    }
     this.#source.onFailure(`watch ${this.kind.prefix}`, error);
+  }
+
+  get hasUnreadable(): boolean {
+    return this.#hasUnreadable;
   }
 
   tooLarge(requested: number): ApiError {
@@ -246,6 +257,7 @@ export class WatchCache {
     const known = this.#entries;
     this.#entries = new EntryTable();
     this.#loadedAt = 0;
+    this.#hasUnreadable = false;
     this.#loading = undefined;
     this.#eventsDuringLoad = undefined;
     const listeners = [...this.#listeners];

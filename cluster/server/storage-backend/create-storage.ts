@@ -39,7 +39,13 @@ export function createStorage(
   layout: KeyLayout,
 ): StorageLayers {
   const guarded = isExternal ? new HeapGuardStore(backend) : backend;
-  const store = encrypted?.(guarded, createKeyToResource(resources, layout)) ?? guarded;
+  const reloadUnreadable = (): void => {
+    caches.reloadUnreadable();
+  };
+  // The caches of an earlier revision are temporary, and a listener would keep them in memory.
+  const onKeysReloaded = backend.isHistorical ? undefined : reloadUnreadable;
+  const store =
+    encrypted?.(guarded, createKeyToResource(resources, layout), onKeysReloaded) ?? guarded;
   const caches = new WatchCacheManager(store, layout, clock, trace);
 
   const writeRulesOf = (resource: Resource): WriteRules => ({

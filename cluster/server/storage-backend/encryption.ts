@@ -11,6 +11,7 @@ import { readFlagFileText, flagFileError } from '../flag-files.js';
 export type EncryptionWrapper = (
   store: KeyValueStore,
   resourceOf: (storeKey: string) => EncryptedResource | undefined,
+  onKeysReloaded?: () => void,
 ) => KeyValueStore;
 
 interface EncryptionDeps {
@@ -36,10 +37,15 @@ export async function openEncryption(
   let keys = await read([text]).catch((error: unknown) => {
     throw flagFileError(flag, path, error);
   });
+  const listeners: (() => void)[] = [];
   const onChange = (reloaded: typeof keys): void => {
     keys = reloaded;
+    for (const listener of listeners) listener();
   };
   if (automaticReload)
     void watchFiles({ paths: [path], flag, clock, signal, log, read, onChange }, [text]);
-  return (store, resourceOf) => new EncryptingStore(store, { keys: () => keys, resourceOf });
+  return (store, resourceOf, onKeysReloaded) => {
+    if (onKeysReloaded) listeners.push(onKeysReloaded);
+    return new EncryptingStore(store, { keys: () => keys, resourceOf });
+  };
 }

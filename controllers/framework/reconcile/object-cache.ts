@@ -14,12 +14,19 @@ import {
   type Observed,
   type Pod,
 } from '../../../apiserver/kinds/objects.js';
+import { findKeyIn, UnknownStateError, unreadableReason } from '../lookup.js';
 
 /** Maps an object to the keys under which it is found. It must be a module-level constant. */
 export type Index<T> = (object: T) => readonly string[];
 
-/** Read access to the observed objects. Lists are new arrays in no particular order. */
-export type ClusterView = Omit<ObjectCache, 'set' | 'readCount'>;
+/**
+ * Read access to the observed objects. Lists are new arrays in no particular order. A lookup throws
+ * UnknownStateError if an object that cannot be read may belong to its result.
+ */
+export type ClusterView = Omit<
+  ObjectCache,
+  'set' | 'unreadableKeys' | 'listReadable' | 'readCount'
+>;
 
 /** Indexes refer to slots, so that an update with the same index keys leaves them untouched. */
 interface Slot {
@@ -31,6 +38,7 @@ type Buckets = Map<string, Set<Slot>>;
 interface Table {
   readonly slots: Map<string, Slot>;
   readonly indexes: Map<Index<Observed>, Buckets>;
+  readonly unreadable: Set<string>;
 }
 
 export class ObjectCache {
@@ -51,13 +59,25 @@ export class ObjectCache {
     return before;
   }
 
+  /** Returns the keys of the objects that exist but cannot be read. The caller adds to them. */
+  unreadableKeys(kind: Kind): Set<string> {
+    return this.#table(kind).unreadable;
+  }
+
+  listReadable(kind: Kind): Observed[] {
+    return this.#objects(this.#table(kind).slots.values());
+  }
+
   get<K extends Kind>(
     kind: K,
     namespace: string | undefined,
     name: string,
   ): Objects[K] | undefined {
+    const { slots, unreadable } = this.#table(kind);
+    const key = keyFor(namespace, name);
+    if (unreadable.has(key)) throw new UnknownStateError(unreadableReason(kind, key));
     // Safe because a table holds only objects of its kind.
-    return this.#table(kind).slots.get(keyFor(namespace, name))?.object as Objects[K] | undefined;
+    return slots.get(key)?.object as Objects[K] | undefined;
   }
 
   count(kind: Kind): number {
@@ -65,26 +85,40 @@ export class ObjectCache {
   }
 
   list<K extends Kind>(kind: K, namespace?: string): Objects[K][] {
-    if (namespace !== undefined) return this.byIndex(kind, byNamespace, namespace);
+    if (namespace !== undefined) return this.byIndex(kind, byNamespace, namespace, namespace);
+    this.#requireReadable(kind);
     return this.#objects(this.#table(kind).slots.values());
   }
 
-  byIndex<K extends Kind>(kind: K, index: Index<Objects[K]>, key: string): Objects[K][] {
+  /** If all results are in one `namespace`, passing it ignores unreadable objects elsewhere. */
+  byIndex<K extends Kind>(
+    kind: K,
+    index: Index<Objects[K]>,
+    key: string,
+    namespace?: string,
+  ): Objects[K][] {
+    this.#requireReadable(kind, namespace);
     return this.#objects(this.#buckets(kind, index).get(key) ?? []);
   }
 
   countByIndex<K extends Kind>(kind: K, index: Index<Objects[K]>, key: string): number {
+    this.#requireReadable(kind);
     return this.#buckets(kind, index).get(key)?.size ?? 0;
   }
 
   /** Returns the objects whose controller is `owner`. */
   ownedBy<K extends Kind>(kind: K, { metadata }: Observed): Objects[K][] {
-    return this.byIndex(kind, byController, keyFor(metadata.namespace, metadata.uid));
+    return this.byIndex(
+      kind,
+      byController,
+      keyFor(metadata.namespace, metadata.uid),
+      metadata.namespace,
+    );
   }
 
   /** Returns the objects in a namespace that have no controller, and so can be adopted. */
   orphans<K extends Kind>(kind: K, namespace: string | undefined): Objects[K][] {
-    return this.byIndex(kind, byController, keyFor(namespace, ''));
+    return this.byIndex(kind, byController, keyFor(namespace, ''), namespace);
   }
 
   /** The node name '' returns the unscheduled Pods. */
@@ -99,6 +133,7 @@ export class ObjectCache {
     selector: JsonObject | undefined,
   ): Objects[K][] {
     if (selector === undefined) return [];
+    this.#requireReadable(kind, namespace);
     const buckets = this.#buckets(kind, byLabel);
     const [smallest] = labelKeys(namespace, getStringMap(selector, 'matchLabels'))
       .map((key) => buckets.get(key) ?? new Set<Slot>())
@@ -112,8 +147,13 @@ export class ObjectCache {
   selecting<K extends Kind>(kind: K, { metadata }: Observed): Objects[K][] {
     const { namespace, labels = {} } = metadata;
     return [keyFor(namespace, ''), ...labelKeys(namespace, labels)]
-      .flatMap((key) => this.byIndex(kind, bySelector, key))
+      .flatMap((key) => this.byIndex(kind, bySelector, key, namespace))
       .filter((object) => compileSelector(selectorOf(object)).matches(labels));
+  }
+
+  #requireReadable(kind: Kind, namespace?: string): void {
+    const key = findKeyIn(namespace, this.#table(kind).unreadable);
+    if (key !== undefined) throw new UnknownStateError(unreadableReason(kind, key));
   }
 
   #objects<K extends Kind>(slots: Iterable<Slot>): Objects[K][] {
@@ -139,7 +179,10 @@ export class ObjectCache {
   #table(kind: Kind): Table {
     let table = this.#tables.get(kind);
     if (table === undefined)
-      this.#tables.set(kind, (table = { slots: new Map(), indexes: new Map() }));
+      this.#tables.set(
+        kind,
+        (table = { slots: new Map(), indexes: new Map(), unreadable: new Set() }),
+      );
     return table;
   }
 }

@@ -15,6 +15,7 @@ import { stopOnAbort } from '../leader-election.js';
 import { WorkQueue } from '../../../runtime/work-queue.js';
 import type { Event, Identity, KeyReconciler, Result } from './reconciler.js';
 import { sendWrite, type Write } from './writes.js';
+import { isUnknownState } from '../lookup.js';
 
 /** Labels the timer after which a failed key is reconciled again. */
 export const retryLabel = '(retry)';
@@ -89,7 +90,7 @@ export class Runner<View> {
           if (!(error instanceof ApiError && this.#explained.has(error))) deps.report(error, key);
         },
         onIdle,
-        priority: (key) => reconciler.priority?.(key, cluster) ?? 0,
+        priority: (key) => priorityOf(reconciler, key, cluster),
       },
       reconciler.concurrency ?? defaultConcurrency,
     );
@@ -197,7 +198,8 @@ export class Runner<View> {
     const resource = api.resources.findKind(group, version, kind);
     if (resource === undefined) return false;
     const current = api.lister(resource).getCached(keyFor(metadata.namespace, metadata.name ?? ''));
-    return current?.revision !== Number(metadata.resourceVersion);
+    if (current.state !== 'present') return current.state === 'absent';
+    return current.value.revision !== Number(metadata.resourceVersion);
   }
 
   #record({ identity }: Pass, event: Event): void {
@@ -247,6 +249,16 @@ export async function sendWithinBudget<T>(
   await yieldBeforeItem(writeCostBytes);
   signal.throwIfAborted();
   return request();
+}
+
+function priorityOf<View>({ priority }: KeyReconciler<View>, key: string, cluster: View): number {
+  try {
+    return priority?.(key, cluster) ?? 0;
+  } catch (error) {
+    // The reconcile reports the unknown object.
+    if (isUnknownState(error)) return 0;
+    throw error;
+  }
 }
 
 function identityOf<View>(

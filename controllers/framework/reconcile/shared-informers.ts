@@ -7,13 +7,17 @@ import type { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
 import type { ObjectCache } from './object-cache.js';
 import { apiVersions, isKind, type Kind, type Observed } from '../../../apiserver/kinds/objects.js';
 import type { ControllerApi } from '../controller-api.js';
+import { isUnknownState } from '../lookup.js';
 
 export interface SharedInformersOptions {
   readonly api: ControllerApi;
   readonly cache: ObjectCache;
   readonly signal: AbortSignal;
   readonly onChange: (kind: Kind, before?: Observed, after?: Observed) => void;
-  /** Called when a watch cache was reset, after which `cache` may lack recent writes. */
+  /**
+   * Called when `cache` must be replaced: a watch cache was reset, so that recent writes may be
+   * missing, or an unreadable object was replaced or deleted.
+   */
   readonly onStale: () => void;
 }
 
@@ -25,14 +29,24 @@ export async function startSharedInformers(options: SharedInformersOptions): Pro
   const informers = observedKinds.map((kind) => {
     const { group, version } = parseApiVersion(apiVersions[kind]);
     const resource = api.resources.findKind(group, version, kind);
-    return api.watchResource(() => resource, {
+    const unreadable = cache.unreadableKeys(kind);
+    const informer = api.watchResource(() => resource, {
       signal,
       onReset: onStale,
+      onKnown: () => {
+        if ([...informer.unreadablePaths()].length < unreadable.size) onStale();
+      },
       onChange: ({ path, after: entry }) => {
-        const after = entry && parse(kind, entry);
-        onChange(kind, cache.set(kind, path, after), after);
+        try {
+          const after = entry && parse(kind, entry);
+          onChange(kind, cache.set(kind, path, after), after);
+        } catch (error) {
+          if (isUnknownState(error)) unreadable.add(path);
+          throw error;
+        }
       },
     });
+    return informer;
   });
   await Promise.all(informers.map(({ synced }) => synced));
   await api.catchUp();

@@ -25,9 +25,15 @@ export interface ListerReconciler {
   readonly identity: Identity;
   /** Selects the objects to reconcile. It runs for each write, so it should parse little. */
   readonly filter?: (entry: StoredEntry) => boolean;
-  /** Maps a change of any kind to further keys that must be reconciled, or to `all` of them. */
+  /**
+   * Maps a change of any kind to further keys that must be reconciled, or to `all` of them.
+   * `selected` has the keys of the objects that pass the filter.
+   */
   readonly watches?: Partial<
-    Record<ListedKind, (change: InformerEvent) => readonly string[] | 'all'>
+    Record<
+      ListedKind,
+      (change: InformerEvent, selected: ReadonlySet<string>) => readonly string[] | 'all'
+    >
   >;
   /** Subscribes to an input that is not an object. Returns a function that unsubscribes. */
   readonly subscribe?: (enqueueAll: () => void) => () => void;
@@ -68,7 +74,7 @@ export async function startReconciler(
     const keysFor = watches[watched];
     const onChange = (change: InformerEvent): void => {
       if (watched === kind) onOwnChange(change);
-      if (keysFor && selected.size > 0) enqueue(keysFor(change));
+      if (keysFor && selected.size > 0) enqueue(keysFor(change, selected));
     };
     return listerFor(api, watched).watch({ signal, onChange });
   });

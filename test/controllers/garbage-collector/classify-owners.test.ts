@@ -1,26 +1,29 @@
 // Tests how the garbage collector classifies the owners of an object.
 import { expect, it } from '@jest/globals';
-import {
-  classifyOwners,
-  type Owner,
-} from '../../../controllers/garbage-collector/classify-owners.js';
+import { classifyOwners } from '../../../controllers/garbage-collector/classify-owners.js';
+import { absent, present, unknown } from '../../../controllers/framework/lookup.js';
 
-const existingOwners = new Map<string, Owner | 'unknown'>([
-  ['stays', { uid: 'stays', isDeletingDependents: false }],
-  ['goes', { uid: 'goes', isDeletingDependents: true }],
-  ['anew', { uid: 'another', isDeletingDependents: false }],
-  ['foreign', 'unknown'],
+const inForeground = {
+  deletionTimestamp: '2026-01-01T00:00:00Z',
+  finalizers: ['foregroundDeletion'],
+};
+const existingOwners = new Map([
+  ['stays', present({ metadata: { uid: 'stays' } })],
+  ['goes', present({ metadata: { uid: 'goes', ...inForeground } })],
+  ['anew', present({ metadata: { uid: 'another' } })],
+  ['foreign', unknown('its kind is not served')],
+  ['none', absent],
 ]);
 
 it.each([
-  [['stays'], [], false],
-  [['stays', 'none', 'goes', 'anew'], ['none', 'goes', 'anew'], true],
-  [['none', 'anew'], ['none', 'anew'], false],
-  [['goes', 'none'], ['goes', 'none'], true],
-  [['foreign', 'none'], ['none'], false],
+  [['stays'], [], [], true],
+  [['stays', 'none', 'goes', 'anew'], ['none', 'anew'], ['goes'], true],
+  [['none', 'anew'], ['none', 'anew'], [], false],
+  [['goes', 'none'], ['none'], ['goes'], false],
+  [['foreign', 'none'], ['none'], [], true],
 ])(
-  'among the owners %j, classifies %j as absent or being deleted',
-  async (names, useless, isAwaited) => {
+  'among the owners %j, classifies %j as absent and %j as waiting',
+  async (names, absentUids, waitingUids, hasLiveOwner) => {
     const read: string[] = [];
     const references = [...names, ...names].map((name) => ({
       apiVersion: 'v1',
@@ -32,8 +35,7 @@ it.each([
       read.push(name);
       return Promise.resolve(existingOwners.get(name));
     });
-    expect(classified.stale.map(({ name }) => name)).toEqual([...useless, ...useless]);
-    expect(classified.hasWaitingOwner).toBe(isAwaited);
+    expect(classified).toEqual({ absentUids, waitingUids, hasLiveOwner });
     expect(read).toEqual(names);
   },
 );
@@ -48,5 +50,5 @@ it('keeps a reference whose UID matches a live owner, even if its name differs',
   const classified = await classifyOwners(references, ({ name }) =>
     Promise.resolve(existingOwners.get(name)),
   );
-  expect(classified.stale).toEqual([]);
+  expect(classified.absentUids).toEqual([]);
 });

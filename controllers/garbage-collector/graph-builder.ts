@@ -1,0 +1,170 @@
+// Keeps the owner graph current, reports the objects that need a decision, and tells whether the
+// graph may lack dependents. Its counterpart is kube-controller-manager's GraphBuilder.
+import type { ObjectMeta, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
+import type { InformerEvent } from '../../apiserver/storage/informer.js';
+import { controllerUser } from '../framework/client.js';
+import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.js';
+import type { ControllerContext } from '../framework/types.js';
+import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
+import { AggregatedInformers } from './aggregated-informers.js';
+import { collectorName, type ItemClient } from './item-client.js';
+import { itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
+import { LocalInformers } from './local-informers.js';
+import { OwnerGraph } from './owner-graph.js';
+import { mayHaveGcMetadata, propagationPolicyOf } from './owner-references.js';
+
+export interface GraphHandlers {
+  readonly enqueue: (item: Item) => void;
+  readonly onDelete: (item: Item, uid: string) => void;
+  /** Called when a dependent of this owner is deleted or changes its references. */
+  readonly onDependentChange: (ownerUid: string) => void;
+  /** Called when some objects have stopped being unknown. */
+  readonly onKnown: () => void;
+}
+
+export class GraphBuilder {
+  readonly graph = new OwnerGraph();
+  readonly local: LocalInformers;
+  readonly #aggregated: AggregatedInformers | undefined;
+  readonly #context: ControllerContext;
+  readonly #client: ItemClient;
+  readonly #handlers: GraphHandlers;
+  /** The UIDs of cached owners. The value is undefined if the owner is being deleted. */
+  readonly #liveUids = new WeakMap<StoredEntry, string | undefined>();
+
+  constructor(context: ControllerContext, client: ItemClient, handlers: GraphHandlers) {
+    const { aggregatedApis: apis } = context;
+    this.#context = context;
+    this.#client = client;
+    this.#handlers = handlers;
+    this.local = new LocalInformers({
+      ...context,
+      onChange: this.#onLocalChange,
+      onKnown: (resource) => {
+        this.#onKnown([resource]);
+      },
+    });
+    this.#aggregated =
+      apis &&
+      new AggregatedInformers({
+        ...context,
+        apis,
+        user: controllerUser(collectorName),
+        onUpsert: (resource, { metadata }) => {
+          this.#onUpsert(itemOf(resource, metadata.namespace, metadata.name ?? ''), metadata);
+        },
+        onDelete: (resource, { metadata }) => {
+          this.#onDelete(itemOf(resource, metadata.namespace, metadata.name ?? ''), metadata);
+        },
+        onKnown: this.#onKnown,
+      });
+  }
+
+  start(): void {
+    this.local.start();
+    this.#aggregated?.start();
+  }
+
+  /** Looks for served objects that the graph may lack, in one namespace or anywhere. */
+  findUnseen(namespace: string | undefined): Absent | Unknown {
+    const unseen = this.local.findUnseen(namespace);
+    if (unseen.state === 'unknown') return unseen;
+    return this.#aggregated?.findUnseen(namespace) ?? absent;
+  }
+
+  /**
+   * Returns all dependents of an owner, including those that were created just before the call, or
+   * the reason why there may be more.
+   */
+  async listDependents({ uid = '', namespace }: ObjectMeta): Promise<DependentList | Unknown> {
+    const { api } = this.#context;
+    for (;;) {
+      const { generation } = api.resources;
+      await api.catchUp();
+      const [unserved] = await listUnservedResources(api, namespace);
+      if (generation !== api.resources.generation) continue;
+      if (unserved !== undefined) return unknown(unservedReason(unserved));
+      const unseen = this.findUnseen(namespace);
+      if (unseen.state === 'unknown') return unseen;
+      return { state: 'complete', dependents: this.graph.dependentsOf(uid, namespace) };
+    }
+  }
+
+  /** Returns true if the caches show that the object needs no decision now, which saves requests. */
+  isSettled(item: Item): boolean {
+    const entry = this.#client.peek(item);
+    const metadata = entry && tryReadMetadata(entry);
+    return metadata !== undefined && !this.#needsDecision(metadata);
+  }
+
+  /** An owner may have been deleted without an event while its resource was unknown. */
+  readonly #onKnown = (resources: readonly AnyResource[]): void => {
+    for (const { kind } of resources)
+      for (const dependent of this.graph.dependentsOfKind(kind)) this.#handlers.enqueue(dependent);
+    this.#handlers.onKnown();
+  };
+
+  /** Decodes an object only if it may be a dependent, a deleted owner or terminating. */
+  readonly #onLocalChange = (resource: Resource, { before, after }: InformerEvent): void => {
+    const toItem = ({ namespace, name }: StoredEntry): Item => itemOf(resource, namespace, name);
+    const mayBeInGraph = before !== undefined && !this.graph.isEmpty;
+    if (after !== undefined) {
+      if (mayHaveGcMetadata(after) || (mayBeInGraph && this.graph.has(toItem(after))))
+        this.#onUpsert(toItem(after), after.metadata);
+    } else if (before !== undefined && (mayBeInGraph || mayHaveGcMetadata(before)))
+      this.#onDelete(toItem(before), before.metadata);
+  };
+
+  #onUpsert(item: Item, metadata: ObjectMeta): void {
+    this.#setOwners(item, metadata.ownerReferences ?? []);
+    if (this.#needsDecision(metadata)) this.#handlers.enqueue(item);
+  }
+
+  #onDelete(item: Item, { uid = '' }: ObjectMeta): void {
+    this.#setOwners(item, []);
+    this.#handlers.onDelete(item, uid);
+    for (const dependent of this.graph.dependentsOf(uid, item.namespace))
+      this.#handlers.enqueue(dependent);
+  }
+
+  #setOwners(item: Item, references: readonly OwnerReference[]): void {
+    for (const uid of this.graph.set(item, references)) this.#handlers.onDependentChange(uid);
+  }
+
+  #needsDecision(metadata: ObjectMeta): boolean {
+    const { deletionTimestamp, ownerReferences = [], namespace } = metadata;
+    if (deletionTimestamp !== undefined) return propagationPolicyOf(metadata) !== 'Background';
+    return !ownerReferences.every((reference) => this.#isLiveOrListing(reference, namespace));
+  }
+
+  /** The deletion of a live owner queues its dependents, and so does the end of a list. */
+  #isLiveOrListing(reference: OwnerReference, namespace: string | undefined): boolean {
+    const owner = resolveOwner(this.#context, reference, namespace);
+    if (owner === undefined) return false;
+    if (this.local.isListing(owner.resource)) return true;
+    const entry = this.#client.peek(owner);
+    if (entry === undefined) return false;
+    if (!this.#liveUids.has(entry)) {
+      const { uid, deletionTimestamp } = tryReadMetadata(entry) ?? {};
+      this.#liveUids.set(entry, deletionTimestamp === undefined ? uid : undefined);
+    }
+    return this.#liveUids.get(entry) === reference.uid;
+  }
+}
+
+interface DependentList {
+  readonly state: 'complete';
+  readonly dependents: readonly Item[];
+}
+
+function tryReadMetadata(entry: StoredEntry): ObjectMeta | undefined {
+  try {
+    return entry.metadata;
+  } catch (error) {
+    if (error instanceof UnreadableValue) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,57 @@
+// An item identifies an owner or a dependent, whether this server or an extension API server stores
+// it.
+import { parseApiVersion, type OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
+import { keyFor } from '../../apiserver/apimachinery/object-key.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import { resourceKey, type AggregatedResource } from '../framework/aggregated-apis.js';
+import type { ControllerContext } from '../framework/types.js';
+
+export type AnyResource = Resource | AggregatedResource;
+
+export interface Item {
+  /** `<resource ID>/<namespace>/<name>`, which is unique among all objects. */
+  readonly id: string;
+  /** The version in which the object was seen. It may have been retired since. */
+  readonly resource: AnyResource;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+export const isAggregated = (resource: AnyResource): resource is AggregatedResource =>
+  'isAggregated' in resource;
+
+/** All versions of a resource have the same ID. */
+export const resourceId = (resource: AnyResource): string =>
+  isAggregated(resource) ? resourceKey(resource) : resource.storage.path;
+
+export const itemOf = (
+  resource: AnyResource,
+  namespace: string | undefined,
+  name: string,
+): Item => ({
+  id: `${resourceId(resource)}/${keyFor(namespace, name)}`,
+  resource,
+  namespace,
+  name,
+});
+
+/**
+ * Returns the object that a reference names, which is cluster-scoped or in the dependent's
+ * namespace. Returns undefined if no served resource can hold it.
+ */
+export function resolveOwner(
+  { api, aggregatedApis }: Pick<ControllerContext, 'api' | 'aggregatedApis'>,
+  { apiVersion, kind, name }: OwnerReference,
+  namespace: string | undefined,
+): Item | undefined {
+  const { group, version } = parseApiVersion(apiVersion);
+  const resource =
+    aggregatedApis
+      ?.resources()
+      .find((each) => each.kind === kind && each.group === group && each.version === version) ??
+    api.resources.findKind(group, version, kind);
+  // The existence of a kind without `get`, such as TokenReview, cannot be checked.
+  if (resource?.verbs.includes('get') !== true) return undefined;
+  if (resource.scope === 'Cluster') return itemOf(resource, undefined, name);
+  return namespace === undefined ? undefined : itemOf(resource, namespace, name);
+}
