@@ -7,8 +7,9 @@ import type { Config } from '../../flags/config.js';
 import type { HealthCheck, HealthChecks } from '../../../apiserver/http/endpoints/healthz.js';
 import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
 import type { Clock } from '../../../runtime/clock.js';
-import type { KeyValueStore, MemberApi } from '../../../store/index.js';
+import type { MemberApi } from '../../../store/index.js';
 import type { Log } from '../logger.js';
+import type { OpenStore } from '../storage-backend/types.js';
 
 export class ServerState {
   isStopping = false;
@@ -29,15 +30,14 @@ export class ServerState {
  */
 const startupWaitMs = 500;
 
-interface HealthCheckDeps {
-  readonly store: KeyValueStore;
+interface HealthCheckDeps extends Pick<OpenStore, 'store' | 'noLeaderTimeout'> {
   readonly node?: Pick<MemberApi, 'healthProblem'> | undefined;
   readonly clock: Clock;
   readonly caches: Pick<WatchCacheManager, 'storeRevision' | 'reached'>;
 }
 
 export function healthChecks(
-  { store, node, clock, caches }: HealthCheckDeps,
+  { store, node, noLeaderTimeout, clock, caches }: HealthCheckDeps,
   { etcd, keyRoot }: Pick<Config, 'etcd' | 'keyRoot'>,
   state: ServerState,
 ): HealthChecks {
@@ -67,7 +67,9 @@ export function healthChecks(
       const problem = node?.healthProblem;
       if (problem) throw new Error(problem.reason);
       const { hasLeader } = await store.status();
-      assert(hasLeader, 'the store has no leader');
+      // Requests wait through an election, in which a load balancer must not drop every member.
+      const isElecting = noLeaderTimeout?.hasExpired === false;
+      assert(hasLeader || isElecting, 'the store has no leader');
     };
     const canServe: HealthCheck = { name: 'etcd', check: checkMember };
     return {

@@ -32,6 +32,11 @@ export class NoLeaderTimeout {
     this.#update();
   }
 
+  /** Whether the member has had no leader for the whole timeout. */
+  get hasExpired(): boolean {
+    return this.#hasExpired;
+  }
+
   /**
    * Runs `call`. If the timeout expires first, rejects with StoreError 'no-leader', caused by
    * NoQuorumError, and aborts the signal that `call` received.

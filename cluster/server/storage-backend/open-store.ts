@@ -51,14 +51,11 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   });
   // A fatal error while waiting for a quorum is more informative than the resulting 'stopped'.
   const member = await Promise.race([opening, failed]);
+  // A single member has no leader changes.
+  const noLeaderTimeout = transport && new NoLeaderTimeout(member, clock, config.store.electionMs);
   return {
-    // A single member has no leader changes.
-    store: transport
-      ? new ReadRetryStore(
-          member.store,
-          new NoLeaderTimeout(member, clock, config.store.electionMs),
-        )
-      : member.store,
+    store: noLeaderTimeout ? new ReadRetryStore(member.store, noLeaderTimeout) : member.store,
+    noLeaderTimeout,
     node: member,
     inMemory: config.inMemory ? member : undefined,
     leadership: raftLeadership(member, clock),

@@ -12,6 +12,7 @@ import type {
   Tracer,
 } from '../../../store/index.js';
 import type { HeapState } from '../../../runtime/heap.js';
+import type { NoLeaderTimeout } from './no-leader-timeout.js';
 
 export interface OpenStore {
   readonly store: KeyValueStore;
@@ -19,6 +20,8 @@ export interface OpenStore {
   readonly isExternal?: true;
   /** Undefined if the store is an external etcd. */
   readonly node: MemberApi | undefined;
+  /** Set only for an embedded member that can have peers. */
+  readonly noLeaderTimeout?: Pick<NoLeaderTimeout, 'hasExpired'> | undefined;
   /** Set only for an in-memory store, because persistent data must never be reset. */
   readonly inMemory: Member | undefined;
   /** This server's leadership among the servers that share the store. */

@@ -4,6 +4,7 @@ import {
   ServerState,
   withFailureLog,
 } from '../../../../cluster/server/serving/health-checks.js';
+import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.js';
 import { WatchCacheManager } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import { KeyLayout } from '../../../../apiserver/storage/keys.js';
 import { put } from '../../../contracts/operations.js';
@@ -92,5 +93,28 @@ it.each([
     expect(range.mock.calls).toMatchObject([[{ linearizable: false }]]);
     expect(await listFailures(healthz)).toEqual(['etcd']);
     expect(await listFailures(readyz)).toEqual(['etcd', 'etcd-readiness']);
+  },
+);
+
+it.each(['readyz', 'healthz'])(
+  '/%s passes for the first 3 s without a leader',
+  async (endpoint) => {
+    const clock = new SteppedClock(0);
+    const store = openInMemoryStore(clock);
+    const status = await store.status();
+    jest.spyOn(store, 'status').mockResolvedValue({ ...status, hasLeader: false });
+    const member = { hasLeader: false, unreachable: [], onLeaderChange: () => undefined };
+    const noLeaderTimeout = new NoLeaderTimeout(member, clock, 1_000);
+    const state = new ServerState();
+    state.becomeReady();
+    const checks = healthChecks({ store, clock, noLeaderTimeout }, { keyRoot: '/registry' }, state);
+    const probe = async () => {
+      for (const { check } of checks[endpoint]) await check();
+    };
+
+    clock.advance(2_999);
+    await expect(probe()).resolves.toBeUndefined();
+    clock.advance(1);
+    await expect(probe()).rejects.toThrow('the store has no leader');
   },
 );
