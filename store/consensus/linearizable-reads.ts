@@ -2,7 +2,7 @@
 // started. Reads from one event-loop iteration share a ReadIndex request. The Raft core resends it
 // if a message is lost, so it is submitted again only if the core has dropped it, and a response
 // counts however late it is. As in etcd, a leader change fails in-flight reads with
-// 'leader-changed'. Reads that were not sent yet go to the new leader.
+// 'leader-changed'. Reads that were dropped or not sent yet go to the new leader.
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import type { ReadState } from './raft/message.js';
 
@@ -83,7 +83,10 @@ export class LinearizableReads {
   }
 
   leaderChanged(): void {
-    for (const { waiters } of this.#inflight.values()) this.#reject(waiters, 'leader-changed');
+    for (const { waiters, isDropped } of this.#inflight.values()) {
+      if (isDropped) this.#queued.push(...waiters);
+      else this.#reject(waiters, 'leader-changed');
+    }
     this.#inflight.clear();
   }
 

@@ -102,9 +102,7 @@ describe('a three-member cluster', () => {
     expect([settled, leader.replica.term]).toEqual([[], term]);
     await c.start(others[0]!);
     await Promise.all([reading, writing]);
-    expect(settled).toContain('written');
-    // The read fails if it was in flight at the election, and succeeds if it was waiting to be sent again.
-    expect(settled).toContainEqual(expect.stringMatching(/^read$|leader changed$/));
+    expect(settled.sort()).toEqual(['read', 'written']);
     expect(read(await c.leader(), 'late')).toBe('x');
   });
 

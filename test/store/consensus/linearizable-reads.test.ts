@@ -47,3 +47,19 @@ it('a leader change fails only the reads that were sent, and their late response
   reads.confirm({ id: nextId, index: 1 });
   expect(await outcomesAt(1)).toEqual(['sent leader-changed', 'queued ok']);
 });
+
+it.each([
+  ['the next tick', (reads) => reads.tick(100)],
+  ['a leader change', (reads) => reads.leaderChanged()],
+])('a dropped read is submitted again, once, after %s', async (_event, trigger) => {
+  const { reads, add, submit, outcomesAt } = createReads();
+  add('dropped');
+  reads.drop(submit());
+  expect(submit()).toBeUndefined();
+  trigger(reads);
+  const id = submit();
+  reads.tick(200);
+  expect(submit()).toBeUndefined();
+  reads.confirm({ id, index: 1 });
+  expect(await outcomesAt(1)).toEqual(['dropped ok']);
+});
