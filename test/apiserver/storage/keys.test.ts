@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { decodeContinue, encodeContinue } from '../../../apiserver/storage/cache/continue-token.js';
-import { KeyLayout } from '../../../apiserver/storage/keys.js';
+import { decodeKey, encodeKey, KeyLayout } from '../../../apiserver/storage/keys.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { RestFixture } from '../../support/rest-fixture.js';
+import { until } from '../../support/until.js';
 
 const services = {
   scope: 'Namespaced' as const,
@@ -29,6 +32,40 @@ describe('keys', () => {
         'Name parameter invalid',
       );
       expect(() => new KeyLayout().prefix(services, name)).toThrow('Namespace parameter invalid');
+    },
+  );
+});
+
+// The RBAC kinds allow the most names: any path segment, as in ValidatePathSegmentName.
+describe('a name that some kind allows', () => {
+  it('makes a round trip through its key, with every Unicode character', () => {
+    const layout = new KeyLayout();
+    const start = layout.prefix(nodes).length;
+    for (let first = 0; first < 0x11_0000; first += 0x400) {
+      const codePoints = Array.from({ length: 0x400 }, (_, offset) => first + offset);
+      const name = String.fromCodePoint(...codePoints).replaceAll(/[/%\p{Surrogate}]/gu, '');
+      const key = encodeKey(layout.key(nodes, undefined, name));
+      expect(decodeKey(key, start)).toBe(name);
+      expect(decodeKey(new Uint8Array(key), start)).toBe(name);
+    }
+  });
+
+  it.each(['system:a.b_C', 'a b?#\\"', '...', 'größe', 'o\u0308', '\uFEFFa', '管理者', '🔑'])(
+    'can be read, listed, watched and deleted: %j',
+    async (name) => {
+      const fixture = await new RestFixture().open();
+      onTestFinished(() => fixture.close());
+      const roles = { group: 'rbac.authorization.k8s.io', resource: 'clusterroles' };
+      const watch = await fixture.watch(roles);
+      const created = await fixture.create({ ...roles, body: { metadata: { name } } });
+      await fixture.settle();
+      for (const query of ['', 'resourceVersion=0'])
+        expect(await fixture.get({ ...roles, name, query })).toEqual(created);
+      expect((await fixture.list(roles)).names).toEqual([name]);
+      await fixture.request('delete', { ...roles, name });
+      expect((await fixture.list(roles)).names).toEqual([]);
+      await until(() => watch.lines.length === 2);
+      expect(watch.lines).toEqual([`ADDED ${name}`, `DELETED ${name}`]);
     },
   );
 });

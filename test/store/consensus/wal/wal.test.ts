@@ -98,6 +98,26 @@ describe('Wal', () => {
     again.close();
   });
 
+  it.each(['kept', 'deleted'])(
+    'recovers its vote in each new segment, if the old ones are %s',
+    async (fate) => {
+      const hardState = { term: 2, vote: 7n, commit: 1 };
+      let log = open();
+      await log.save({ hardState, entries: [entry(1, 2)] });
+      const first = lastFile();
+      for (let index = 2; index <= 8; index++) {
+        if (fate === 'deleted') log.compactTo({ ...start, index: index - 1, term: 2 });
+        await log.save({ entries: [entry(index, 2, 'x'.repeat(3000))] });
+        log.close();
+        log = open();
+        expect(log.hardState).toEqual(hardState);
+      }
+      log.close();
+      expect(lastFile()).not.toBe(first);
+      expect(fs.existsSync(first)).toBe(fate === 'kept');
+    },
+  );
+
   it('does not mistake client data for a frame after a torn write', async () => {
     const log = open();
     await log.save({ entries: [entry(1, 1)] });

@@ -71,6 +71,24 @@ describe('an update of a Pod', () => {
     ]);
   });
 
+  it.each<[string, Json, boolean]>([
+    ['key', 'b', false],
+    ['operator', 'Exists', false],
+    ['value', 'b', false],
+    ['effect', 'NoSchedule', false],
+    ['effect', '', false],
+    ['tolerationSeconds', 5, true],
+  ])("may change a toleration's %s to %j: %s", (field, value, isAllowed) => {
+    const tolerant = cloneJson(old);
+    set(tolerant, 'spec.tolerations', [{ key: 'a', operator: 'Equal', effect: 'NoExecute' }]);
+    const errors = updateErrors(pods, tolerant, (pod) => {
+      set(pod, `spec.tolerations.0.${field}`, value);
+    });
+    const refusal =
+      'spec.tolerations: Forbidden: existing toleration can not be modified except its tolerationSeconds';
+    expect(errors).toEqual(isAllowed ? [] : [refusal]);
+  });
+
   it('may remove scheduling gates but not add them', () => {
     const gated = created(
       pods,

@@ -165,3 +165,22 @@ describe('cluster IPs and node ports', () => {
     expect(String((refused[0] as PromiseRejectedResult).reason)).toContain('range is full');
   });
 });
+
+describe('the ports of one Service', () => {
+  const dnsSpec = (protocols: string[], nodePort?: number) => ({
+    type: 'NodePort',
+    ports: protocols.map((protocol, i) => ({ name: `p${i}`, port: 53, protocol, nodePort })),
+  });
+
+  it.each([30053, undefined])('share the node port %s across protocols', async (nodePort) => {
+    const { spec } = await createService('dns', dnsSpec(['TCP', 'UDP', 'SCTP'], nodePort));
+    const shared = nodePort ?? Number(spec.ports[0].nodePort);
+    expect(spec.ports.map((port) => port.nodePort)).toEqual([shared, shared, shared]);
+  });
+
+  it('may not share a node port within a protocol', async () => {
+    await expect(createService('dns', dnsSpec(['UDP', 'UDP'], 30053))).rejects.toThrow(
+      'spec.ports[1].nodePort: Duplicate value: 30053',
+    );
+  });
+});
