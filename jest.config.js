@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fromRoot } from './scripts/project.mjs';
+import { hidePrograms } from './test/support/jest/hide-programs.mjs';
 import { selectEtcdPrograms } from './test/support/jest/select-etcd.mjs';
 import { groupTestFiles } from './test/tiers.mjs';
 
@@ -16,6 +17,7 @@ execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--a
 });
 
 selectEtcdPrograms();
+hidePrograms();
 
 const projectOf = (tier, files) => ({
   displayName: tier,

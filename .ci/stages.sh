@@ -127,11 +127,12 @@ stage_node-versions() {
   done
 }
 
-# Programs that were written against a release must keep working.
+# Programs that were written against a release must keep working. The releases between these two
+# are covered by their recorded data and public surface, in test/store/upgrade.
 stage_release() {
   need_packages "${gate_programs[@]}"
   need_flux
-  npm run --silent test:release -- --all-releases
+  npm run --silent test:release -- --oldest-and-newest
 }
 
 stage_release-sample() {

@@ -190,7 +190,7 @@ const deletesServiceInVain: Exception = {
   reason: "--force deleted a Service that asked for another's address, and now fails before that",
 };
 
-/** Each release has an entry, because `--all-releases` tests those that are listed here. */
+/** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
   '8d5ad49d': [deletesServiceInVain],
   '12faba05': [deletesServiceInVain],

@@ -1,6 +1,6 @@
 // Runs the documentation examples and the library and CLI tests of a release against this build:
 //
-//   npm run test:release -- [--commit COMMIT | --all-releases] [PART_OF_A_PATH ...]
+//   npm run test:release -- [--commit COMMIT | --oldest-and-newest] [PART_OF_A_PATH ...]
 //
 // The release's files come from the Git history. Its entry points are replaced by those of the
 // current package, and its own server is made unusable, so no request reaches the old code.
@@ -181,10 +181,17 @@ const { values, positionals: filters } = parseArgs({
   allowPositionals: true,
   options: {
     commit: { type: 'string', default: recordedCommits.at(-1) },
-    'all-releases': { type: 'boolean' },
+    'oldest-and-newest': { type: 'boolean' },
   },
 });
-for (const commit of values['all-releases'] ? Object.keys(exceptions) : [values.commit]) {
+// This module is not transpiled, so it is loaded from the source tree.
+const { hidePrograms } = await import(
+  pathToFileURL(join(root, 'test/support/jest/hide-programs.mjs')).href
+);
+hidePrograms();
+const releases = recordedCommits.filter((commit) => commit in exceptions);
+const commits = values['oldest-and-newest'] ? [releases[0], releases.at(-1)] : [values.commit];
+for (const commit of commits) {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
   try {
     if (!(await testRelease(commit, filters, directory))) process.exitCode = 1;
