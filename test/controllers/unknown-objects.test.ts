@@ -4,6 +4,8 @@ import { namespace, pod } from '../support/objects.js';
 import { held, secret, serving, widget, widgetCrd } from '../support/owners.js';
 import { claimTemplate, deployment, service, statefulSet } from '../support/workloads.js';
 import { openFixture } from './restart-fixture.js';
+import { createServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.js';
+import { KeyLayout } from '../../apiserver/storage/keys.js';
 
 const quota = (hard) => ({
   apiVersion: 'v1',
@@ -108,4 +110,25 @@ it('replaces a simulated Pod only after its unreadable value has been deleted', 
   await fixture.writeKey(`pods/default/${name}`);
   await fixture.settle();
   expect(await fixture.names('pods')).toEqual([expect.not.stringContaining(name)]);
+});
+
+it("releases a node port that kube-apiserver's bitmap lacks only if each Service can be read", async () => {
+  const fixture = await openFixture();
+  const { client, rest } = fixture;
+  const withPort = (name) =>
+    service(name, { type: 'NodePort', ports: [{ port: 80, nodePort: 30_001 }] });
+  const deps = { ...rest.deps, layout: new KeyLayout('kubernetes') };
+  const { repairAll } = createServiceAllocationRepair(
+    deps,
+    rest.resource({ resource: 'services' }),
+  );
+  await client.create(withPort('first'));
+  await fixture.writeKey('ranges/servicenodeports', '{"range":"30000-32767"}');
+  fixture.undecryptable = 'services';
+  await fixture.restart();
+  await repairAll();
+  await expect(client.create(withPort('second'))).rejects.toThrow('port is already allocated');
+  await fixture.writeKey('services/default/first');
+  await repairAll();
+  expect((await client.create(withPort('second'))).spec.ports[0].nodePort).toBe(30_001);
 });

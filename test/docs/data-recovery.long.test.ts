@@ -12,7 +12,7 @@ const page = 'docs/guides/troubleshoot.md';
 
 describeWithEtcd('encryption at rest', () => {
   itRuns(
-    'the objects of a lost encryption key are deleted, and the others are kept',
+    'the objects of a lost encryption key are deleted, the others are kept, and waiting deletions end',
     `
     export FRONTDESK_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCDCTL_ENDPOINTS=http://127.0.0.1:2379
     start_with_key() {
@@ -22,11 +22,17 @@ describeWithEtcd('encryption at rest', () => {
       kubectl create secret generic $1
     }
     start_with_key key1
+    kubectl create namespace shop
+    kubectl create secret generic lost -n shop
     stop_servers
     start_with_key key10
     fails_with 'unable to transform key' kubectl get secrets
     fails_with 'unable to transform key' kubectl delete secret key1
+    kubectl delete namespace shop --wait=false
+    kubectl wait namespace/shop --for=condition=NamespaceDeletionContentFailure
+    has_logged 'Restore the key in --encryption-provider-config'
     ${sectionCommands(page, 'An encryption key is lost')[0]}
+    kubectl wait namespace/shop --for=delete
     [[ $(kubectl get secrets -o name) == secret/key10 ]]`,
   );
 });

@@ -10,15 +10,15 @@ const inForeground = {
 const existingOwners = new Map([
   ['stays', present({ metadata: { uid: 'stays' } })],
   ['goes', present({ metadata: { uid: 'goes', ...inForeground } })],
-  ['anew', present({ metadata: { uid: 'another' } })],
+  ['recreated', present({ metadata: { uid: 'another' } })],
   ['foreign', unknown('its kind is not served')],
   ['none', absent],
 ]);
 
 it.each([
   [['stays'], [], [], true],
-  [['stays', 'none', 'goes', 'anew'], ['none', 'anew'], ['goes'], true],
-  [['none', 'anew'], ['none', 'anew'], [], false],
+  [['stays', 'none', 'goes', 'recreated'], ['none', 'recreated'], ['goes'], true],
+  [['none', 'recreated'], ['none', 'recreated'], [], false],
   [['goes', 'none'], ['none'], ['goes'], false],
   [['foreign', 'none'], ['none'], [], true],
 ])(
