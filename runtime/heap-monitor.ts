@@ -1,7 +1,7 @@
 // Notices that the heap or the container's memory is nearly full, before V8 or the kernel ends the
 // process. Objects are cached in buffers, so they can fill a container while the heap is small.
-// The monitor first sheds watches, and then raises the level of heap-level.ts. It polls, so it adds
-// almost nothing to a request.
+// The monitor first drops reclaimable data, then sheds watches, and then raises the level of
+// heap-level.ts. It polls, so it adds almost nothing to a request.
 import { sleep, type Clock } from './clock.js';
 import { readMemoryLimitBytes } from './container-memory.js';
 import { isMonitoredLimit } from './container-monitor.js';
@@ -14,6 +14,7 @@ import {
 } from './heap-level.js';
 import { heap, type HeapState } from './heap.js';
 import { observeProcessMemory, type ProcessMemory } from './process-memory.js';
+import { reclaimMemory } from './reclaimable.js';
 import { watchBudget, type WatchBudget } from './watch-budget.js';
 
 /**
@@ -29,6 +30,7 @@ import { watchBudget, type WatchBudget } from './watch-budget.js';
 type MonitorState = 'measuring' | 'collecting' | 'shedding' | 'idle';
 
 // These are fractions of the limit, below those at which the heap counts as full.
+const shortAbove = 0.65;
 const admitWatchesBelow = 0.65;
 const shedWatchesTo = 0.6;
 
@@ -109,7 +111,11 @@ export class HeapMonitor {
     const used = fractionOf(usage);
     // If everything fits, garbage included, no collection is needed.
     if (nextHeapLevel(this.#level, used) === 'normal') this.#setLevel('normal', usage);
-    if (this.#level !== 'normal' || used > collectAbove) return 'collecting';
+    this.#deps.heap.isShort = used > shortAbove;
+    if (this.#level !== 'normal' || used > collectAbove) {
+      reclaimMemory();
+      return 'collecting';
+    }
     this.#deps.watchBudget.raiseLimit((admitWatchesBelow - used) * usage.rangeBytes);
     return 'idle';
   }

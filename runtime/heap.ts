@@ -7,6 +7,8 @@ export interface HeapState {
   isFull: boolean;
   /** While this is true too, updates are also rejected, because each adds to the history. */
   isExhausted?: boolean;
+  /** True from somewhat below the usage at which the heap is full. It includes garbage. */
+  isShort?: boolean;
   /** The size of the old generation, including garbage. */
   usedBytes: number;
   /** The size at which V8 aborts the process, or 0 if the heap is not monitored. */
@@ -21,6 +23,9 @@ export interface HeapState {
 }
 
 export const heap: HeapState = { isFull: false, usedBytes: 0, limitBytes: 0 };
+
+/** While this is true, data that only saves time must not grow (see reclaimable.ts). */
+export const isMemoryShort = (): boolean => heap.isFull || heap.isShort === true;
 
 export const heapMetrics = (): readonly MetricFamily[] => [
   metric(

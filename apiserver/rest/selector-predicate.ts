@@ -1,11 +1,27 @@
 // Combines the label and field selectors of a request into one predicate over cache entries.
-// `metadata.name=x` and `metadata.namespace=x` become index lookups instead.
+// `metadata.name=x` and `metadata.namespace=x` become key lookups instead. Other equalities are
+// also passed to the cache's indexes.
 import { badRequest } from '../apimachinery/api-error.js';
-import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js';
-import { parseLabelSelector } from '../apimachinery/selectors/label-selector.js';
+import {
+  parseFieldSelector,
+  type FieldRequirement,
+} from '../apimachinery/selectors/field-selector.js';
+import {
+  parseLabelSelector,
+  type LabelRequirement,
+} from '../apimachinery/selectors/label-selector.js';
 import type { Resource } from '../kinds/resource.js';
 import type { Release } from '../releases/release.js';
-import type { CacheEntry, WatchFilter } from '../storage/index.js';
+import {
+  fieldAttribute,
+  labelAttribute,
+  type CacheEntry,
+  type Equality,
+  type WatchFilter,
+} from '../storage/index.js';
+
+/** One long selector must not take all of a kind's indexes. */
+const maxEqualities = 4;
 
 export interface Selection extends WatchFilter {
   /** True if the selectors contradict each other or the URL, so that nothing matches. */
@@ -14,10 +30,11 @@ export interface Selection extends WatchFilter {
 
 export function selectionOf(
   resource: Resource,
-  namespace: string | undefined,
+  requestNamespace: string | undefined,
   selectors: { readonly labelSelector: string; readonly fieldSelector: string },
   release: Release,
 ): Selection {
+  const namespace = resource.scope === 'Namespaced' ? requestNamespace : undefined;
   if (selectors.labelSelector === '' && selectors.fieldSelector === '') {
     return { namespace, isEmpty: false };
   }
@@ -41,18 +58,33 @@ export function selectionOf(
   const isIndexed = fields.requirements.every(
     ({ path, operator }) => operator === '=' && keyFields.includes(path),
   );
-  // A name without a namespace is not a cache key, so every object must be scanned.
+  // A name without a namespace is not a cache key, so it is matched like any other field.
   const isKey = resource.scope === 'Cluster' || namespaces.length > 0;
   const needsFields = !fields.empty && !(isIndexed && isKey);
   const selects = (entry: CacheEntry): boolean =>
     (labels.empty || labels.matches(entry.labels)) &&
     (!needsFields || fields.matches(entry.fields));
+  const otherFields = fields.requirements.filter(({ path }) => !isKey || !keyFields.includes(path));
+  const equalities = equalitiesOf(otherFields, labels.requirements);
   return {
     namespace: namespaces[0],
     name: isKey ? names[0] : undefined,
-    ...(labels.empty && !needsFields ? {} : { selects }),
+    ...(labels.empty && !needsFields ? {} : { selects, equalities }),
     isEmpty,
   };
+}
+
+function equalitiesOf(
+  fields: readonly FieldRequirement[],
+  labels: readonly LabelRequirement[],
+): readonly Equality[] {
+  const ofFields = fields
+    .filter(({ operator }) => operator === '=')
+    .map(({ path, value }) => ({ attribute: fieldAttribute(path), value }));
+  const ofLabels = labels
+    .filter(({ operator, values }) => ['=', 'in'].includes(operator) && values.length === 1)
+    .map(({ key, values: [value = ''] }) => ({ attribute: labelAttribute(key), value }));
+  return [...ofFields, ...ofLabels].slice(0, maxEqualities);
 }
 
 export function checkField(resource: Resource, path: string): void {

@@ -1,5 +1,6 @@
 // All that the REST layer may import from this directory: ResourceStorage, and the types and
 // helpers of its arguments, results and errors. A lint rule enforces this.
+export { fieldAttribute, labelAttribute, type Equality } from './cache/attribute.js';
 export { decodeContinue } from './cache/continue-token.js';
 export type { StoredEntry } from './cache/entry.js';
 export type { ListVersion } from './cache/lists.js';

@@ -25,6 +25,7 @@ import { asStringMap } from '../field-accessors.js';
 type Labels = Readonly<Record<string, string>> | undefined;
 
 export interface LabelSelector {
+  readonly requirements: readonly LabelRequirement[];
   matches(labels: Labels): boolean;
   /** Whether the selector matches everything. */
   readonly empty: boolean;
@@ -32,8 +33,18 @@ export interface LabelSelector {
   readonly text: string;
 }
 
-const matchEverything: LabelSelector = { matches: () => true, empty: true, text: '' };
-const matchNothing: LabelSelector = { matches: () => false, empty: false, text: '' };
+const matchEverything: LabelSelector = {
+  requirements: [],
+  matches: () => true,
+  empty: true,
+  text: '',
+};
+const matchNothing: LabelSelector = {
+  requirements: [],
+  matches: () => false,
+  empty: false,
+  text: '',
+};
 
 export function parseLabelSelector(text: string, options?: SelectorOptions): LabelSelector {
   if (text.trim() === '') return matchEverything;
@@ -124,6 +135,7 @@ function createSelector(requirements: readonly LabelRequirement[]): LabelSelecto
   if (requirements.length === 0) return matchEverything;
   const matches = createLabelMatcher(requirements);
   return {
+    requirements,
     matches: (labels) => matches(labels ?? noLabels),
     empty: false,
     get text() {

@@ -30,6 +30,7 @@
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
+import type { Equality } from './attribute.js';
 import {
   createWatchEvent,
   type Change,
@@ -43,10 +44,13 @@ import type { Tracer } from '../../../store/index.js';
 import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface WatchFilter {
+  /** Unset for a cluster-scoped kind. */
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
   /** The label and field selector. If unset, every object in scope matches. */
   readonly selects?: ((entry: CacheEntry) => boolean) | undefined;
+  /** Requirements that `selects` implies, for the indexes. */
+  readonly equalities?: readonly Equality[] | undefined;
 }
 
 export interface CacheWatcherOptions extends WatchFilter {

@@ -1,17 +1,24 @@
 // The objects of one kind by path (`namespace/name` or `name`). A B-tree keeps them in key order
 // for lists. A Map serves single lookups, because comparing long similar keys took 5% of a GET.
-import sortedBtree from 'sorted-btree';
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
 import { compareAscending } from '../../../runtime/compare.js';
+import { createEntryTree, EntryRange, type EntryTree } from './entry-range.js';
 import type { StoredEntry } from './entry.js';
 
-const { default: BTree } = sortedBtree;
 /** The default node size of sorted-btree. */
 const maxNodeSize = 32;
 
 export class EntryTable {
   readonly #byPath = new Map<string, StoredEntry>();
-  #inOrder = new BTree<string, StoredEntry>(undefined, compareAscending, maxNodeSize);
+  #inOrder = createEntryTree();
+
+  get size(): number {
+    return this.#byPath.size;
+  }
+
+  cloneTree(): EntryTree {
+    return this.#inOrder.clone();
+  }
 
   /** Adds one page of entries. An empty table is bulk-loaded, which is five times faster. */
   load(entries: readonly StoredEntry[]): void {
@@ -42,26 +49,15 @@ export class EntryTable {
   /** Counts the objects in a namespace, stopping at `max`. */
   count(namespace: string | undefined, max: number): number {
     if (namespace === undefined) return Math.min(this.#byPath.size, max);
-    let count = 0;
-    // '0' is the character after '/'.
-    this.#inOrder.forRange(`${namespace}/`, `${namespace}0`, false, () =>
-      ++count >= max ? { break: true } : undefined,
-    );
-    return count;
+    return this.inNamespace(namespace, max).length;
   }
 
   values(): StoredEntry[] {
     return this.#inOrder.valuesArray();
   }
 
-  inNamespace(namespace: string): StoredEntry[] {
-    const found: StoredEntry[] = [];
+  inNamespace(namespace: string, max = Infinity): StoredEntry[] {
     // Admission lists the quotas and LimitRanges for every write, and there are usually none.
-    if (this.#byPath.size === 0) return found;
-    // '0' is the character after '/'.
-    this.#inOrder.forRange(`${namespace}/`, `${namespace}0`, false, (_path, entry) => {
-      found.push(entry);
-    });
-    return found;
+    return this.size === 0 ? [] : new EntryRange(this.#inOrder, `${namespace}/`).take(max);
   }
 }

@@ -1,7 +1,8 @@
-// Lists: one page of a kind's objects. The first page of a recent list comes from the cache; a page at an exact
-// or a token's revision comes from the store's history, so that all pages of one chain are one snapshot.
+// Reads one page of a kind's objects. All pages of a list show one revision. They come from a
+// snapshot of the cache while it has one for that revision, and otherwise from the store's history.
 import { ApiError, gone } from '../../apimachinery/api-error.js';
 import { StoreError, prefixEnd, type RangeResult } from '../../../store/index.js';
+import type { CacheSnapshot } from './cache-snapshot.js';
 import { decodeContinue, encodeContinue } from './continue-token.js';
 import type { StoredEntry } from './entry.js';
 import type { WatchCache } from './watch-cache.js';
@@ -43,15 +44,21 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
     const { startKey, revision } = decodeContinue(prefix, query.continueToken);
     // A token with revision -1 (see `expiredToken`) continues at the newest revision.
     const at = revision < 0 ? 0 : revision;
-    return fromStore(cache, query, { prefix, startKey, revision: at, isContinued: true });
+    return nextPage(cache, query, { prefix, startKey, revision: at, isContinued: true });
   }
   const { version } = query;
   if (version.type === 'exact' || cache.store.isHistorical === true) {
     const revision = version.type === 'exact' ? version.revision : cache.revision;
     return fromStore(cache, query, { prefix, startKey: prefix, revision, isContinued: false });
   }
-  await cache.ready(version);
-  return fromCache(cache, query, prefix);
+  // An unloaded cache would look empty, and a reset can happen during any await.
+  do await cache.readyToSelect(version, query);
+  while (!cache.isLoaded);
+  const { revision } = cache;
+  if (query.limit === 0 || query.name !== undefined)
+    return { revision, entries: await selected(cache.candidates(query), query.selects) };
+  const position = { prefix, startKey: prefix, revision, isContinued: false };
+  return fromSnapshot(cache, cache.takeSnapshot(), query, position);
 }
 
 /** Reads the initial state for a watch of a historical revision, whose cache is empty. */
@@ -76,30 +83,56 @@ const prefixOf = (cache: WatchCache, { namespace }: WatchFilter): string =>
     ? cache.kind.prefix
     : `${cache.kind.prefix}${namespace}/`;
 
-async function fromCache(cache: WatchCache, query: ListQuery, prefix: string): Promise<ListPage> {
-  const { revision } = cache;
-  const entries = await selected(cache.inScope(query), query.selects);
-  if (query.limit === 0 || entries.length <= query.limit) return { revision, entries };
-  const page = entries.slice(0, query.limit);
-  return cutPage(query, {
-    prefix,
-    revision,
-    page,
-    lastKey: page.at(-1)?.key ?? prefix,
-    remaining: entries.length - page.length,
-  });
+async function nextPage(
+  cache: WatchCache,
+  query: ListQuery,
+  position: Position,
+): Promise<ListPage> {
+  const snapshot = query.name === undefined ? cache.snapshotAt(position.revision) : undefined;
+  if (snapshot === undefined) return fromStore(cache, query, position);
+  // A token expires when the store compacts its revision, which a read of one key finds out.
+  const { startKey } = position;
+  const range = { from: encodeKey(startKey), end: encodeKey(`${startKey}\0`), limit: 1 };
+  await readPage(cache, { ...position, ...range });
+  return fromSnapshot(cache, snapshot, query, position);
+}
+
+async function fromSnapshot(
+  cache: WatchCache,
+  snapshot: CacheSnapshot,
+  query: ListQuery,
+  { prefix, startKey, revision, isContinued }: Position,
+): Promise<ListPage> {
+  const { selects } = query;
+  const maxItems = query.limit === 0 ? Infinity : query.limit;
+  const start = startKey.slice(prefix.length);
+  const range = snapshot.candidates(query, start);
+  // A first page has a token only if another object matches. A later page has one if any object
+  // follows, so that it equals the page that the store would give.
+  const wanted = isContinued ? maxItems : maxItems + 1;
+  const found = selects ? await selected(range, selects, wanted) : range.take(wanted);
+  if (found.length < wanted) return { revision, entries: found };
+  const page = found.slice(0, maxItems);
+  const lastKey = page.at(-1)?.key ?? prefix;
+  const next = `${lastKey.slice(prefix.length)}\0`;
+  if (snapshot.inScope(query, next).take(1).length === 0) return { revision, entries: page };
+  cache.retainSnapshot(snapshot);
+  const countRemaining = (): number => snapshot.countAfter(query, { start, size: maxItems, next });
+  return cutPage(query, { prefix, revision, page, lastKey, countRemaining });
 }
 
 async function selected(
-  entries: readonly StoredEntry[],
+  entries: Iterable<StoredEntry>,
   selects: ListQuery['selects'],
+  max = Infinity,
 ): Promise<readonly StoredEntry[]> {
-  if (selects === undefined) return entries;
+  if (selects === undefined) return [...entries];
   const found: StoredEntry[] = [];
   for (const entry of entries) {
     const admitted = yieldBeforeItem(entry.sizeBytes);
     if (admitted) await admitted;
     if (selects(entry)) found.push(entry);
+    if (found.length >= max) break;
   }
   return found;
 }
@@ -113,19 +146,19 @@ interface Cut {
   readonly revision: number;
   readonly page: readonly StoredEntry[];
   readonly lastKey: string;
-  readonly remaining: number;
+  readonly countRemaining: () => number;
 }
 
 function cutPage(
   query: ListQuery,
-  { prefix, revision, page, lastKey, remaining }: Cut,
+  { prefix, revision, page, lastKey, countRemaining }: Cut,
 ): StoredPage {
   return {
     revision,
     entries: page,
     continueToken: encodeContinue(prefix, `${lastKey}\0`, revision),
     // With a selector the store cannot tell how many of the rest would match.
-    ...(query.selects === undefined ? { remainingItemCount: remaining } : {}),
+    ...(query.selects === undefined ? { remainingItemCount: countRemaining() } : {}),
   };
 }
 
@@ -191,7 +224,13 @@ async function fromStore(
     const remaining = result.count - taken;
     if (page.length >= maxItems && remaining > 0) {
       reportUnreadable();
-      return cutPage(query, { prefix, revision: at, page, lastKey, remaining });
+      return cutPage(query, {
+        prefix,
+        revision: at,
+        page,
+        lastKey,
+        countRemaining: () => remaining,
+      });
     }
     if (!result.more && remaining <= 0) {
       reportUnreadable();

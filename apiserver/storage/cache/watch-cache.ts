@@ -16,6 +16,10 @@ import type { ReadVersion, WatchStart } from './read-version.js';
 import { tooLargeVersion } from './version-errors.js';
 import type { PreparedWatch, Stop } from './watch-cache-types.js';
 import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.js';
+import { CacheSnapshot } from './cache-snapshot.js';
+import { EntryIndexes } from './entry-indexes.js';
+import { ExpiringMap } from './expiring-map.js';
+import { isMemoryShort } from '../../../runtime/heap.js';
 import { unpooled } from '../../../runtime/unpooled.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
@@ -36,6 +40,9 @@ export interface CacheListener {
 }
 
 const maxLoadAttempts = 5;
+const maxSnapshots = 64;
+/** A snapshot is dropped this long after it last served a page that has a continue token. */
+const snapshotTtlMs = 30_000;
 
 /** Detects a different object of the same name. A cluster reset recreates keys in one revision. */
 const isRecreated = ({ kv }: WatchEvent, before: StoredEntry, after: StoredEntry): boolean =>
@@ -47,7 +54,13 @@ export class WatchCache {
   readonly #reader: EntryReader;
   readonly #watchers: WatcherSet;
   readonly #listeners = new Set<CacheListener>();
+  readonly #indexes: EntryIndexes;
+  /** The snapshots of unfinished lists, by revision. */
+  readonly #snapshots: ExpiringMap<number, CacheSnapshot>;
   #entries = new EntryTable();
+  /** The revision of the last change to the entries, or of their load. */
+  #changedAt = 0;
+  #resetCount = 0;
   /** The revision the entries were loaded at; 0: not loaded. */
   #loadedAt = 0;
   /** True if an informer has met an unreadable object since the cache was loaded. */
@@ -66,6 +79,8 @@ export class WatchCache {
       selectableFields: kind.selectableFields,
     };
     this.#watchers = new WatcherSet(this, this.#reader, limits);
+    this.#indexes = new EntryIndexes(source.clock);
+    this.#snapshots = new ExpiringMap(source.clock, snapshotTtlMs);
   }
 
   get clock(): Clock {
@@ -98,6 +113,16 @@ export class WatchCache {
    */
   ready(version: ReadVersion): Promise<void> | undefined {
     return this.#isReady(version) ? undefined : this.#becomeReady(version);
+  }
+
+  /** Like `ready`, and also builds the indexes for the filter. */
+  async readyToSelect(version: ReadVersion, filter: WatchFilter): Promise<void> {
+    await this.ready(version);
+    const building = this.#indexes.prepare(this.#entries, filter);
+    if (building === undefined) return;
+    await building;
+    // The cache may have been reset during the build.
+    await this.ready(version);
   }
 
   #isReady(version: ReadVersion): boolean {
@@ -166,7 +191,8 @@ export class WatchCache {
    * are thrown here. No event is sent until the caller passes a sink to the result's `start`.
    */
   async prepareWatch(from: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
-    await this.ready(from.type === 'state' ? from.version : { type: 'any' });
+    if (from.type === 'state') await this.readyToSelect(from.version, options);
+    else await this.ready({ type: 'any' });
     return { start: (sink) => this.#watchers.openWatcher(from, options, sink) };
   }
 
@@ -219,6 +245,8 @@ export class WatchCache {
       if (before === undefined) return;
       this.#entries.delete(path);
     }
+    this.#changedAt = kv.modRevision;
+    this.#indexes.update(before, after);
     if (after !== undefined && before !== undefined && isRecreated(event, before, after)) {
       this.#notify(event, path, before, undefined);
       this.#notify(event, path, undefined, after);
@@ -256,6 +284,9 @@ export class WatchCache {
     this.#watchers.endAll();
     const known = this.#entries;
     this.#entries = new EntryTable();
+    this.#resetCount += 1;
+    this.#indexes.clear();
+    this.#snapshots.clear();
     this.#loadedAt = 0;
     this.#hasUnreadable = false;
     this.#loading = undefined;
@@ -265,9 +296,31 @@ export class WatchCache {
     for (const listener of listeners) listener.lost(known);
   }
 
-  /** Returns the current entries that match the filter's namespace and name, without waiting. */
-  inScope({ namespace, name }: WatchFilter): StoredEntry[] {
-    if (name === undefined) return this.all(namespace);
+  /** `revision` must not be before the last change, unless it is the cache's own. */
+  takeSnapshot(revision = this.revision): CacheSnapshot {
+    const at = { revision, isExact: this.#changedAt <= revision, resetCount: this.#resetCount };
+    return new CacheSnapshot(at, this.#entries.cloneTree(), this.#indexes.cloneTrees());
+  }
+
+  /** Returns the objects as they were at a revision, or undefined if only the store has them. */
+  snapshotAt(revision: number): CacheSnapshot | undefined {
+    if (this.#loadedAt === 0 || this.store.isHistorical === true) return undefined;
+    const isCurrent = this.#changedAt <= revision && revision <= this.revision;
+    return this.#snapshots.get(revision) ?? (isCurrent ? this.takeSnapshot(revision) : undefined);
+  }
+
+  /** Keeps a snapshot for the next page of a list, if the limits allow it. */
+  retainSnapshot(snapshot: CacheSnapshot): void {
+    // After a reset, the store may have been restored, and may use the revision for another state.
+    if (!snapshot.isExact || snapshot.resetCount !== this.#resetCount || isMemoryShort()) return;
+    this.#snapshots.set(snapshot.revision, snapshot);
+    if (this.#snapshots.size > maxSnapshots) this.#snapshots.deleteOldest();
+  }
+
+  /** Returns the current entries that the filter may select, in key order and without waiting. */
+  candidates(filter: WatchFilter): StoredEntry[] {
+    const { namespace, name } = filter;
+    if (name === undefined) return this.takeSnapshot().candidates(filter).take();
     if (this.kind.isNamespaced && namespace === undefined)
       return this.all().filter((entry) => entry.name === name);
     const entry = this.at(this.kind.isNamespaced ? `${namespace ?? ''}/${name}` : name);
@@ -301,6 +354,7 @@ export class WatchCache {
     this.#eventsDuringLoad = undefined;
     this.#entries = entries;
     this.#loadedAt = revision;
+    this.#changedAt = revision;
     this.#watchers.restart(revision);
     for (const { event, path } of queued) this.apply(event, path);
   }

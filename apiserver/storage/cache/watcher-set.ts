@@ -28,8 +28,8 @@ export interface WatchedCache {
   /** Everything up to this revision has been offered. */
   readonly revision: number;
   readonly isLoaded: boolean;
-  /** Returns the current entries that match the filter's namespace and name. */
-  inScope(filter: WatchFilter): StoredEntry[];
+  /** Returns the current entries that the filter may select. */
+  candidates(filter: WatchFilter): Iterable<StoredEntry>;
 }
 
 export class WatcherSet implements CacheWatcherSource {
@@ -85,7 +85,7 @@ export class WatcherSet implements CacheWatcherSource {
     if (from.type === 'after' && from.revision < this.oldestResumable)
       watcher.expire(from.revision, this.oldestResumable);
     else if (from.type === 'state') {
-      const entries = from.entries ?? this.#cache.inScope(options);
+      const entries = from.entries ?? this.#cache.candidates(options);
       watcher.startWithState(asAdded(this.#cache.kind.codec, entries), from.endBookmark);
     } else watcher.startAfter(from.type === 'after' ? from.revision : this.revision);
     return () => {
@@ -95,16 +95,17 @@ export class WatcherSet implements CacheWatcherSource {
 
   offer(change: Change): void {
     this.history.push(change);
-    this.#watchers.forEach(change.path, (watcher) => {
+    this.#watchers.forEach(change, (watcher) => {
       watcher.offer(change);
     });
     if (this.#cache.trace.mark !== undefined) this.#traceChange(change);
   }
 
-  #traceChange({ revision, path }: Change): void {
+  #traceChange(change: Change): void {
+    const { revision, path } = change;
     const ids: string[] = [];
     let watchers = 0;
-    this.#watchers.forEach(path, ({ id }) => {
+    this.#watchers.forEach(change, ({ id }) => {
       watchers++;
       if (id !== undefined && ids.length < maxTracedWatchers) ids.push(id);
     });
@@ -152,7 +153,7 @@ export class WatcherSet implements CacheWatcherSource {
 }
 
 /** Presents the entries as ADDED changes. */
-function* asAdded(codec: Codec, entries: readonly StoredEntry[]): Generator<Change> {
+function* asAdded(codec: Codec, entries: Iterable<StoredEntry>): Generator<Change> {
   for (const entry of entries) {
     const { revision, path } = entry;
     yield new Change(codec, { revision, path }, undefined, entry);

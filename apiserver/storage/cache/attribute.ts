@@ -1,0 +1,28 @@
+// The labels and fields by which objects and watchers are indexed. An index only narrows the
+// candidates. The request's whole selector still decides about each of them.
+import type { CacheEntry } from './watch-cache-types.js';
+
+/** A label key or a selectable field. */
+export interface Attribute {
+  /** Equal for equal attributes. */
+  readonly id: string;
+  /** @throws UnreadableValue if the object cannot be decrypted or decoded. */
+  readonly read: (entry: CacheEntry) => string | undefined;
+}
+
+/** A requirement such as `app=web`, which every selected object meets. */
+export interface Equality {
+  readonly attribute: Attribute;
+  readonly value: string;
+}
+
+export const labelAttribute = (key: string): Attribute => ({
+  id: `label ${key}`,
+  read: ({ labels }) => (Object.hasOwn(labels, key) ? labels[key] : undefined),
+});
+
+/** As in a field selector, an absent field counts as the empty string. */
+export const fieldAttribute = (path: string): Attribute => ({
+  id: `field ${path}`,
+  read: ({ fields }) => fields[path] ?? '',
+});

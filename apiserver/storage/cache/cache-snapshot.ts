@@ -1,0 +1,62 @@
+// The objects and indexes of one kind at one revision, from which the pages of a list are read
+// (KEP-4988). A snapshot costs memory only for what has changed since it was taken.
+import type { WatchFilter } from './cache-watcher.js';
+import { indexPrefixOf } from './entry-indexes.js';
+import { EntryRange, type EntryTree } from './entry-range.js';
+
+/** Indexes are compared by counting up to this many of their candidates. */
+const maxCountedCandidates = 2_000;
+const maxKnownCounts = 256;
+
+/** In all methods, `start` is the first path to include, without the filter's namespace. */
+export class CacheSnapshot {
+  readonly revision: number;
+  /** False if it was taken amid a batch of events, and has some changes after `revision`. */
+  readonly isExact: boolean;
+  /** How often the cache had been reset when the snapshot was taken. */
+  readonly resetCount: number;
+  readonly #entries: EntryTree;
+  readonly #indexes: ReadonlyMap<string, EntryTree>;
+  /** The number of objects from the start of each expected page, so that only the first counts. */
+  readonly #knownCounts = new Map<string, number>();
+
+  constructor(
+    at: Pick<CacheSnapshot, 'revision' | 'isExact' | 'resetCount'>,
+    entries: EntryTree,
+    indexes: ReadonlyMap<string, EntryTree>,
+  ) {
+    this.revision = at.revision;
+    this.isExact = at.isExact;
+    this.resetCount = at.resetCount;
+    this.#entries = entries;
+    this.#indexes = indexes;
+  }
+
+  /** Returns all objects in the filter's namespace. */
+  inScope(filter: WatchFilter, start = ''): EntryRange {
+    return new EntryRange(this.#entries, pathPrefixOf(filter), start);
+  }
+
+  /** Returns the shortest known range that has every object that the filter selects, in key order. */
+  candidates(filter: WatchFilter, start = ''): EntryRange {
+    const ranges = (filter.equalities ?? []).flatMap(({ attribute, value }) => {
+      const tree = this.#indexes.get(attribute.id);
+      return tree ? [new EntryRange(tree, indexPrefixOf(value) + pathPrefixOf(filter), start)] : [];
+    });
+    const sizeOf = (range: EntryRange): number => range.take(maxCountedCandidates).length;
+    return ranges.sort((a, b) => sizeOf(a) - sizeOf(b))[0] ?? this.inScope(filter, start);
+  }
+
+  /** Counts the objects in scope after a page, which has all `size` objects before `next`. */
+  countAfter(filter: WatchFilter, page: { start: string; size: number; next: string }): number {
+    const keyOf = (start: string): string => JSON.stringify([filter.namespace, start]);
+    const counts = this.#knownCounts;
+    const total = counts.get(keyOf(page.start)) ?? this.inScope(filter, page.start).count();
+    if (counts.size >= maxKnownCounts) counts.clear();
+    counts.set(keyOf(page.next), total - page.size);
+    return total - page.size;
+  }
+}
+
+const pathPrefixOf = ({ namespace }: WatchFilter): string =>
+  namespace === undefined ? '' : `${namespace}/`;

@@ -1,0 +1,125 @@
+// Indexes the objects of one kind by the attributes that clients select. An index is built when a
+// request first needs it, so a kind that is never selected has none.
+import type { Clock } from '../../../runtime/clock.js';
+import { isMemoryShort } from '../../../runtime/heap.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import type { Attribute } from './attribute.js';
+import type { WatchFilter } from './cache-watcher.js';
+import { createEntryTree, type EntryTree } from './entry-range.js';
+import type { EntryTable } from './entry-table.js';
+import type { StoredEntry } from './entry.js';
+import { ExpiringMap } from './expiring-map.js';
+
+/** An index in use is never evicted, because building one costs more than a scan. */
+const maxIndexes = 8;
+const maxUnusedMs = 10 * 60_000;
+/** Fewer objects than this are scanned. */
+const minIndexedObjects = 100;
+/** A request for a smaller share of the kind scans its namespace while the index is built. */
+const minShareToWait = 0.25;
+/** Longer values share the keys of their first characters. */
+const maxValueLength = 253;
+/** Reading an attribute can parse the object, which costs this many times as much as sending it. */
+const parseCostFactor = 4;
+
+/** An object's key in an index is this prefix and its path. The length keeps values apart. */
+export const indexPrefixOf = (value: string): string =>
+  `${value.length}:${value.slice(0, maxValueLength)}/`;
+
+class EntryIndex {
+  readonly attribute: Attribute;
+  readonly tree = createEntryTree();
+  /**
+   * An index fails at an unreadable object, which may have any value. Requests then scan, and so
+   * report that object, until the index has expired and is built again.
+   */
+  state: 'building' | 'ready' | 'failed' = 'building';
+  /** Resolves when the build has ended, whatever its outcome. */
+  built: Promise<void> = Promise.resolve();
+
+  constructor(attribute: Attribute) {
+    this.attribute = attribute;
+  }
+
+  update(before: StoredEntry | undefined, after: StoredEntry | undefined): void {
+    if (this.state === 'failed') return;
+    try {
+      const oldKey = before && this.#keyOf(before);
+      const newKey = after && this.#keyOf(after);
+      if (oldKey !== undefined && oldKey !== newKey) this.tree.delete(oldKey);
+      if (after !== undefined && newKey !== undefined) this.tree.set(newKey, after);
+    } catch {
+      this.state = 'failed';
+      this.tree.clear();
+    }
+  }
+
+  #keyOf(entry: StoredEntry): string | undefined {
+    const value = this.attribute.read(entry);
+    // Unlike `+`, `join` returns a flat string, which is smaller and faster to compare.
+    return value === undefined ? undefined : [indexPrefixOf(value), entry.path].join('');
+  }
+}
+
+export class EntryIndexes {
+  readonly #indexes: ExpiringMap<string, EntryIndex>;
+
+  constructor(clock: Clock) {
+    this.#indexes = new ExpiringMap(clock, maxUnusedMs);
+  }
+
+  /** Builds or renews the indexes for a request. Returns a promise if it should wait for them. */
+  prepare(table: EntryTable, filter: WatchFilter): Promise<unknown> | undefined {
+    const { namespace, name, equalities = [] } = filter;
+    if (equalities.length === 0 || name !== undefined) return undefined;
+    const hasAtLeast = (count: number): boolean => table.count(namespace, count) >= count;
+    if (!hasAtLeast(minIndexedObjects)) return undefined;
+    const builds: Promise<void>[] = [];
+    for (const { attribute } of equalities) {
+      const index = this.#indexes.get(attribute.id) ?? this.#tryCreate(table, attribute);
+      if (index === undefined || index.state === 'failed') continue;
+      this.#indexes.set(attribute.id, index);
+      if (index.state === 'building') builds.push(index.built);
+    }
+    const shouldWait = builds.length > 0 && hasAtLeast(table.size * minShareToWait);
+    return shouldWait ? Promise.all(builds) : undefined;
+  }
+
+  /** Must be called for every change to the table. */
+  update(before: StoredEntry | undefined, after: StoredEntry | undefined): void {
+    if (this.#indexes.size === 0) return;
+    for (const index of this.#indexes.values()) index.update(before, after);
+  }
+
+  /** Returns a clone of each complete index, by the ID of its attribute. */
+  cloneTrees(): ReadonlyMap<string, EntryTree> {
+    const trees = new Map<string, EntryTree>();
+    for (const { state, attribute, tree } of this.#indexes.values())
+      if (state === 'ready') trees.set(attribute.id, tree.clone());
+    return trees;
+  }
+
+  clear(): void {
+    this.#indexes.clear();
+  }
+
+  #tryCreate(table: EntryTable, attribute: Attribute): EntryIndex | undefined {
+    if (this.#indexes.size >= maxIndexes || isMemoryShort()) return undefined;
+    const index = new EntryIndex(attribute);
+    this.#indexes.set(attribute.id, index);
+    index.built = this.#build(table, index);
+    return index;
+  }
+
+  async #build(table: EntryTable, index: EntryIndex): Promise<void> {
+    for (const entry of table.cloneTree().values()) {
+      const admitted = yieldBeforeItem(entry.sizeBytes * parseCostFactor);
+      if (admitted) await admitted;
+      if (this.#indexes.get(index.attribute.id) !== index) return;
+      // An object that has changed since the build began has already passed through `update`.
+      if (table.get(entry.path) === entry) index.update(undefined, entry);
+      if (index.state === 'failed') return;
+    }
+    index.state = 'ready';
+  }
+}

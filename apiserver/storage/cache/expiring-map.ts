@@ -1,0 +1,66 @@
+// Holds a kind's indexes or snapshots until they have been unused for a while, or memory is short.
+import type { Clock } from '../../../runtime/clock.js';
+import { Reclaimable } from '../../../runtime/reclaimable.js';
+import type { Stop } from './watch-cache-types.js';
+
+interface Slot<V> {
+  readonly value: V;
+  readonly expiresAtMs: number;
+}
+
+export class ExpiringMap<K, V> {
+  readonly #clock: Clock;
+  readonly #ttlMs: number;
+  /** In order of expiry. */
+  readonly #slots = new Reclaimable(() => new Map<K, Slot<V>>());
+  #cancelTimer: Stop | undefined;
+
+  constructor(clock: Clock, ttlMs: number) {
+    this.#clock = clock;
+    this.#ttlMs = ttlMs;
+  }
+
+  get size(): number {
+    return this.#slots.peek()?.size ?? 0;
+  }
+
+  get(key: K): V | undefined {
+    return this.#slots.peek()?.get(key)?.value;
+  }
+
+  /** Also restarts the key's time to live. */
+  set(key: K, value: V): void {
+    const slots = this.#slots.getOrCreate();
+    slots.delete(key);
+    slots.set(key, { value, expiresAtMs: this.#clock.monotonic() + this.#ttlMs });
+    this.#cancelTimer ??= this.#clock.after(this.#ttlMs, this.#expire);
+  }
+
+  *values(): Generator<V> {
+    for (const { value } of this.#slots.peek()?.values() ?? []) yield value;
+  }
+
+  deleteOldest(): void {
+    const slots = this.#slots.peek();
+    const [oldest] = slots?.keys() ?? [];
+    if (oldest !== undefined) slots?.delete(oldest);
+  }
+
+  clear(): void {
+    this.#slots.drop();
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+
+  readonly #expire = (): void => {
+    this.#cancelTimer = undefined;
+    for (const { expiresAtMs } of this.#slots.peek()?.values() ?? []) {
+      const remainingMs = expiresAtMs - this.#clock.monotonic();
+      if (remainingMs > 0) {
+        this.#cancelTimer = this.#clock.after(remainingMs, this.#expire);
+        return;
+      }
+      this.deleteOldest();
+    }
+  };
+}
