@@ -33,6 +33,7 @@ interface Batch {
 export class FaultyWatch implements WatchSink {
   readonly id: string;
   readonly record: MutableRecord;
+  readonly connection: object | undefined;
   readonly #sink: WatchSink;
   /** The faults that delay events, each with the function that ends its hold. */
   readonly #delays = new Map<Fault, () => void>();
@@ -59,6 +60,7 @@ export class FaultyWatch implements WatchSink {
     this.#onLateEvents = onLateEvents;
     this.id = context.auditId;
     this.record = record;
+    this.connection = sink.connection;
     this.#sink = sink;
     this.#isListing = ['sendInitialEvents', 'allowWatchBookmarks'].every((name) =>
       readBoolean(query, name),

@@ -6,6 +6,7 @@ import { ownValue } from '../../apimachinery/json/json.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import { type Resource, type Verb, allVerbs } from '../../kinds/resource.js';
 import type { Rest, RestRequest } from '../../rest/rest-request.js';
+import type { WatchCache } from '../../storage/cache/watch-cache.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { yieldIfOverBudget } from '../../../runtime/scheduler/yield.js';
 import type { Tracer } from '../../../store/index.js';
@@ -26,7 +27,7 @@ const verbsWithBody = new Set<Verb>(['create', 'update', 'patch', 'delete', 'del
 
 export interface ResourceRoutesDeps extends RenderDeps {
   readonly trace: Tracer;
-  readonly hasWatchers: (resource: Resource) => boolean;
+  readonly cacheOf: (resource: Resource) => Pick<WatchCache, 'watcherCount' | 'beforeResponse'>;
 }
 
 export class ResourceRoutes {
@@ -81,7 +82,12 @@ export class ResourceRoutes {
     // The store published the events before it resolved the write, and live watches have scheduled
     // their flushes by now, so this setImmediate runs after them. See "Events before the response"
     // in apiserver/README.md.
-    if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
+    const cache = takesBody ? this.#deps.cacheOf(resource) : undefined;
+    if (cache !== undefined && cache.watcherCount > 0) {
+      const { namespace, name } = restRequest;
+      await cache.beforeResponse({ connection: context.request.socket, namespace, name });
+      await setImmediate();
+    }
     const { record: auditRecord } = context;
     if (auditRecord) recordReply(auditRecord, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;

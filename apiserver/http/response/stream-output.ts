@@ -1,6 +1,7 @@
 // The body of a streaming response, such as a watch or a followed log. It combines small writes,
 // reports backpressure, and disconnects a client that stops reading.
 import { setImmediate } from 'node:timers';
+import { chargeIteration } from '../../../runtime/scheduler/yield.js';
 import type { Stop } from '../../storage/cache/watch-cache-types.js';
 import type { RequestContext, Output } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
@@ -19,6 +20,9 @@ export interface OutputLimits {
  * per connection (more than once with TLS), so a long frame is written in pieces.
  */
 const pieceBytes = 64 * 1024;
+
+/** The share of an event-loop iteration's work budget that one send to a socket takes. */
+const sendCost = 1 / 200;
 
 export class StreamOutput implements Output {
   readonly #context: RequestContext;
@@ -57,6 +61,8 @@ export class StreamOutput implements Output {
    * only one setImmediate (resource-routes.ts), so a later flush would let it overtake its events.
    */
   #scheduleFlush(): void {
+    // Data that joins a pending write needs no send of its own.
+    if (this.#response.writableLength === 0) chargeIteration(sendCost);
     if (isChunked(this.#response)) setImmediate(this.#flushBatch);
     else void Promise.resolve().then(this.#flushBatch);
   }

@@ -49,6 +49,7 @@ class ResponseSink implements WatchSink, OpenWatch {
   /** The heap that a watch holds with its request and its HTTP/2 stream. */
   readonly sizeBytes = 9 * 1024;
   readonly id: string;
+  readonly connection: object;
   readonly #output: Output;
   readonly #options: WatchStreamOptions;
   readonly #cancelTimeout: Stop;
@@ -60,6 +61,7 @@ class ResponseSink implements WatchSink, OpenWatch {
 
   constructor(context: RequestContext, output: Output, options: WatchStreamOptions) {
     this.id = context.auditId;
+    this.connection = context.request.socket;
     this.#output = output;
     this.#options = options;
     this.#cancelTimeout = context.clock.after(options.watch.timeoutMs, () => {

@@ -23,6 +23,7 @@ export interface Conversion {
 
 export class ConvertingSink implements WatchSink {
   readonly id?: string;
+  readonly connection: object | undefined;
   readonly #sink: WatchSink;
   readonly #conversion: Conversion;
   /** Resolves when the latest batch has been passed on. Undefined if no batch is pending. */
@@ -30,6 +31,7 @@ export class ConvertingSink implements WatchSink {
 
   constructor(sink: WatchSink, conversion: Conversion) {
     if (sink.id !== undefined) this.id = sink.id;
+    this.connection = sink.connection;
     this.#sink = sink;
     this.#conversion = conversion;
   }

@@ -2,26 +2,28 @@
 // and sends them to a WatchSink, each once and in order. It has no queue: a watcher that cannot
 // send keeps only its place in the kind's EventHistory, so a slow client costs no memory here.
 //
-// A watcher is in one of four states:
+// A watcher is in one of five states:
 //
 //   start --> catching up <-- the history covers the rest -- replaying
 //               |     ^   --- its next change was evicted -->
 //               |     |
 //   no change is left | the sink is full, or the event loop's work budget is spent
 //               v     |
-//                live                       any state --> stopped
+//                live <--> queued           any state --> stopped
 //
 // - Catching up (`#catchUp`): an async loop sends any initial state, then reads the history from
-//   `#position` and waits whenever the sink is full. `offer` ignores new changes, because the loop
+//   `#position` and waits whenever the sink is full. `select` ignores new changes, because the loop
 //   will find them in the history.
 // - Replaying (`#replay`): the same loop reads evicted changes from the store. If the store has
 //   compacted them, the watch ends with 410 Gone.
-// - Live (`#isLive`): no loop runs, and `offer` sends each change synchronously. `#position` and
-//   `#cursor` are not updated, so `#fallBehind` sets both when it starts the loop again.
+// - Live (`#isLive`): no loop runs, and `sendNewest` sends each change synchronously. `#position` and
+//   `#cursor` are not updated, so `#leaveLive` sets both.
+// - Queued (`isQueued`): a change had many recipients. No loop runs, and FanOut will call
+//   `sendPostponed`. If one send is not enough, the watcher goes on to catch up.
 // - Stopped (`isStopped`): final. It can happen during any await, so the loop checks after each.
 //
 // Nothing is missed or repeated between the states, for two reasons. WatcherSet.offer adds a change
-// to the history before it offers it. And the loop becomes live in the same synchronous step in
+// to the history before it offers it. And a watcher becomes live in the same synchronous step in
 // which it finds `#position` at the end of the history.
 //
 // The place is kept in two forms. `#position` is an index into the history, and is useless after an
@@ -75,16 +77,21 @@ export interface CacheWatcherSource {
 
 /** While a watcher catches up, it sends events in batches of about this size. */
 const maxBatchBytes = 64 * 1024;
+/** A queued watcher processes changes of about this size at once, in `Change.readBytes`. */
+const maxPostponedReadBytes = 1024 * 1024;
 const bookmarkIntervalMs = 60_000;
 const lastBookmarkBeforeMs = 2_000;
 
 export class CacheWatcher {
   readonly options: CacheWatcherOptions;
+  /** See `WatchSink.connection`. */
+  readonly connection: object | undefined;
   readonly #sink: WatchSink;
   readonly #cache: CacheWatcherSource;
   readonly #isInScope: (path: string) => boolean;
   readonly #aborter = new AbortController();
   #isLive = false;
+  #isQueued = false;
   /** The last change that was sent or filtered out. It is not updated while live. */
   #cursor: WatchCursor = { revision: 0 };
   /** The history position of the next change to process. It is not updated while live. */
@@ -95,6 +102,7 @@ export class CacheWatcher {
   constructor(cache: CacheWatcherSource, options: CacheWatcherOptions, sink: WatchSink) {
     this.#cache = cache;
     this.options = options;
+    this.connection = sink.connection;
     this.#sink = sink;
     this.#isInScope = watcherScope(cache.isNamespaced, options);
   }
@@ -102,6 +110,10 @@ export class CacheWatcher {
   /** The request ID, if any. */
   get id(): string | undefined {
     return this.#sink.id;
+  }
+
+  get isQueued(): boolean {
+    return this.#isQueued;
   }
 
   get isStopped(): boolean {
@@ -136,33 +148,62 @@ export class CacheWatcher {
     });
   }
 
-  /** A watcher that is not live reads the change from the history later. */
-  offer(change: Change): void {
-    if (!this.#isLive || this.#isProcessed(change)) return;
+  /**
+   * Returns the event for the newest change, after which the caller must call `sendNewest` or
+   * `postponeNewest`. A watcher that is not live has none, and reads the history later.
+   */
+  select(change: Change): WatchFrameEvent | undefined {
+    if (!this.#isLive || this.#isProcessed(change)) return undefined;
+    const { selects } = this.options;
     try {
-      this.#offerLive(change);
+      if (selects === undefined || !change.hasManyLabels || tryChargeEvent(change.readBytes))
+        return change.eventFor(selects);
+      this.#catchUpFromNewest();
     } catch (error) {
-      if (!(error instanceof UnreadableValue)) throw error;
-      this.#fail(error);
+      this.#failIfUnreadable(error);
+    }
+    return undefined;
+  }
+
+  sendNewest(event: WatchFrameEvent, change: Change): void {
+    if (!this.#isLive) return;
+    try {
+      if (tryChargeEvent(event.object.bytes.length)) this.#sendLive(event, change);
+      else this.#catchUpFromNewest();
+    } catch (error) {
+      this.#failIfUnreadable(error);
     }
   }
 
-  #offerLive(change: Change): void {
+  /** Sends nothing, from the newest change on, until `sendPostponed` is called. */
+  postponeNewest(): void {
+    if (!this.#isLive) return;
     const { history } = this.#cache;
-    const { selects } = this.options;
-    // A kind may have thousands of watchers. Once the work budget is spent, catch up from the
-    // history.
-    const deferChange = (): void => {
-      this.#fallBehind(history.beforeNewest, history.end - 1);
-    };
-    if (selects !== undefined && change.hasManyLabels && !tryChargeEvent(change.readBytes)) {
-      deferChange();
-      return;
+    this.#leaveLive(history.beforeNewest, history.end - 1);
+    this.#isQueued = true;
+  }
+
+  /** Sends the missed events together. Returns the `readBytes` of the changes that it processed. */
+  sendPostponed(): number {
+    if (!this.#isQueued) return 0;
+    this.#isQueued = false;
+    const { history } = this.#cache;
+    const events: WatchFrameEvent[] = [];
+    let readBytes = 0;
+    try {
+      for (const change of this.#unprocessed(history)) {
+        const event = this.#eventFor(change);
+        if (event !== undefined) events.push(event);
+        readBytes += change.readBytes;
+        if (readBytes >= maxPostponedReadBytes) break;
+      }
+      if (events.length > 0 && !this.#sink.send(events)) this.#catchUpOnceDrained();
+      else if (this.#position === history.end) this.#isLive = !this.isStopped;
+      else this.#run(() => this.#catchUp());
+    } catch (error) {
+      this.#fail(error);
     }
-    const event = change.eventFor(selects);
-    if (event === undefined) return;
-    if (tryChargeEvent(event.object.bytes.length)) this.#sendLive(event, change);
-    else deferChange();
+    return readBytes;
   }
 
   /** Ends the watch from the server side and notifies the client. */
@@ -176,6 +217,7 @@ export class CacheWatcher {
   stop(): void {
     if (this.isStopped) return;
     this.#isLive = false;
+    this.#isQueued = false;
     this.#aborter.abort();
     this.#cancelPeriodicBookmark?.();
     this.#cancelLastBookmark?.();
@@ -186,6 +228,11 @@ export class CacheWatcher {
     work().catch((error: unknown) => {
       this.#fail(error);
     });
+  }
+
+  #failIfUnreadable(error: unknown): void {
+    if (!(error instanceof UnreadableValue)) throw error;
+    this.#fail(error);
   }
 
   /** Ends the watch with an ERROR event. */
@@ -213,20 +260,30 @@ export class CacheWatcher {
 
   #sendLive(event: WatchFrameEvent, cursor: WatchCursor): void {
     if (this.#sink.send([event])) return;
-    this.#fallBehind(cursor, this.#cache.history.end, () => this.#drained());
+    this.#leaveLive(cursor, this.#cache.history.end);
+    this.#catchUpOnceDrained();
   }
 
-  /** Leaves live mode and catches up from a position in the history. */
-  #fallBehind(
-    { revision, path }: WatchCursor,
-    position: number,
-    waitForSink?: () => Promise<void>,
-  ): void {
+  #eventFor(change: Change): WatchFrameEvent | undefined {
+    return this.#isInScope(change.path) ? change.eventFor(this.options.selects) : undefined;
+  }
+
+  #leaveLive({ revision, path }: WatchCursor, position: number): void {
     this.#isLive = false;
     this.#cursor = { revision, path };
     this.#position = position;
+  }
+
+  /** Leaves the newest change to the loop, because the event loop's work budget is spent. */
+  #catchUpFromNewest(): void {
+    const { history } = this.#cache;
+    this.#leaveLive(history.beforeNewest, history.end - 1);
+    this.#run(() => this.#catchUp());
+  }
+
+  #catchUpOnceDrained(): void {
     this.#run(async () => {
-      await waitForSink?.();
+      await this.#drained();
       await this.#catchUp();
     });
   }
@@ -289,9 +346,7 @@ export class CacheWatcher {
       const admitted = yieldBeforeItem(change.readBytes);
       if (admitted) await admitted;
       if (this.isStopped) return;
-      const event = this.#isInScope(change.path)
-        ? change.eventFor(this.options.selects)
-        : undefined;
+      const event = this.#eventFor(change);
       if (event === undefined) continue;
       events.push(event);
       bytes += event.object.bytes.length;
@@ -347,5 +402,6 @@ function watcherScope(isNamespaced: boolean, filter: WatchFilter): (path: string
   if (!isNamespaced) return name === undefined ? () => true : (path) => path === name;
   if (namespace === undefined) return () => true;
   if (name !== undefined) return (path) => path === `${namespace}/${name}`;
-  return (path) => path.startsWith(`${namespace}/`);
+  const prefix = `${namespace}/`;
+  return (path) => path.startsWith(prefix);
 }

@@ -58,6 +58,8 @@ export interface PreparedWatch {
 export interface WatchSink {
   /** The ID of the watch request, for tracing. */
   readonly id?: string;
+  /** Identifies the client's connection. An in-process sink has none, and its events are not paced. */
+  readonly connection?: object | undefined;
   /**
    * Returns false to apply backpressure until `drained` resolves. Without `drained`, the watch
    * ends.

@@ -19,6 +19,7 @@ import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.js';
 import { CacheSnapshot } from './cache-snapshot.js';
 import { EntryIndexes } from './entry-indexes.js';
 import { ExpiringMap } from './expiring-map.js';
+import type { FinishedWrite } from './fan-out.js';
 import { isMemoryShort } from '../../../runtime/heap.js';
 import { unpooled } from '../../../runtime/unpooled.js';
 import type { Clock } from '../../../runtime/clock.js';
@@ -194,6 +195,11 @@ export class WatchCache {
     if (from.type === 'state') await this.readyToSelect(from.version, options);
     else await this.ready({ type: 'any' });
     return { start: (sink) => this.#watchers.openWatcher(from, options, sink) };
+  }
+
+  /** See `FanOut.beforeResponse`. */
+  beforeResponse(write: FinishedWrite): Promise<void> | undefined {
+    return this.#watchers.fanOut.beforeResponse(write);
   }
 
   /** Creates an entry for a value that was read from the store. */

@@ -4,6 +4,7 @@ import { replayFromStore, type ReplayVisitor } from '../store-replay.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
 import { Change, createWatchEvent, EventHistory } from './event-history.js';
+import { FanOut, maxDirectRecipients } from './fan-out.js';
 import type { WatchStart } from './read-version.js';
 import type { Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import {
@@ -39,6 +40,7 @@ export class WatcherSet implements CacheWatcherSource {
   readonly #watchers: WatcherIndex;
   /** Shares replayed changes between watches for as long as their events are referenced. */
   readonly #replayed = new WeakMap<WatchEvent, Change>();
+  readonly fanOut = new FanOut();
   history: EventHistory;
   /** A watch cannot resume from an earlier revision, although the store may have its changes. */
   oldestResumable = 0;
@@ -95,10 +97,27 @@ export class WatcherSet implements CacheWatcherSource {
 
   offer(change: Change): void {
     this.history.push(change);
-    this.#watchers.forEach(change, (watcher) => {
-      watcher.offer(change);
-    });
+    if (this.size > 0) this.#deliver(change);
     if (this.#cache.trace.mark !== undefined) this.#traceChange(change);
+  }
+
+  #deliver(change: Change): void {
+    const recipients: { watcher: CacheWatcher; event: WatchFrameEvent }[] = [];
+    let queuedCount = 0;
+    this.#watchers.forEach(change, (watcher) => {
+      if (watcher.isQueued) queuedCount += 1;
+      const event = watcher.select(change);
+      if (event === undefined) return;
+      if (watcher.connection === undefined) watcher.sendNewest(event, change);
+      else recipients.push({ watcher, event });
+    });
+    const count = recipients.length + queuedCount;
+    if (count <= maxDirectRecipients) {
+      for (const { watcher, event } of recipients) watcher.sendNewest(event, change);
+      return;
+    }
+    for (const { watcher } of recipients) this.fanOut.enqueue(watcher);
+    this.fanOut.charge(change, count);
   }
 
   #traceChange(change: Change): void {
@@ -114,6 +133,8 @@ export class WatcherSet implements CacheWatcherSource {
   }
 
   endAll(): void {
+    // The watch of a deleted CRD cannot resume, so it would never get its last DELETED events.
+    this.fanOut.flush();
     for (const watcher of this.#watchers.allWatchers()) watcher.end();
   }
 

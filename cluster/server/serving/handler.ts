@@ -118,7 +118,8 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
       proxy: handlerDeps.proxy,
       objectClock: apiDeps.simulation?.clock,
       trace: handlerDeps.trace,
-      hasWatchers: (resource) => apiDeps.caches.for(resource).watcherCount > 0,
+      // If a webhook converts the resource, its watches are on the cache of the stored objects.
+      cacheOf: (resource) => apiDeps.caches.for(resource.converter?.stored ?? resource),
     },
     handlerDeps.onWarning,
   );
