@@ -1,12 +1,16 @@
 // Collects strings and bytes into buffers sized for efficient socket writes.
 
 const chunkBytes = 128 * 1024;
+const firstChunkBytes = 16 * 1024;
+const noBytes = Buffer.alloc(0);
 const maxBytesPerCodeUnit = 3;
 /** The maximum size of a varint length below 4 GiB. */
 const maxLengthBytes = 5;
 
 export class ChunkBuilder {
-  #chunk = Buffer.allocUnsafe(chunkBytes);
+  #chunk = noBytes;
+  /** The first buffer is small, because large ones for short lists cause garbage collections. */
+  #minBytes = firstChunkBytes;
   #used = 0;
   readonly #reuseBuffer: boolean;
 
@@ -49,7 +53,7 @@ export class ChunkBuilder {
   /** Returns the collected bytes and resets the builder. */
   take(): Uint8Array {
     const taken = this.#chunk.subarray(0, this.#used);
-    if (!this.#reuseBuffer) this.#chunk = Buffer.allocUnsafe(chunkBytes);
+    if (!this.#reuseBuffer) this.#chunk = noBytes;
     this.#used = 0;
     return taken;
   }
@@ -57,7 +61,8 @@ export class ChunkBuilder {
   #reserve(length: number): void {
     const needed = this.#used + length;
     if (needed <= this.#chunk.length) return;
-    const grown = Buffer.allocUnsafe(Math.max(needed, this.#chunk.length * 2));
+    const grown = Buffer.allocUnsafe(Math.max(needed, this.#chunk.length * 2, this.#minBytes));
+    this.#minBytes = chunkBytes;
     grown.set(this.#chunk.subarray(0, this.#used));
     this.#chunk = grown;
   }

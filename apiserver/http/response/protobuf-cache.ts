@@ -1,6 +1,6 @@
 // Caches the protobuf encoding of entries, which are stored as JSON. The informers of many clients
-// request the same objects, so an encoding is retained while its entry is alive and the cache has
-// capacity.
+// request the same objects, so an encoding is retained while its entry is alive. While memory is
+// short, the cache stops growing but evicts nothing, so that a list that does not fit keeps its hits.
 import assert from 'node:assert/strict';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import type { Status } from '../../apimachinery/api-error.js';
@@ -10,11 +10,10 @@ import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/met
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
 import type { ListedEntry } from '../../storage/cache/watch-cache-types.js';
-import { heap } from '../../../runtime/heap.js';
+import { heap, isMemoryShort } from '../../../runtime/heap.js';
+import { Reclaimable } from '../../../runtime/reclaimable.js';
 
-/** The capacity of one cache, split evenly between its two generations. */
-const maxCachedBytes = 64 * 1024 * 1024;
-const maxCachedBytesWhileFull = 8 * 1024 * 1024;
+const maxOverflowBytes = 8 * 1024 * 1024;
 
 /** Converts an entry to protobuf in two steps, because each is slow for a large object. */
 export interface EntryEncoder {
@@ -27,10 +26,10 @@ export interface EntryEncoder {
 /** A cache keyed by the identity of an entry's serialized JSON, which is immutable. */
 export class ProtobufCache {
   readonly #encoder: EntryEncoder;
-  #recent = new WeakMap<Uint8Array, Encoded>();
-  #recentBytes = 0;
-  /** The previous generation, which is dropped when `#recent` fills up. */
-  #earlier = new WeakMap<Uint8Array, Encoded>();
+  readonly #encodings = new Reclaimable(() => new WeakMap<Uint8Array, Encoded>());
+  /** The latest large encodings while memory is short, because each is slow to repeat. */
+  #overflow = new WeakMap<Uint8Array, Encoded>();
+  #overflowBytes = 0;
   /** Large encodings in progress. Hundreds of watches may request the same one at once. */
   readonly #pending = new Map<Uint8Array, Promise<Encoded>>();
 
@@ -40,11 +39,11 @@ export class ProtobufCache {
 
   /** Uses `entry.decoded`, if it is set, instead of parsing `json`. */
   get(json: Uint8Array, entry?: Pick<ListedEntry, 'decoded'>): Encoded {
-    const recent = this.#recent.get(json);
-    if (recent !== undefined) return recent;
+    const cached = this.#find(json);
+    if (cached !== undefined) return cached;
     const { read, select, write } = this.#encoder;
     const decoded = entry?.decoded;
-    const encoded = this.#earlier.get(json) ?? write(decoded ? select(decoded) : read(json));
+    const encoded = write(decoded ? select(decoded) : read(json));
     return this.#store(json, encoded);
   }
 
@@ -52,7 +51,7 @@ export class ProtobufCache {
    * Returns true if the entry is large and not cached, so that it should be encoded incrementally.
    */
   isExpensive(json: Uint8Array): boolean {
-    return json.length > largeObjectBytes && !this.#recent.has(json) && !this.#earlier.has(json);
+    return json.length > largeObjectBytes && this.#find(json) === undefined;
   }
 
   /** Like `get`, but encodes a large entry incrementally and only once for concurrent callers. */
@@ -77,18 +76,21 @@ export class ProtobufCache {
     return this.#store(json, write(object));
   }
 
+  #find(json: Uint8Array): Encoded | undefined {
+    return this.#encodings.peek()?.get(json) ?? this.#overflow.get(json);
+  }
+
   #store(json: Uint8Array, encoded: Encoded): Encoded {
     heap.onCopy?.(json.length);
-    // Many small entries take much of the heap, and are cheap to encode again.
-    if (heap.isFull && json.length <= largeObjectBytes) return encoded;
-    const maxBytes = heap.isFull ? maxCachedBytesWhileFull : maxCachedBytes;
-    if (this.#recentBytes + encoded.message.length > maxBytes / 2) {
-      this.#earlier = this.#recent;
-      this.#recent = new WeakMap();
-      this.#recentBytes = 0;
+    if (!isMemoryShort()) this.#encodings.getOrCreate().set(json, encoded);
+    else if (json.length > largeObjectBytes) {
+      if (this.#overflowBytes + encoded.message.length > maxOverflowBytes) {
+        this.#overflow = new WeakMap();
+        this.#overflowBytes = 0;
+      }
+      this.#overflow.set(json, encoded);
+      this.#overflowBytes += encoded.message.length;
     }
-    this.#recent.set(json, encoded);
-    this.#recentBytes += encoded.message.length;
     return encoded;
   }
 }

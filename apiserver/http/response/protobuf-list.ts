@@ -1,6 +1,6 @@
 // Builds a protobuf list from ListMeta and the encoded entries. The message starts with its length,
 // so all entries are encoded, a few milliseconds at a time, before the first byte is sent. Entries
-// evicted from the cache in the meantime are encoded again.
+// that the cache has not kept are encoded again.
 import type { Clock } from '../../../runtime/clock.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';

@@ -7,6 +7,9 @@ import {
 import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.js';
 import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.js';
+import { heap } from '../../../../runtime/heap.js';
+import { reclaimMemory } from '../../../../runtime/reclaimable.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer, type HttpResponse } from '../../../support/running-server.js';
 
@@ -140,6 +143,21 @@ describe('a protobuf response', () => {
     const result = await Promise.all([1, 2, 3].map(() => entries.getIncrementally(large)));
     expect(new Set(result).size).toBe(1);
     expect(timesRead).toBe(1);
+  });
+
+  it('stays cached while memory is short, until it is reclaimed, but no other is added', () => {
+    const entries = new ProtobufCache(fullObjectEncoder);
+    const early = Buffer.from(JSON.stringify(configMap('early')));
+    const late = Buffer.from(JSON.stringify(configMap('late')));
+    const encoded = entries.get(early);
+    heap.isShort = true;
+    onTestFinished(() => {
+      heap.isShort = false;
+    });
+    expect(entries.get(late)).not.toBe(entries.get(late));
+    expect(entries.get(early)).toBe(encoded);
+    reclaimMemory();
+    expect(entries.get(early)).not.toBe(encoded);
   });
 
   it('is offered in the 406 for a YAML watch, which has no event framing', async () => {
