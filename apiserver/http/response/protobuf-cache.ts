@@ -9,14 +9,18 @@ import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachine
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
+import { transcodeAs, transcodeObject } from '../../schema/protobuf/transcode.js';
+import { partialMetadata } from './partial-metadata.js';
 import type { ListedEntry } from '../../storage/cache/watch-cache-types.js';
 import { heap, isMemoryShort } from '../../../runtime/heap.js';
 import { Reclaimable } from '../../../runtime/reclaimable.js';
 
 const maxOverflowBytes = 8 * 1024 * 1024;
 
-/** Converts an entry to protobuf in two steps, because each is slow for a large object. */
 export interface EntryEncoder {
+  /** Converts an entry in one step. Returns undefined if its JSON needs the parser. */
+  readonly transcode: (json: Uint8Array) => Encoded | undefined;
+  /** `read` and `write` give the same result in two steps, between which a large object yields. */
   readonly read: (json: Uint8Array) => JsonObject;
   /** Returns what `read` would, from an object that is already decoded. */
   readonly select: (object: KubeObject) => JsonObject;
@@ -41,9 +45,9 @@ export class ProtobufCache {
   get(json: Uint8Array, entry?: Pick<ListedEntry, 'decoded'>): Encoded {
     const cached = this.#find(json);
     if (cached !== undefined) return cached;
-    const { read, select, write } = this.#encoder;
+    const { transcode, read, select, write } = this.#encoder;
     const decoded = entry?.decoded;
-    const encoded = write(decoded ? select(decoded) : read(json));
+    const encoded = decoded ? write(select(decoded)) : (transcode(json) ?? write(read(json)));
     return this.#store(json, encoded);
   }
 
@@ -146,6 +150,7 @@ function writeObject(object: JsonObject): Encoded {
 }
 
 export const fullObjectEncoder: EntryEncoder = {
+  transcode: transcodeObject,
   read: readObject,
   select: (object) => object,
   write: writeObject,
@@ -153,6 +158,12 @@ export const fullObjectEncoder: EntryEncoder = {
 
 /** Encodes PartialObjectMetadata without parsing the rest of the object. */
 export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
+  transcode: (json) => {
+    const message = transcodeAs('meta.v1.PartialObjectMetadata', partialMetadata(json, version));
+    return (
+      message && { apiVersion: `meta.k8s.io/${version}`, kind: 'PartialObjectMetadata', message }
+    );
+  },
   read: (json) => {
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
     return parseSpan(viewOf(json), metadata, managedFields);

@@ -70,6 +70,13 @@ export function encodeAs(name: string, object: JsonObject): Uint8Array {
   return writer.take();
 }
 
+/** Encodes one value of a field under `number`. The result is valid until the next encoding. */
+export function encodeValue(field: MessageField, number: number, value: Json): Uint8Array {
+  writer.clear();
+  writeValue(field, number, value);
+  return writer.bytes();
+}
+
 export interface Envelope {
   readonly head: Uint8Array;
   readonly tail: Uint8Array;

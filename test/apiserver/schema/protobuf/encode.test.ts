@@ -1,7 +1,11 @@
 // Tests that objects round-trip through the protobuf encoder and decoder.
 import { describe, expect, it } from '@jest/globals';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
+import {
+  equalJson,
+  parseJson,
+  stringifyJson,
+} from '../../../../apiserver/apimachinery/json/json.js';
 import {
   apiVersionOf,
   type GroupVersionKind,
@@ -12,6 +16,7 @@ import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.
 import { kubernetesTypes, refName } from '../../../../apiserver/schema/type-registry.js';
 import { bodyOf, encodeObject } from '../../../../apiserver/schema/protobuf/encode.js';
 import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
+import { transcodeObject } from '../../../../apiserver/schema/protobuf/transcode.js';
 import { kinds } from '../../../support/kinds.js';
 
 function roundTrip(object: JsonObject): JsonObject {
@@ -103,6 +108,66 @@ describe('an object with every field of its schema set', () => {
       broken.map(({ group, version, kind }: GroupVersionKind) => [group, version, kind]),
     ).toEqual([]);
     expect(served.length).toBeGreaterThan(80);
+  });
+});
+
+describe('transcodeObject', () => {
+  function expectSameEncoding(text: string): void {
+    // Safe because the text is an object, of a kind that has a message.
+    const parsed = encodeObject(parseJson(text) as JsonObject)!;
+    const direct = transcodeObject(Buffer.from(text))!;
+    expect(Buffer.from(bodyOf(direct)).toString('latin1')).toBe(
+      Buffer.from(bodyOf(parsed)).toString('latin1'),
+    );
+  }
+  const podWith = (members: string): string => `{"kind":"Pod","apiVersion":"v1",${members}}`;
+
+  it.each(['ë', 'e'])(
+    'equals the encoder for every field of every kind, with "%s" in strings',
+    (letter) => {
+      for (const { group, version, kind, schema } of served) {
+        // Safe because the schema of a kind describes an object.
+        const fields = new Filler().fill({ $ref: schema ?? '' }) as JsonObject;
+        const object = { kind, apiVersion: apiVersionOf(group, version), ...fields };
+        expectSameEncoding(stringifyJson(object).replaceAll('ë', letter));
+      }
+    },
+  );
+
+  it.each([
+    '"metadata":{"creationTimestamp":null,"labels":{},"finalizers":[],"unknown":{"name":["}"]}}',
+    String.raw`"metadata":{"annotations":{"a\"é":"\\\n\u00e9\ud800","b":null,"":""},"name":"\\"}`,
+    '"metadata":{"generation":9007199254740993,"deletionGracePeriodSeconds":4294967296}',
+    '"metadata":{"managedFields":[{"fieldsV1":{"f:é":{}}},{"fieldsV1":null},null]}',
+    '"spec":{"priority":-1,"hostPID":false,"activeDeadlineSeconds":1e3,"nodeName":7,"os":"x"}',
+    '"spec":{"containers":{},"nodeSelector":[],"priority":"1","hostIPC":1,"overhead":{"cpu":1}}',
+    '"spec":{"volumes":[{"secret":{},"name":"a","emptyDir":{}},{"emptyDir":null},{}]}',
+  ])('equals the encoder for %s', (members) => {
+    expectSameEncoding(podWith(members));
+  });
+
+  it.each([125, 126, 127, 128, 16_383, 16_384, 60_000])(
+    'equals the encoder for a string of %i bytes',
+    (length) => {
+      expectSameEncoding(podWith(`"spec":{"nodeName":"${'x'.repeat(length)}"},"metadata":{}`));
+    },
+  );
+
+  it.each([
+    ['whitespace', '"spec":{"containers": [{}]}'],
+    ['a duplicate field', '"metadata":{"name":"a","uid":"u","name":"b"}'],
+    ['an escaped field name', String.raw`"sp\u0065c":{}`],
+    ['more than its buffer holds', `"spec":{"nodeName":"${'x'.repeat(300_000)}"}`],
+  ])('leaves JSON with %s to the parser', (_, members) => {
+    expect(transcodeObject(Buffer.from(podWith(members)))).toBeUndefined();
+  });
+
+  it('leaves truncated JSON to the parser', () => {
+    const json = Buffer.from(
+      podWith('"spec":{"priority":1,"volumes":[{"name":"a"}],"overhead":{"a":"1"}}'),
+    );
+    for (let end = 0; end < json.length; end++)
+      expect(transcodeObject(json.subarray(0, end))).toBeUndefined();
   });
 });
 
