@@ -3,6 +3,7 @@ import type { Usage } from '../../runtime/heap-level.js';
 import { HeapMonitor } from '../../runtime/heap-monitor.js';
 import type { HeapState } from '../../runtime/heap.js';
 import type { ProcessMemory } from '../../runtime/process-memory.js';
+import { Reclaimable } from '../../runtime/reclaimable.js';
 import { WatchBudget } from '../../runtime/watch-budget.js';
 import { SteppedClock } from '../support/stepped-clock.js';
 
@@ -89,6 +90,20 @@ describe('HeapMonitor', () => {
     const { memory } = await startMonitor({ live: 81, ...initial }, watchCount);
     expect(memory.collections).toEqual(collections);
   });
+
+  it.each([
+    [64, false, 'index'],
+    [66, true, 'index'],
+    [81, true, undefined],
+  ])(
+    'limits reclaimable data at %d percent, before the heap is full',
+    async (live, isShort, kept) => {
+      const data = new Reclaimable(() => 'index');
+      data.getOrCreate();
+      const { heap } = await startMonitor({ live, limitBytes: largeLimitBytes });
+      expect([heap.isFull, heap.isShort, data.peek()]).toEqual([false, isShort, kept]);
+    },
+  );
 
   it('neither sheds watches nor rejects writes because of garbage', async () => {
     const { heap, messages } = await startMonitor({ live: 70, garbage: 25 }, 20);

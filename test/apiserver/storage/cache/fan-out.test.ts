@@ -1,0 +1,91 @@
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it, jest } from '@jest/globals';
+import type { CacheEntry } from '../../../../apiserver/storage/cache/watch-cache-types.js';
+import { until } from '../../../support/until.js';
+import { filterOf, openCachedPods, putPod, watch } from './cached-pods.js';
+
+async function openWatched(count: number, labelSelector = '') {
+  const pods = await openCachedPods();
+  const filter = filterOf(labelSelector, '', 'a');
+  const clients = await Promise.all(Array.from({ length: count }, () => watch(pods.cache, filter)));
+  const countServed = (events = 1): number =>
+    clients.filter(({ lines }) => lines.length >= events).length;
+  return { ...pods, clients, countServed };
+}
+
+const finishedWrite = { connection: {}, namespace: 'a', name: 'p' };
+
+describe('a change', () => {
+  it('is sent at once to 48 recipients', async () => {
+    const { write, countServed } = await openWatched(48);
+    await write([putPod('a/p')]);
+    expect(countServed()).toBe(48);
+  });
+
+  it('is sent at once to its only recipient among many watchers', async () => {
+    const { cache, write } = await openWatched(100, 'absent');
+    const client = await watch(cache);
+    const revision = await write([putPod('a/p')]);
+    expect(client.lines).toEqual([`ADDED a/p@${revision}`]);
+  });
+
+  it('does not visit the watchers of another value', async () => {
+    const { cache, write } = await openCachedPods();
+    const selects = jest.fn((entry: CacheEntry) => entry.labels['app'] === 'x');
+    await watch(cache, { ...filterOf('app=x'), selects });
+    await write([putPod('a/p', { app: 'y' }), putPod('a/q', { app: 'x' })]);
+    expect(selects).toHaveBeenCalledTimes(1);
+  });
+
+  it('reaches the watchers of more labels than are indexed', async () => {
+    const { cache, write } = await openCachedPods();
+    const keys = Array.from({ length: 20 }, (_, index) => `k${index}`);
+    const clients = await Promise.all(keys.map((key) => watch(cache, filterOf(`${key}=x`))));
+    await write([putPod('a/p', Object.fromEntries(keys.map((key) => [key, 'x'])))]);
+    expect(clients.map(({ lines }) => lines.length)).toEqual(keys.map(() => 1));
+  });
+});
+
+describe('FanOut', () => {
+  it('serves at most 48 watchers in an iteration, each with all its events in one send', async () => {
+    const { write, clients, countServed } = await openWatched(200);
+    await write([putPod('a/p'), putPod('a/q')]);
+    for (let before = 0; before < 200; before = countServed(2)) {
+      await setImmediate();
+      expect(countServed(2) - before).toBeLessThanOrEqual(48);
+    }
+    expect(new Set(clients.map(({ sendCount }) => sendCount))).toEqual(new Set([1]));
+  });
+
+  it("serves only the writer's connection before the response to an occasional write", async () => {
+    const { cache, write, clients, countServed } = await openWatched(200);
+    const { connection, lines } = clients.at(-1)!;
+    await write([putPod('a/p')]);
+    expect(cache.beforeResponse({ ...finishedWrite, connection })).toBeUndefined();
+    expect([lines.length, countServed()]).toEqual([1, 1]);
+  });
+
+  it('delays only the responses of a burst, and not for clients that do not read', async () => {
+    const { cache, write, clients, countServed } = await openWatched(500);
+    for (const client of clients) client.blocked = new Promise(() => undefined);
+    await write([putPod('a/large', {}, 'n'.repeat(50_000)), putPod('a/p'), putPod('b/p')]);
+    expect(cache.beforeResponse({ ...finishedWrite, namespace: 'b' })).toBeUndefined();
+    await cache.beforeResponse(finishedWrite);
+    expect(countServed()).toBeGreaterThan(250);
+  });
+
+  it('sends nothing to a watcher that stopped in the queue', async () => {
+    const { write, clients, countServed } = await openWatched(50);
+    await write([putPod('a/p')]);
+    clients[0]!.stop();
+    await until(() => countServed() >= 49);
+    expect(clients[0]!.lines).toEqual([]);
+  });
+
+  it('sends the queued events before a reset ends the watches', async () => {
+    const { cache, write, countServed } = await openWatched(200);
+    await write([putPod('a/p')]);
+    cache.reset();
+    expect(countServed()).toBe(200);
+  });
+});
