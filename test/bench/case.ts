@@ -49,6 +49,13 @@ export function median(values: readonly number[]): number {
   return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
+/** Returns frontdesk's longest pause since the last call. It includes up to 20 ms of idle time. */
+export async function measureLoopDelay(server: Server, label: string): Promise<Measurement[]> {
+  if (server.target.kind !== 'frontdesk') return [];
+  const value = 1000 * (await server.client.getMetric('nodejs_eventloop_lag_max_seconds'));
+  return [{ label: `${label}: longest delay of the event loop`, value, unit: 'ms' }];
+}
+
 export interface LoadOptions extends Pick<
   Case,
   'name' | 'isOptional' | 'targets' | 'programs' | 'serversOnEtcd'

@@ -32,6 +32,19 @@ export const tokens = { admin: 'admin', user: 'user' };
 const idleTimeoutMs = 120_000;
 const empty = Buffer.alloc(0);
 
+/** Runs `task` for each index below `count`, `concurrency` at a time. */
+export async function repeat(
+  count: number,
+  concurrency: number,
+  task: (index: number) => Promise<unknown>,
+): Promise<void> {
+  let next = 0;
+  const work = async (): Promise<void> => {
+    while (next < count) await task(next++);
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+}
+
 function formatRequest(request: Request): string {
   const { method, path, body, accept = 'application/json', token = tokens.admin } = request;
   const head = `${method} ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer ${token}\r\nAccept: ${accept}\r\n`;
@@ -145,13 +158,16 @@ export class Client {
     return Buffer.concat(await this.send({ method: 'GET', path, accept: '*/*' })).toString();
   }
 
+  /** Returns the value of a metric that has no labels. */
+  async getMetric(name: string): Promise<number> {
+    const value = new RegExp(`^${name} (.+)`, 'm').exec(await this.getText('/metrics'))?.[1];
+    if (value === undefined) throw new Error(`the server has no metric ${name}`);
+    return Number(value);
+  }
+
   /** Sends `count` requests, `concurrency` at a time. */
   async sendAll(count: number, build: (index: number) => Request, concurrency = 32): Promise<void> {
-    let next = 0;
-    const work = async (): Promise<void> => {
-      while (next < count) await this.send(build(next++));
-    };
-    await Promise.all(Array.from({ length: concurrency }, work));
+    await repeat(count, concurrency, (index) => this.send(build(index)));
   }
 
   /**

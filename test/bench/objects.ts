@@ -54,7 +54,8 @@ export const buildDeployment = (name: string, replicas: number): object => ({
 
 const group = 'bench.example';
 const pluralOf = (kind: string): string => `${kind.toLowerCase()}s`;
-const pathOf = (kind: string): string => `/apis/${group}/v1/namespaces/default/${pluralOf(kind)}`;
+export const pathOf = (kind: string): string =>
+  `/apis/${group}/v1/namespaces/default/${pluralOf(kind)}`;
 
 /** Creates a CRD with the given schema for `spec`, and waits until it is established. */
 export async function installCrd({ client }: Server, kind: string, spec: object): Promise<void> {

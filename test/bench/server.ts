@@ -10,6 +10,7 @@ import { createCa, createServerCertificate } from '../../apiserver/pki/certifica
 import { freePorts } from '../support/free-ports.js';
 import type { Case } from './case.js';
 import { Client, tokens } from './client.js';
+import type { Endpoint } from './http2-client.js';
 
 /** One column of the report. */
 export interface Target {
@@ -85,6 +86,8 @@ async function waitUntilReady(probe: Client): Promise<void> {
 export class Server {
   readonly target: Target;
   readonly port: number;
+  /** One for each API server. */
+  readonly endpoints: readonly Endpoint[];
   /** Spreads its connections over the API servers. */
   readonly client: Client;
   readonly clientsByPort: readonly Client[];
@@ -98,6 +101,7 @@ export class Server {
   private constructor(target: Target, ports: readonly number[], caseName: string) {
     this.target = target;
     this.port = ports[0]!;
+    this.endpoints = ports.map((port) => ({ port, ca: ca.certificate }));
     this.client = new Client(ports, ca.certificate);
     this.clientsByPort = ports.map((port) => new Client([port], ca.certificate));
     this.#caseName = caseName;

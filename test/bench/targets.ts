@@ -108,10 +108,22 @@ export const bareServer: Target = {
 const versionOf = (program: string): string =>
   /\d+\.\d+\.\d+/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? '';
 
+/** kube-apiserver needs correct progress notifications, which came in etcd 3.4.31 and 3.5.13. */
+function supportsListsFromCache(etcdVersion: string): boolean {
+  const minimum = etcdVersion.startsWith('3.4.') ? '3.4.31' : '3.5.13';
+  return etcdVersion.localeCompare(minimum, 'en', { numeric: true }) >= 0;
+}
+
 /** Returns undefined unless kube-apiserver and etcd are on PATH. */
 export function realServer(): Target | undefined {
   const [apiserver, etcd] = [findOnPath('kube-apiserver'), findOnPath('etcd')];
   if (apiserver === undefined || etcd === undefined) return undefined;
+  if (!supportsListsFromCache(versionOf(etcd))) {
+    console.error(
+      `Warning: with etcd ${versionOf(etcd)}, kube-apiserver cannot serve consistent lists from ` +
+        'its cache, which favors frontdesk. Put a current etcd in --bin-dir.',
+    );
+  }
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const signingKey = privateKey.export({ type: 'sec1', format: 'pem' }).toString();
   return {

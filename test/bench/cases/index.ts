@@ -2,7 +2,9 @@
 import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
 import { controllers } from './controllers.js';
+import { fanOut } from './fan-out.js';
 import { informer } from './informer.js';
+import { listScaling, listShapes, reconnect } from './large-cluster.js';
 import { lsp } from './lsp.js';
 import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
 import { operator } from './operator.js';
@@ -28,6 +30,10 @@ export const cases: readonly Case[] = [
   ...replicatedCases,
   list,
   watch,
+  listShapes,
+  listScaling,
+  fanOut,
+  reconnect,
   informer,
   operator,
   controllers,
