@@ -1,10 +1,9 @@
 // The Pods of a large cluster, and the requests that its clients send. Each node has ten Pods,
 // which share the value of a label.
-import type { ClientHttp2Stream } from 'node:http2';
 import { repeat } from './client.js';
 import { Http2Client, type Http2Request } from './http2-client.js';
 import { paths, post } from './objects.js';
-import type { Server } from './server.js';
+import type { Server, Usage } from './server.js';
 
 export const podsPerNode = 10;
 export const protobuf = 'application/vnd.kubernetes.protobuf';
@@ -96,25 +95,38 @@ export class ClusterLoad {
       body: { status: { message: String(this.#patchCount++) } },
     });
 
-  /** Runs `work` while each of the first `count` nodes has a watch, all of which must get events. */
-  async whileWatched<T>(selector: Selector, count: number, work: () => Promise<T>): Promise<T> {
+  /** Measures `work`, and the first event to each of the watches of the first `count` nodes. */
+  async measureWatched(
+    selector: Selector,
+    count: number,
+    work: () => Promise<void>,
+  ): Promise<Usage> {
     const { metadata } = JSON.parse(await this.#server.client.getText(`${paths.pods}?limit=1`));
     const path = `/api/v1/pods?watch=1&resourceVersion=${metadata.resourceVersion}`;
     const clients = Array.from(
       { length: Math.ceil(count / watchesPerConnection) },
       () => new Http2Client(this.#server.endpoints[0]!),
     );
-    const silent = new Set<ClientHttp2Stream>();
+    const outcomes: Promise<'event' | 'ended'>[] = [];
     await repeat(count, 8, async (node) => {
       const client = clients[node % clients.length]!;
       const stream = await client.watch(`${path}&${selector(node)}`, protobuf);
-      silent.add(stream.on('data', () => silent.delete(stream)));
+      outcomes.push(
+        new Promise((resolve) => {
+          stream.on('data', () => resolve('event')).on('close', () => resolve('ended'));
+        }),
+      );
     });
     await this.#server.waitUntilIdle();
-    const result = await work();
-    if (silent.size > 0) throw new Error(`${silent.size} watches received no event`);
+    const usage = await this.#server.measure(() => Promise.all([work(), ...outcomes]));
+    // kube-apiserver ends a watch that falls behind.
+    const { length } = (await Promise.all(outcomes)).filter((outcome) => outcome === 'ended');
+    if (length > 0)
+      console.error(
+        `Warning: ${this.#server.target.name} ended ${length} watches early, which saved it work.`,
+      );
     for (const client of clients) client.close();
-    return result;
+    return usage;
   }
 
   #get(path: string): Promise<Buffer> {

@@ -7,6 +7,7 @@ import { Http2Client, type Endpoint } from './http2-client.js';
 
 export interface WatchersOptions {
   readonly endpoint: Endpoint;
+  /** It ends with the resourceVersion. */
   readonly path: string;
   readonly watcherCount: number;
   readonly writesByPhase: readonly number[];
@@ -32,11 +33,23 @@ function onData(chunk: Buffer, isSampled: boolean): void {
   parentPort!.postMessage(delaysMs.splice(0));
 }
 
-await repeat(watcherCount, 10, async (index) => {
-  const stream = await new Http2Client(endpoint).watch(path);
-  stream.on('data', (chunk: Buffer) => onData(chunk, index % watchersPerSample === 0));
-  stream.on('close', () => {
-    throw new Error('the server ended a watch');
+async function openWatch(client: Http2Client, from: string, isSampled: boolean): Promise<void> {
+  const stream = await client.watch(from);
+  const lastChunks: Buffer[] = [];
+  stream.on('data', (chunk: Buffer) => {
+    if (lastChunks.push(chunk) > 3) lastChunks.shift();
+    onData(chunk, isSampled);
   });
-});
+  // kube-apiserver ends a watch that falls behind, and expects the client to resume it.
+  stream.on('close', () => {
+    const tail = lastChunks.join('');
+    if (tail.includes('{"type":"ERROR"')) throw new Error(`${from}: ${tail.slice(-500)}`);
+    const version = [...tail.matchAll(/"resourceVersion":"(\d+)"/g)].at(-1)?.[1];
+    void openWatch(client, version ? from.replace(/\d+$/, version) : from, isSampled);
+  });
+}
+
+await repeat(watcherCount, 10, (index) =>
+  openWatch(new Http2Client(endpoint), path, index % watchersPerSample === 0),
+);
 parentPort!.postMessage('open');

@@ -37,8 +37,10 @@ async function measureShapes(
   const measurements: Measurement[] = [];
   await measureLoopDelay(server, size);
   for (const { label, count, clients = 1, watchedBy, send } of shapes) {
-    const measure = () => server.measure(() => repeat(count, clients, send));
-    const { cpuMs } = await (watchedBy ? load.whileWatched(watchedBy, count, measure) : measure());
+    const work = (): Promise<void> => repeat(count, clients, send);
+    const { cpuMs } = await (watchedBy
+      ? load.measureWatched(watchedBy, count, work)
+      : server.measure(work));
     const value = cpuMs / count;
     measurements.push({ label: `${size}, ${label}: CPU`, value, unit: 'ms', isAmortized: true });
   }
