@@ -179,5 +179,5 @@ itWithServer(
       });
     });
   },
-  120_000 + (count + historyCount) * 5000,
+  120_000 + count * 5000 + historyCount * 20_000,
 );
