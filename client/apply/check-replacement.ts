@@ -97,6 +97,9 @@ function withoutAllocationsOf(live: KubeObject, service: KubeObject): KubeObject
   return copy;
 }
 
+/** A Pod that is being deleted may no longer be charged, so it counts as releasing nothing. */
+const afterGracePeriodsMs = Number.MAX_SAFE_INTEGER;
+
 /** Checks every quota of the namespace, because a refusal names only the first. */
 async function fitsQuotas(
   { client, resource }: ReplacementContext,
@@ -105,10 +108,15 @@ async function fitsQuotas(
   refusal: ServerError,
 ): Promise<boolean> {
   const { group } = parseApiVersion(resource.groupVersion);
-  const evaluator = getQuotaEvaluator({ group, plural: resource.plural, scope: 'Namespaced' });
+  const evaluator = getQuotaEvaluator({
+    group,
+    plural: resource.plural,
+    scope: 'Namespaced',
+    virtual: false,
+  });
   if (evaluator === undefined) return false;
-  const oldUsage = new ObjectUsage(evaluator, live, Date.now());
-  const newUsage = new ObjectUsage(evaluator, replacement, Date.now());
+  const oldUsage = new ObjectUsage(evaluator, live, afterGracePeriodsMs);
+  const newUsage = new ObjectUsage(evaluator, replacement, afterGracePeriodsMs);
   // The server's figures include the defaults, which the manifest lacks.
   const requested = /requested: (\S+), /.exec(refusal.message)?.[1] ?? '';
   for (const [, name = '', text] of requested.matchAll(/([^,=]+)=([^,]+)/g)) {

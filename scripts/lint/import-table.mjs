@@ -266,11 +266,19 @@ export const mayImport = {
   ],
   client: [
     ...apiBase,
+    'client/apply/check-replacement',
     'client/diagnostics',
     'apiserver/kubeconfig',
     'apiserver/object-client',
     'apiserver/patch',
     'apiserver/schema',
+  ],
+  // Only `apply --force` loads this module, which needs the server's rules for what a deletion frees.
+  'client/apply/check-replacement': [
+    ...apiBase,
+    'client',
+    'apiserver/admission',
+    'apiserver/kinds',
   ],
   'client/diagnostics': [...apiBase, 'apiserver/schema', 'apiserver/kinds', 'apiserver/rest'],
   // Controllers and simulated nodes reach the REST layer only through ControllerApi.
