@@ -21,7 +21,7 @@ import { objectRef, type ObjectRef } from './client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ControllerApi } from './controller-api.js';
-import { awaitsRemoval, terminatingMetadata } from './terminating.js';
+import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
 
 export interface RemainingObject {
   readonly resource: QualifiedResource;
@@ -88,20 +88,35 @@ export function throwFirstDeletionError(remaining: readonly RemainingObject[]): 
   for (const { deletionError } of remaining) if (deletionError !== undefined) throw deletionError;
 }
 
+/** Most objects are not terminating, and a search of their bytes saves parsing them. */
+export const deletionMarker = Buffer.from('"deletionTimestamp"');
+
+/** Returns true for a terminating object that neither a finalizer nor a grace period holds. */
+export const awaitsRemoval = ({
+  deletionTimestamp,
+  deletionGracePeriodSeconds,
+  finalizers = [],
+}: ObjectMeta): boolean =>
+  deletionTimestamp !== undefined && deletionGracePeriodSeconds === 0 && finalizers.length === 0;
+
 /**
  * Returns the finalizers of a terminating object, or undefined if it still needs a DELETE or cannot
  * be decoded.
  */
 function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[] | undefined {
   try {
-    const metadata = entry && terminatingMetadata(entry);
+    if (entry === undefined || !viewOf(entry.bytes).includes(deletionMarker)) return undefined;
+    const { metadata } = entry;
     // A Pod's deletion takes two writes, and a restart or a change of leader can come between them.
-    if (metadata === undefined || awaitsRemoval(metadata)) return undefined;
+    if (metadata.deletionTimestamp === undefined || awaitsRemoval(metadata)) return undefined;
     return metadata.finalizers ?? [];
   } catch {
     return undefined;
   }
 }
+
+const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
+  Buffer.from(buffer, byteOffset, length);
 
 /** Deletes one object. Returns undefined if it no longer exists. */
 async function deleteOne(

@@ -3,14 +3,13 @@
 // only causes a retry.
 import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
 import { defaultConcurrency, inParallel } from '../../runtime/in-parallel.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import { absent, unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
 import { classifyOwners } from './classify-owners.js';
 import { GraphBuilder } from './graph-builder.js';
-import { finishInterruptedDeletions } from './interrupted-deletions.js';
+import { InterruptedDeletions } from './interrupted-deletions.js';
 import { ItemClient } from './item-client.js';
 import { resolveOwner, type Item } from './item.js';
 import { OwnerFinalizers } from './owner-finalizers.js';
@@ -18,9 +17,8 @@ import { propagationPolicyOf, removeOwnerReferences } from './owner-references.j
 
 export const garbageCollectorName = 'garbage-collector';
 
-export async function startGarbageCollector(context: ControllerContext): Promise<void> {
-  await Promise.all([new GarbageCollector(context).start(), finishInterruptedDeletions(context)]);
-}
+export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
+  new GarbageCollector(context).start();
 
 class GarbageCollector {
   readonly #context: ControllerContext;
@@ -38,14 +36,19 @@ class GarbageCollector {
 
   constructor(context: ControllerContext) {
     const client = new ItemClient(context);
+    const interrupted = new InterruptedDeletions(context, client);
     const enqueue = this.#enqueue;
     this.#context = context;
     this.#client = client;
     this.#queue = new WorkQueue((item) => this.#reconcile(item), context, defaultConcurrency);
     this.#builder = new GraphBuilder(context, client, {
       enqueue,
-      onDelete: ({ id }, uid) => {
-        this.#absentOwners.delete(id);
+      onTerminating: (item, metadata) => {
+        interrupted.onTerminating(item, metadata, this.#builder.local.isListing(item.resource));
+      },
+      onDelete: (item, uid) => {
+        interrupted.forget(item);
+        this.#absentOwners.delete(item.id);
         this.#finalizers.forget(uid);
       },
       onDependentChange: (uid) => {
@@ -88,11 +91,6 @@ class GarbageCollector {
 
   /** Reconciles the current state of one object. */
   async #reconcile(item: Item): Promise<void> {
-    await yieldBeforeItem();
-    if (this.#builder.isSettled(item)) {
-      this.#absentOwners.delete(item.id);
-      return;
-    }
     const found = await this.#client.get(item);
     // An informer reports an unknown object again once it can be read.
     if (found.state !== 'present') return;

@@ -15,9 +15,12 @@ import { itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
 import { LocalInformers } from './local-informers.js';
 import { OwnerGraph } from './owner-graph.js';
 import { mayHaveGcMetadata, propagationPolicyOf } from './owner-references.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { WorkQueue } from '../../runtime/work-queue.js';
 
 export interface GraphHandlers {
   readonly enqueue: (item: Item) => void;
+  readonly onTerminating: (item: Item, metadata: ObjectMeta) => void;
   readonly onDelete: (item: Item, uid: string) => void;
   /** Called when a dependent of this owner is deleted or changes its references. */
   readonly onDependentChange: (ownerUid: string) => void;
@@ -32,6 +35,7 @@ export class GraphBuilder {
   readonly #context: ControllerContext;
   readonly #client: ItemClient;
   readonly #handlers: GraphHandlers;
+  readonly #rechecks: WorkQueue<Item>;
   /** The UIDs of cached owners. The value is undefined if the owner is being deleted. */
   readonly #liveUids = new WeakMap<StoredEntry, string | undefined>();
 
@@ -40,6 +44,7 @@ export class GraphBuilder {
     this.#context = context;
     this.#client = client;
     this.#handlers = handlers;
+    this.#rechecks = new WorkQueue((item) => this.#recheck(item), context);
     this.local = new LocalInformers({
       ...context,
       onChange: this.#onLocalChange,
@@ -93,17 +98,19 @@ export class GraphBuilder {
     }
   }
 
-  /** Returns true if the caches show that the object needs no decision now, which saves requests. */
-  isSettled(item: Item): boolean {
+  /** Queues a dependent unless the caches show that it needs no decision, which saves requests. */
+  async #recheck(item: Item): Promise<void> {
+    await yieldBeforeItem(this.#client.peek(item)?.sizeBytes);
     const entry = this.#client.peek(item);
     const metadata = entry && tryReadMetadata(entry);
-    return metadata !== undefined && !this.#needsDecision(metadata);
+    if (metadata === undefined || this.#needsDecision(metadata)) this.#handlers.enqueue(item);
   }
 
   /** An owner may have been deleted without an event while its resource was unknown. */
   readonly #onKnown = (resources: readonly AnyResource[]): void => {
     for (const { kind } of resources)
-      for (const dependent of this.graph.dependentsOfKind(kind)) this.#handlers.enqueue(dependent);
+      for (const dependent of this.graph.dependentsOfKind(kind))
+        this.#rechecks.add(dependent.id, dependent);
     this.#handlers.onKnown();
   };
 
@@ -120,6 +127,7 @@ export class GraphBuilder {
 
   #onUpsert(item: Item, metadata: ObjectMeta): void {
     this.#setOwners(item, metadata.ownerReferences ?? []);
+    if (metadata.deletionTimestamp !== undefined) this.#handlers.onTerminating(item, metadata);
     if (this.#needsDecision(metadata)) this.#handlers.enqueue(item);
   }
 

@@ -1,34 +1,51 @@
 // The immediate deletion of a Pod takes two writes: the first sets its deletionTimestamp, and the
-// second removes it. This reconciler removes a Pod whose server stopped between them.
-import { parseTime } from '../../apiserver/apimachinery/time.js';
-import { controllerIdentity } from '../framework/client.js';
-import { listerFor } from '../framework/listed-kinds.js';
-import { startReconciler } from '../framework/reconcile/start-reconciler.js';
-import { remove } from '../framework/reconcile/writes.js';
-import { awaitsRemoval, terminatingMetadata } from '../framework/terminating.js';
+// second removes it. This file removes a Pod whose server stopped between them.
+import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
+import { WorkQueue } from '../../runtime/work-queue.js';
+import { awaitsRemoval } from '../framework/bulk-delete.js';
+import { stopOnAbort } from '../framework/leader-election.js';
 import type { ControllerContext } from '../framework/types.js';
-import { collectorName } from './item-client.js';
+import type { ItemClient } from './item-client.js';
+import { resourceId, type Item } from './item.js';
 
 /** The time that a running server gets for its second write, so that webhooks see one deletion. */
 const secondWriteTimeoutMs = 5_000;
 
-export async function finishInterruptedDeletions(context: ControllerContext): Promise<void> {
-  const { api } = context;
-  const startRevision = await listerFor(api, 'Pod').sync();
-  await startReconciler(context, {
-    kind: 'Pod',
-    identity: controllerIdentity(collectorName),
-    concurrency: 8,
-    filter: (entry) => {
-      const metadata = terminatingMetadata(entry);
-      return metadata !== undefined && awaitsRemoval(metadata);
-    },
-    reconcile: (pod, { nowMs }) => {
-      const { resourceVersion, deletionTimestamp = '' } = pod.metadata;
-      const isFromEarlierTerm = Number(resourceVersion) <= startRevision;
-      const ageMs = api.objectTimeMs() - (parseTime(deletionTimestamp) ?? 0);
-      if (isFromEarlierTerm || ageMs >= secondWriteTimeoutMs) return { writes: [remove(pod)] };
-      return { requeueAtMs: nowMs + secondWriteTimeoutMs - ageMs };
-    },
-  });
+export class InterruptedDeletions {
+  readonly #context: ControllerContext;
+  readonly #queue: WorkQueue<Item>;
+  /** The function that cancels each Pod's timer, by item ID. */
+  readonly #timers = new Map<string, () => void>();
+
+  constructor(context: ControllerContext, client: ItemClient) {
+    this.#context = context;
+    this.#queue = new WorkQueue((item) => finishDeletion(client, item), context);
+    stopOnAbort(context.signal, () => {
+      for (const cancel of this.#timers.values()) cancel();
+    });
+  }
+
+  /** A Pod from a list, such as the first one of a term, is removed without a delay. */
+  onTerminating(item: Item, metadata: ObjectMeta, isFromList: boolean): void {
+    if (resourceId(item.resource) !== 'pods' || !awaitsRemoval(metadata)) return;
+    const enqueue = (): void => {
+      this.#queue.add(item.id, item);
+    };
+    this.forget(item);
+    if (isFromList) enqueue();
+    else this.#timers.set(item.id, this.#context.clock.after(secondWriteTimeoutMs, enqueue));
+  }
+
+  forget({ id }: Item): void {
+    this.#timers.get(id)?.();
+    this.#timers.delete(id);
+  }
+}
+
+async function finishDeletion(client: ItemClient, item: Item): Promise<void> {
+  const found = await client.get(item);
+  // A cluster reset may have restored the Pod.
+  if (found.state !== 'present' || !awaitsRemoval(found.value.metadata)) return;
+  const { uid, resourceVersion } = found.value.metadata;
+  await client.delete(item, { preconditions: { uid, resourceVersion } });
 }

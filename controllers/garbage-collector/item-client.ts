@@ -28,6 +28,7 @@ import {
 } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
 import { isAggregated, resourceId, type AnyResource, type Item } from './item.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
 
 export const collectorName = 'generic-garbage-collector';
 
@@ -59,15 +60,15 @@ export class ItemClient {
     return cached.state === 'present' ? cached.value : undefined;
   }
 
-  /** The result reflects every write that was acknowledged before the call. */
+  /** The result has only metadata, and reflects every write that was acknowledged before the call. */
   async get(item: Item): Promise<Lookup<KubeObject>> {
     const { namespace, name } = item;
     await yieldBeforeItem(this.peek(item)?.sizeBytes);
     try {
-      const object = await this.#send<KubeObject>(item, (resource) =>
+      const object = await this.#send(item, (resource) =>
         isAggregated(resource)
           ? this.#remote.get({ resource, namespace, name })
-          : this.#local.get(objectRef(resource, namespace, name)),
+          : this.#readLocal(resource, item),
       );
       return object === undefined ? absent : present(object);
     } catch (error) {
@@ -75,6 +76,15 @@ export class ItemClient {
       if (!(error instanceof UnreadableValue)) throw error;
       return unknown(unreadableReason(item.resource.kind, keyFor(namespace, name)));
     }
+  }
+
+  /** Unlike a GET, a lister needs no conversion webhook, and parses only the metadata. */
+  async #readLocal(resource: Resource, { namespace, name }: Item): Promise<KubeObject | undefined> {
+    const entry = await this.#context.api.lister(resource).get(keyFor(namespace, name));
+    if (entry === undefined) return undefined;
+    const { apiVersion, kind } = objectRef(resource, namespace, name);
+    const metadata = { ...entry.metadata, resourceVersion: String(entry.revision) };
+    return { apiVersion, kind, metadata };
   }
 
   /** It is not an error if the object is gone or a precondition fails. */

@@ -2,7 +2,7 @@
 import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
-import { deletionMarker } from '../framework/terminating.js';
+import { deletionMarker } from '../framework/bulk-delete.js';
 
 /** The finalizers for the Orphan and Foreground propagation policies. */
 export const orphanFinalizer = 'orphan';
