@@ -2,7 +2,6 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 
 export interface AggregatedResource {
   readonly isAggregated: true;
@@ -51,10 +50,6 @@ export interface AggregatedApis {
   onChange(listener: () => void): () => void;
   client(user: UserInfo, signal: AbortSignal): AggregatedClient;
 }
-
-/** Discovery can announce `list` or `watch` although the backend does not serve it. */
-export const isVerbUnserved = (error: unknown): boolean =>
-  error instanceof ApiError && [404, 405].includes(error.code);
 
 /** All versions of a resource have the same key. */
 export const resourceKey = ({ plural, group }: AggregatedResource): string => `${plural}.${group}`;

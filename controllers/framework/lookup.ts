@@ -10,7 +10,7 @@ export interface Absent {
 
 export interface Unknown {
   readonly state: 'unknown';
-  /** Names the cause for the log, for example `the first list of secrets is incomplete`. */
+  /** Names the cause for the log, for example `the list of secrets is incomplete`. */
   readonly reason: string;
 }
 

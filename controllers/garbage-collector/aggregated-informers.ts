@@ -4,7 +4,6 @@ import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { sleep } from '../../runtime/clock.js';
 import {
-  isVerbUnserved,
   resourcesWithVerbs,
   type AggregatedApis,
   type AggregatedClient,
@@ -13,6 +12,8 @@ import {
 import { stopOnAbort } from '../framework/leader-election.js';
 import type { ControllerContext } from '../framework/types.js';
 import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.js';
+import type { Item } from './item.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 
 export interface AggregatedInformersDeps extends Pick<ControllerContext, 'clock' | 'signal'> {
   readonly apis: AggregatedApis;
@@ -54,9 +55,11 @@ export class AggregatedInformers {
     this.#update();
   }
 
-  /** Looks for objects that have not been reported, in one namespace or anywhere. */
-  findUnseen(namespace: string | undefined): Absent | Unknown {
+  /** Looks for objects that may depend on an owner, and that have not been reported. */
+  findUnseen({ resource, namespace }: Item): Absent | Unknown {
     const { apis } = this.#deps;
+    // Deleting an APIService is the remedy for a lost backend, so it must not wait for a backend.
+    if (resource.group === 'apiregistration.k8s.io') return absent;
     const isDiscovered = (groupVersion: string): boolean =>
       apis.resources().some(({ group, version }) => `${group}/${version}` === groupVersion);
     for (const groupVersion of apis.unavailable())
@@ -107,7 +110,8 @@ async function runInformer(
       watched.isSynced = false;
     } catch (error) {
       // The status of the APIService reports a backend that fails.
-      watched.isSynced = isVerbUnserved(error);
+      // Only 405 shows that an announced verb is not served, because a rollout can cause a 404.
+      watched.isSynced = error instanceof ApiError && error.code === 405;
     }
     await sleep(deps.clock, retryMs, signal);
   }

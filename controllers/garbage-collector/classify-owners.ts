@@ -11,10 +11,14 @@ export interface OwnerClassification {
   readonly waitingUids: readonly string[];
 }
 
-/** `lookUp` finds the object that has a reference's name, whatever its UID is. */
+/**
+ * @param lookUp finds the object that has a reference's name, whatever its UID is.
+ * @param earlierAbsentUids are still absent if their lookup is now unknown.
+ */
 export async function classifyOwners(
   references: readonly OwnerReference[],
   lookUp: (reference: OwnerReference) => Promise<Lookup<KubeObject>>,
+  earlierAbsentUids: readonly string[] = [],
 ): Promise<OwnerClassification> {
   /** Each owner is read once, however many references name it. */
   const owners = new Map<string, Lookup<Owner>>();
@@ -26,7 +30,8 @@ export async function classifyOwners(
     const key = `${apiVersion}/${kind}/${name}`;
     const owner = owners.get(key) ?? summarize(await lookUp(reference));
     owners.set(key, owner);
-    if (owner.state === 'unknown') live.add(uid);
+    if (owner.state === 'unknown' && earlierAbsentUids.includes(uid)) absent.add(uid);
+    else if (owner.state === 'unknown') live.add(uid);
     else if (owner.state === 'absent' || owner.value.uid !== uid) absent.add(uid);
     else if (owner.value.isDeletingDependents) waiting.add(uid);
     else live.add(uid);

@@ -5,7 +5,7 @@ import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/ku
 import { defaultConcurrency, inParallel } from '../../runtime/in-parallel.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 import { stopOnAbort } from '../framework/leader-election.js';
-import { absent, unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
+import { unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
 import { classifyOwners } from './classify-owners.js';
 import { GraphBuilder } from './graph-builder.js';
@@ -14,6 +14,7 @@ import { ItemClient } from './item-client.js';
 import { resolveOwner, type Item } from './item.js';
 import { OwnerFinalizers } from './owner-finalizers.js';
 import { propagationPolicyOf, removeOwnerReferences } from './owner-references.js';
+import { StoreError } from '../../store/index.js';
 
 export const garbageCollectorName = 'garbage-collector';
 
@@ -82,8 +83,9 @@ class GarbageCollector {
     const unseen = local.findUnseen(undefined);
     if (unseen.state === 'unknown') throw new UnknownStateError(unseen.reason);
     await inParallel(graph.dependentsOfKind(ownerKind), (item) =>
-      // A webhook that rejects the deletion of a dependent must not block that of the CRD.
-      this.#reconcile(item).catch(() => {
+      this.#reconcile(item).catch((error: unknown) => {
+        if (error instanceof Error && error.cause instanceof StoreError) throw error;
+        // A webhook that rejects the deletion of a dependent must not block that of the CRD.
         this.#enqueue(item);
       }),
     );
@@ -108,6 +110,7 @@ class GarbageCollector {
     const { absentUids, waitingUids, hasLiveOwner } = await classifyOwners(
       ownerReferences,
       (reference) => this.#lookUpOwner(item, reference),
+      this.#absentOwners.get(item.id),
     );
     if (absentUids.length > 0 && this.#builder.graph.has(item))
       this.#absentOwners.set(item.id, absentUids);
@@ -128,21 +131,21 @@ class GarbageCollector {
     await this.#client.delete(item, { propagationPolicy, preconditions: { uid, resourceVersion } });
   }
 
-  #mayHaveDependents({ namespace }: Item, uid: string): boolean {
-    if (this.#builder.graph.dependentsOf(uid, namespace).length > 0) return true;
-    return this.#builder.findUnseen(namespace).state === 'unknown';
+  #mayHaveDependents(item: Item, uid: string): boolean {
+    if (this.#builder.graph.dependentsOf(uid, item.namespace).length > 0) return true;
+    return this.#builder.findUnseen(item).state === 'unknown';
   }
 
   /** If the owner is unknown, the graph builder queues the dependent again when that ends. */
   async #lookUpOwner(dependent: Item, reference: OwnerReference): Promise<Lookup<KubeObject>> {
     const { apiVersion, kind, uid } = reference;
     const item = resolveOwner(this.#context, reference, dependent.namespace);
+    const scope = dependent.namespace === undefined ? ' as a cluster-scoped kind' : '';
     const owner = item
       ? await this.#client.get(item)
-      : unknown(`the owner's kind ${kind} of ${apiVersion} is not served in the dependent's scope`);
-    if (owner.state !== 'unknown') return owner;
-    if (this.#absentOwners.get(dependent.id)?.includes(uid) === true) return absent;
-    if (!this.#reportedKinds.has(kind)) {
+      : unknown(`the owner's kind ${kind} of ${apiVersion} is not served${scope}`);
+    const wasAbsent = this.#absentOwners.get(dependent.id)?.includes(uid) === true;
+    if (owner.state === 'unknown' && !wasAbsent && !this.#reportedKinds.has(kind)) {
       this.#reportedKinds.add(kind);
       this.#context.report(new UnknownStateError(owner.reason), dependent.id);
     }

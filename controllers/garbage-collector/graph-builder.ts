@@ -10,7 +10,7 @@ import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.
 import type { ControllerContext } from '../framework/types.js';
 import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
 import { AggregatedInformers } from './aggregated-informers.js';
-import { collectorName, type ItemClient } from './item-client.js';
+import { collectorServiceAccount, type ItemClient } from './item-client.js';
 import { itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
 import { LocalInformers } from './local-informers.js';
 import { OwnerGraph } from './owner-graph.js';
@@ -57,7 +57,7 @@ export class GraphBuilder {
       new AggregatedInformers({
         ...context,
         apis,
-        user: controllerUser(collectorName),
+        user: controllerUser(collectorServiceAccount),
         onUpsert: (resource, { metadata }) => {
           this.#onUpsert(itemOf(resource, metadata.namespace, metadata.name ?? ''), metadata);
         },
@@ -73,26 +73,27 @@ export class GraphBuilder {
     this.#aggregated?.start();
   }
 
-  /** Looks for served objects that the graph may lack, in one namespace or anywhere. */
-  findUnseen(namespace: string | undefined): Absent | Unknown {
-    const unseen = this.local.findUnseen(namespace);
+  /** Looks for served objects that may depend on an owner, and that the graph lacks. */
+  findUnseen(owner: Item): Absent | Unknown {
+    const unseen = this.local.findUnseen(owner.namespace);
     if (unseen.state === 'unknown') return unseen;
-    return this.#aggregated?.findUnseen(namespace) ?? absent;
+    return this.#aggregated?.findUnseen(owner) ?? absent;
   }
 
   /**
    * Returns all dependents of an owner, including those that were created just before the call, or
    * the reason why there may be more.
    */
-  async listDependents({ uid = '', namespace }: ObjectMeta): Promise<DependentList | Unknown> {
+  async listDependents(owner: Item, uid: string): Promise<DependentList | Unknown> {
     const { api } = this.#context;
+    const { namespace } = owner;
     for (;;) {
       const { generation } = api.resources;
       await api.catchUp();
       const [unserved] = await listUnservedResources(api, namespace);
       if (generation !== api.resources.generation) continue;
       if (unserved !== undefined) return unknown(unservedReason(unserved));
-      const unseen = this.findUnseen(namespace);
+      const unseen = this.findUnseen(owner);
       if (unseen.state === 'unknown') return unseen;
       return { state: 'complete', dependents: this.graph.dependentsOf(uid, namespace) };
     }

@@ -30,7 +30,7 @@ import type { ControllerContext } from '../framework/types.js';
 import { isAggregated, resourceId, type AnyResource, type Item } from './item.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 
-export const collectorName = 'generic-garbage-collector';
+export const collectorServiceAccount = 'generic-garbage-collector';
 
 /** Mutates an object, and returns false if it has changed nothing. */
 type Change = (object: KubeObject) => boolean;
@@ -43,8 +43,8 @@ export class ItemClient {
   constructor(context: ControllerContext) {
     const { api, aggregatedApis, signal } = context;
     this.#context = context;
-    this.#local = controllerClient(api, collectorName);
-    this.#aggregated = aggregatedApis?.client(controllerUser(collectorName), signal);
+    this.#local = controllerClient(api, collectorServiceAccount);
+    this.#aggregated = aggregatedApis?.client(controllerUser(collectorServiceAccount), signal);
   }
 
   get #remote(): AggregatedClient {
@@ -126,8 +126,8 @@ export class ItemClient {
   }
 
   /**
-   * Returns undefined after a 404 or 409. The request is then repeated if the resource has changed
-   * in the meantime, so it must be idempotent.
+   * After a 404 or 409, repeats the request if the resource has changed, and otherwise returns
+   * undefined. The request must be idempotent.
    * @throws UnknownStateError if no version is served.
    */
   async #send<T>(

@@ -26,7 +26,7 @@ export interface OwnerFinalizersDeps {
 export class OwnerFinalizers {
   readonly #deps: OwnerFinalizersDeps;
   /** The owners whose finalizer is being processed, by UID. */
-  readonly #owners = new Map<string, Item>();
+  readonly #owners = new Map<string, { readonly item: Item; readonly isForeground: boolean }>();
 
   constructor(deps: OwnerFinalizersDeps) {
     this.#deps = deps;
@@ -39,12 +39,12 @@ export class OwnerFinalizers {
     const policy = propagationPolicyOf(owner.metadata);
     if (policy === 'Background') return;
     // The graph builder queues the dependents that appear later.
-    if (policy === 'Foreground' && !this.#owners.has(uid))
+    if (policy === 'Foreground' && this.#owners.get(uid)?.isForeground !== true)
       for (const dependent of builder.graph.dependentsOf(uid, item.namespace)) enqueue(dependent);
-    this.#owners.set(uid, item);
+    this.#owners.set(uid, { item, isForeground: policy === 'Foreground' });
 
-    if (policy === 'Orphan') await this.#orphanDependents(owner);
-    else if (await this.#isBlocked(owner)) return;
+    if (policy === 'Orphan') await this.#orphanDependents(item, uid);
+    else if (await this.#isBlocked(item, owner)) return;
 
     const finalizer = policy === 'Orphan' ? orphanFinalizer : foregroundFinalizer;
     await client.changeIfUnchanged(item, owner, ({ metadata }) => {
@@ -55,45 +55,40 @@ export class OwnerFinalizers {
     this.forget(uid);
   }
 
-  /** Queues the owner if it is waiting for its dependents. */
+  /** Queues the owner if it is waiting for the deletion of its dependents. */
   retry(uid: string): void {
     const owner = this.#owners.get(uid);
-    if (owner !== undefined) this.#deps.enqueue(owner);
+    if (owner?.isForeground === true) this.#deps.enqueue(owner.item);
   }
 
   retryAll(): void {
-    for (const owner of this.#owners.values()) this.#deps.enqueue(owner);
+    for (const { item } of this.#owners.values()) this.#deps.enqueue(item);
   }
 
   forget(uid: string): void {
     this.#owners.delete(uid);
   }
 
-  async #listDependents({ metadata }: KubeObject): Promise<readonly Item[]> {
-    const list = await this.#deps.builder.listDependents(metadata);
+  async #listDependents(owner: Item, uid: string): Promise<readonly Item[]> {
+    const list = await this.#deps.builder.listDependents(owner, uid);
     if (list.state === 'unknown') throw new UnknownStateError(list.reason);
     return list.dependents;
   }
 
-  /** Lists again after each round, because a client may have created dependents during it. */
-  async #orphanDependents(owner: KubeObject): Promise<void> {
-    const { uid = '' } = owner.metadata;
+  async #orphanDependents(owner: Item, uid: string): Promise<void> {
+    const orphaned = new Set(await this.#listDependents(owner, uid));
+    await inParallel(orphaned, (dependent) =>
+      this.#deps.client.change(dependent, (object) => removeOwnerReferences(object, [uid])),
+    );
     // The graph can lag behind an extension server, and then still has the same items.
-    const orphaned = new Set<Item>();
-    for (;;) {
-      const remaining = (await this.#listDependents(owner)).filter((each) => !orphaned.has(each));
-      if (remaining.length === 0) return;
-      await inParallel(remaining, async (dependent) => {
-        await this.#deps.client.change(dependent, (object) => removeOwnerReferences(object, [uid]));
-        orphaned.add(dependent);
-      });
-    }
+    const added = (await this.#listDependents(owner, uid)).find((each) => !orphaned.has(each));
+    if (added !== undefined) throw new Error(`${added.id} became a dependent during the deletion`);
   }
 
-  async #isBlocked(owner: KubeObject): Promise<boolean> {
+  async #isBlocked(item: Item, owner: KubeObject): Promise<boolean> {
     const { graph } = this.#deps.builder;
     const { uid = '' } = owner.metadata;
-    for (const dependent of await this.#listDependents(owner))
+    for (const dependent of await this.#listDependents(item, uid))
       if (graph.blocks(dependent, uid) && (await this.#mustWaitFor(dependent, owner))) return true;
     return false;
   }

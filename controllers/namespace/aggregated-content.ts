@@ -2,7 +2,6 @@
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import {
-  isVerbUnserved,
   resourcesWithVerbs,
   type AggregatedApis,
   type AggregatedClient,
@@ -37,7 +36,8 @@ async function deleteAll(
   namespace: string,
 ): Promise<RemainingObject[]> {
   const { items } = await client.list(resource, namespace).catch((error: unknown) => {
-    if (isVerbUnserved(error)) return { items: [] };
+    // Discovery can announce a verb that the backend does not serve.
+    if (error instanceof ApiError && [404, 405].includes(error.code)) return { items: [] };
     throw error;
   });
   const live = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);

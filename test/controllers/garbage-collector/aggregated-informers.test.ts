@@ -83,6 +83,7 @@ async function open(state = {}) {
 it.each([
   ['has not answered', { resources: [], unavailable: ['example.com/v1'] }],
   ['has not listed', { listCode: 503 }],
+  ['has not listed widgets', { listCode: 404 }],
 ])('delays only the orphan deletion while an extension server %s', async (reason, state) => {
   const { server, fixture, owner, client } = await open(state);
   server.put(widget('kept', dependentOf(owner)));
@@ -144,4 +145,17 @@ it('collects the dependents of a deleted Widget, but not those of a removed APIS
   server.setState({ resources: [] });
   await fixture.settle();
   expect(await fixture.names('secrets')).toEqual(['b']);
+});
+
+it('finishes the foreground deletion of an APIService whose backend does not answer', async () => {
+  const { fixture, client } = await open({ resources: [], unavailable: ['example.com/v1'] });
+  const apiService = await client.create({
+    apiVersion: 'apiregistration.k8s.io/v1',
+    kind: 'APIService',
+    metadata: { name: 'v1.example.com' },
+    spec: { group: 'example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 },
+  });
+  await client.delete(apiService, { propagationPolicy: 'Foreground' });
+  await fixture.settle(0);
+  await expect(client.get(apiService)).rejects.toMatchObject({ code: 404 });
 });

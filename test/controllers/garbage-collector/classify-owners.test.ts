@@ -52,3 +52,14 @@ it('keeps a reference whose UID matches a live owner, even if its name differs',
   );
   expect(classified.absentUids).toEqual([]);
 });
+
+it('keeps an unknown owner whose predecessor of the same name was absent', async () => {
+  const references = ['old', 'new'].map((uid) => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    name: 'a',
+    uid,
+  }));
+  const classified = await classifyOwners(references, async () => unknown('no key'), ['old']);
+  expect(classified).toEqual({ absentUids: ['old'], waitingUids: [], hasLiveOwner: true });
+});
