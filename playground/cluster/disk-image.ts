@@ -14,6 +14,8 @@ export type DatabaseImage = Map<string, BackendWrite>;
 export interface DiskImage {
   readonly wal: Map<string, WalFileImage>;
   current: DatabaseImage;
+  /** The size of that database's file, including the space that deleted rows have left. */
+  fileBytes: number;
   /** A snapshot from the leader. It is complete if `sealedIndex` is set. */
   staged: DatabaseImage;
   sealedIndex: number | undefined;
@@ -26,12 +28,14 @@ export type DiskChange =
   | { type: 'rename'; name: string; to: string }
   | { type: 'remove'; name: string }
   | { type: 'commit'; database: 'current' | 'staged'; writes: readonly BackendWrite[] }
+  | { type: 'resize'; fileBytes: number }
   | { type: 'seal'; index: number }
   | { type: 'adopt' | 'discard' };
 
 export const emptyDisk = (): DiskImage => ({
   wal: new Map(),
   current: new Map(),
+  fileBytes: 0,
   staged: new Map(),
   sealedIndex: undefined,
 });
@@ -66,6 +70,9 @@ export function applyChange(disk: DiskImage, change: DiskChange): void {
         if (write.value === undefined) disk[change.database].delete(id);
         else disk[change.database].set(id, write);
       }
+      return;
+    case 'resize':
+      disk.fileBytes = change.fileBytes;
       return;
     case 'seal':
       disk.sealedIndex = change.index;

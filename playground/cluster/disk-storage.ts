@@ -89,7 +89,7 @@ function openBackendStorage(copy: DiskImage, disk: DiskWriter): BackendStorage {
     disk.write({ type });
   };
   return {
-    open: async () => writeThrough(await load('current'), 'current', disk),
+    open: async () => writeThrough(await load('current'), 'current', disk, copy.fileBytes),
     stage() {
       endStaging('discard');
       staged = memoryBackend();
@@ -114,22 +114,36 @@ function openBackendStorage(copy: DiskImage, disk: DiskWriter): BackendStorage {
   };
 }
 
-const writeThrough = (
+/** As in etcd, the file reuses the space of deleted rows, and only a defragmentation shrinks it. */
+function writeThrough(
   backend: Backend,
   database: 'current' | 'staged',
   disk: DiskWriter,
-): Backend => ({
-  volatile: false,
-  get: (bucket, key) => backend.get(bucket, key),
-  scan: (bucket, start) => backend.scan(bucket, start),
-  view: () => backend.view(),
-  fileBytes: () => backend.fileBytes(),
-  bytesInUse: () => backend.bytesInUse(),
-  defragment: () => backend.defragment(),
-  close: () => backend.close(),
-  async commit(writes) {
-    disk.write({ type: 'commit', database, writes });
-    await disk.sync();
-    await backend.commit(writes);
-  },
-});
+  savedFileBytes = 0,
+): Backend {
+  let fileBytes = 0;
+  const resize = (bytes: number): void => {
+    fileBytes = bytes;
+    if (database === 'current') disk.write({ type: 'resize', fileBytes });
+  };
+  resize(Math.max(savedFileBytes, backend.bytesInUse()));
+  return {
+    volatile: false,
+    get: (bucket, key) => backend.get(bucket, key),
+    scan: (bucket, start) => backend.scan(bucket, start),
+    view: () => backend.view(),
+    fileBytes: () => fileBytes,
+    bytesInUse: () => backend.bytesInUse(),
+    defragment() {
+      resize(backend.bytesInUse());
+      return disk.sync();
+    },
+    close: () => backend.close(),
+    async commit(writes) {
+      disk.write({ type: 'commit', database, writes });
+      await disk.sync();
+      await backend.commit(writes);
+      if (backend.bytesInUse() > fileBytes) resize(backend.bytesInUse());
+    },
+  };
+}

@@ -42,6 +42,22 @@ describe('diskStorage', () => {
     expect(keysOf(await openDisk(disk).backendStorage.open())).toEqual(['b']);
   });
 
+  it('keeps the size of the file after a deletion and a restart, until it is defragmented', async () => {
+    const disk = emptyDisk();
+    const sizesOf = (backend: Backend) => [backend.fileBytes(), backend.bytesInUse()];
+    const first = await openDisk(disk).backendStorage.open();
+    await put(first, 'a');
+    await put(first, 'b');
+    await first.commit([{ bucket: 'key', key: encodeUtf8('a') }]);
+    expect(sizesOf(first)).toEqual([12, 6]);
+
+    const second = await openDisk(disk).backendStorage.open();
+    expect(sizesOf(second)).toEqual([12, 6]);
+    await second.defragment();
+    expect(sizesOf(second)).toEqual([6, 6]);
+    expect(sizesOf(await openDisk(disk).backendStorage.open())).toEqual([6, 6]);
+  });
+
   it('adopts a snapshot that was sealed before a restart, and ignores one that was not', async () => {
     const disk = emptyDisk();
     const first = openDisk(disk).backendStorage;
