@@ -37,6 +37,18 @@ export function filterKeyFields(entry: InspectedKey, flags: Flags): InspectedKey
   return { ...entry, value: withoutManagedFields(entry.value) };
 }
 
+/** Returns a line for each way in which the printed values differ from the stored ones. */
+export function listValueNotes(entries: readonly InspectedKey[], flags: Flags): string[] {
+  if (flags['keys-only'] === true) return [];
+  const decoded = entries.filter(({ value }) => value !== undefined);
+  const notes: string[] = [];
+  if (decoded.some((entry) => filterKeyFields(entry, flags).value !== entry.value))
+    notes.push('Note: managedFields are stored too; --show-managed-fields prints them.\n');
+  if (decoded.some(({ encryption }) => encryption !== undefined))
+    notes.push('Note: encrypted values are shown decrypted; -o json also has the stored bytes.\n');
+  return notes;
+}
+
 /** Returns the format if the output is a JSON or YAML document, and not text. */
 export const documentFormat = ({ output }: Flags): string | undefined =>
   output === 'pretty' ? undefined : output;

@@ -10,6 +10,7 @@ import {
   formatDocument,
   inspectKeysPath,
   filterKeyFields,
+  listValueNotes,
   type InspectedKey,
 } from './inspect-format.js';
 import { colorize } from '../output/colors.js';
@@ -41,12 +42,18 @@ export async function watchChanges(
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
   const format = documentFormat(flags);
   let count = 0;
+  const printedNotes = new Set<string>();
   const path = `${inspectKeysPath}?${query.toString()}`;
   for await (const line of watchLines(host, client, { path })) {
     // Safe because our own endpoint produces these lines.
     const change = parseTrustedJson(line) as Change | { message: string };
     if ('message' in change) throw new Error(change.message);
     if (isOneKey && change.kv.key !== prefix) continue;
+    // The default format lists changed fields, and no whole value.
+    for (const note of flags.output === undefined ? [] : listValueNotes([change.kv], flags)) {
+      if (!printedNotes.has(note)) host.stderr(note);
+      printedNotes.add(note);
+    }
     const kv = filterKeyFields(change.kv, flags);
     if (format !== undefined && flags['keys-only'] !== true) {
       const { type, revision } = change;

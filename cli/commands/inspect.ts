@@ -9,6 +9,7 @@ import {
   formatDocument,
   inspectKeysPath,
   filterKeyFields,
+  listValueNotes,
   type InspectedKey,
 } from './inspect-format.js';
 import { printable } from '../../runtime/sanitize.js';
@@ -67,6 +68,7 @@ async function showKeys(
   };
   const keys = found.keys.filter(({ key }) => !isOneKey || key === prefix);
   const count = isOneKey ? keys.length : found.count;
+  for (const note of listValueNotes(keys, flags)) host.stderr(note);
   const entries = keys.map((key) => filterKeyFields(key, flags));
   const format = documentFormat(flags);
   if (format !== undefined) {
@@ -94,11 +96,12 @@ async function showHistory(
     compactRevision: number;
     events: readonly { type: string; revision: number; kv?: InspectedKey }[];
   };
-  const entries = events
-    .slice(-(flags.limit ?? events.length))
-    .map(({ kv, ...event }) =>
-      kv === undefined ? event : { ...event, kv: filterKeyFields(kv, flags) },
-    );
+  const shown = events.slice(-(flags.limit ?? events.length));
+  const values = shown.flatMap(({ kv }) => kv ?? []);
+  for (const note of listValueNotes(values, flags)) host.stderr(note);
+  const entries = shown.map(({ kv, ...event }) =>
+    kv === undefined ? event : { ...event, kv: filterKeyFields(kv, flags) },
+  );
   const format = documentFormat(flags);
   if (format !== undefined) {
     const document = { key, revision, compactRevision, events: entries };

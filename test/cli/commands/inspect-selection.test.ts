@@ -45,3 +45,13 @@ it('inspect RESOURCE/NAME lists the keys with that prefix, if an etcd client wro
   const { stdout } = await runCli(['inspect', 'services/web', '-o', 'json', kubeconfig]);
   expect(JSON.parse(stdout)).toMatchObject({ count: 1, keys: [{ key: 'services/web/1' }] });
 });
+
+it.each([
+  ['deploy/web -o pretty', true],
+  ['--history /registry/deployments/default/web', true],
+  ['deploy/web --show-managed-fields', false],
+  ['deploy/web --keys-only', false],
+])('inspect %s notes omitted managedFields: %s', async (line, isNoted) => {
+  const { stderr } = await cli.run('inspect', ...line.split(' '));
+  expect(stderr.includes('managedFields are stored too')).toBe(isNoted);
+});
