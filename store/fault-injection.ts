@@ -1,6 +1,6 @@
-// Fault injection for a member: breakpoints that hold a write, a slow disk, network partitions and
-// forced elections. It is optional. While a write is held, `requestClock` stops, so that requests do
-// not time out during a demonstration. Leases and heartbeats continue.
+// Fault injection for a member: breakpoints that hold a write, a slow disk, a low quota, network
+// partitions and forced elections. It is optional. While a write is held, `requestClock` stops, so
+// that requests do not time out during a demonstration. Leases and heartbeats continue.
 import type { Clock } from '../runtime/clock.js';
 import { StoreError } from './errors.js';
 import { RaftObserver } from './raft-observer.js';
@@ -120,6 +120,8 @@ export class FaultInjector {
   readonly #deadlineSuspension: ExpiringSwitch;
   /** The delay added to each WAL sync. */
   syncDelayMs = 0;
+  /** Replaces the member's options of these names. */
+  quota: { readonly quotaBytes: number; readonly autoDisarmNoSpace: boolean } | undefined;
   /** Selects the peers whose links to this member are cut, in both directions. */
   isLinkCut: (peer: bigint) => boolean = () => false;
   readonly observer: RaftObserver;

@@ -173,6 +173,8 @@ export interface NodeMaintenance {
   deactivateAlarm(alarm: NodeAlarm, caller?: Caller): Promise<readonly NodeAlarm[]>;
   /** Rewrites this member's database file. */
   defragment(caller?: Caller): Promise<void>;
+  /** Resolves when the backend has all applied writes and compactions, so its sizes are current. */
+  flush(): Promise<void>;
   /** etcd's Hash: CRC-32C over all buckets of this member. */
   hash(caller?: Caller): Promise<number>;
   /**

@@ -12,6 +12,7 @@ import type {
 } from '../member-api.js';
 import type { AlarmMember } from '../state/codec.js';
 import { rejectIfLearner, type MemberDeps } from './member-deps.js';
+import { quotaOf } from './options.js';
 
 export class Maintenance implements NodeMaintenance {
   readonly #deps: MemberDeps;
@@ -31,7 +32,7 @@ export class Maintenance implements NodeMaintenance {
     return {
       dbSizeBytes: machine.fileBytes,
       dbSizeInUseBytes: machine.bytesInUse(),
-      quotaBytes: options.quotaBytes,
+      quotaBytes: quotaOf(options).quotaBytes,
       leader: replica.leader,
       raftIndex: replica.commitIndex,
       raftTerm: replica.term,
@@ -56,6 +57,12 @@ export class Maintenance implements NodeMaintenance {
 
   deactivateAlarm(alarm: NodeAlarm, caller?: Caller): Promise<readonly NodeAlarm[]> {
     return this.#setAlarm('deactivate', alarm, caller);
+  }
+
+  async flush(): Promise<void> {
+    const { machine } = this.#deps;
+    await machine.compactionDone();
+    await machine.flush();
   }
 
   async defragment(caller?: Caller): Promise<void> {

@@ -23,6 +23,7 @@ import { checkRangeQuery, checkTxn } from '../state/mvcc/txn-validation.js';
 import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
 import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 import type { Command } from '../state/command.js';
+import { quotaOf } from './options.js';
 
 export class MemberStore implements MemberKeyValueStore {
   readonly #deps: MemberDeps;
@@ -180,7 +181,7 @@ export class MemberStore implements MemberKeyValueStore {
 
   status(): Promise<StoreStatus> {
     const { machine, replica, options } = this.#deps;
-    const { quotaBytes } = options;
+    const { quotaBytes } = quotaOf(options);
     const { revision, compactRevision, sizeBytes, alarms } = machine.status();
     const { hasLeader, isLeader } = replica;
     const state = { revision, compactRevision, sizeBytes, quotaBytes, hasLeader, isLeader, alarms };

@@ -153,3 +153,9 @@ export type MemberSettings = MemberOptions &
 export function resolveMemberSettings(options: MemberOptions): MemberSettings {
   return { ...defaults, ...options, quotaBytes: resolveQuotaBytes(options.quotaBytes) };
 }
+
+/** Returns the quota in effect, which an injected fault can replace. */
+export const quotaOf = (
+  settings: MemberSettings,
+): Pick<MemberSettings, 'quotaBytes' | 'autoDisarmNoSpace'> =>
+  settings.faultInjector?.quota ?? settings;

@@ -8,7 +8,7 @@ import { onlyUpdates } from '../state/only-updates.js';
 import { quotaCost } from '../state/quota.js';
 import type { MemberCounters } from './counters.js';
 import { findMemberWithFullHeap, listHeapAlarms } from './heap-alarm.js';
-import type { MemberSettings } from './options.js';
+import { quotaOf, type MemberSettings } from './options.js';
 
 /** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
 const disarmThreshold = 0.9;
@@ -44,7 +44,9 @@ export class Proposer {
   /** The bytes that count against the quota. */
   get usedBytes(): number {
     const { machine } = this.#replica;
-    return this.#options.autoDisarmNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
+    return quotaOf(this.#options).autoDisarmNoSpace
+      ? machine.sizeBytes
+      : machine.fileBytes - spareBytes;
   }
 
   /**
@@ -84,7 +86,8 @@ export class Proposer {
   async isExempt(txn: Txn): Promise<boolean> {
     const replica = this.#replica;
     const { machine, otherMembers } = replica;
-    const { heap, quotaBytes } = this.#options;
+    const { heap } = this.#options;
+    const { quotaBytes } = quotaOf(this.#options);
     if (heap?.isExhausted === true || findMemberWithFullHeap(replica, this.#transport, 'exhausted'))
       return false;
     const heapAlarms = listHeapAlarms(replica);
@@ -98,7 +101,8 @@ export class Proposer {
 
   /** Returns a promise only if an alarm must be raised or cleared. */
   #checkQuota(cost: number): Promise<void> | undefined {
-    const { quotaBytes, autoDisarmNoSpace, heap, name } = this.#options;
+    const { heap, name } = this.#options;
+    const { quotaBytes, autoDisarmNoSpace } = quotaOf(this.#options);
     const { machine } = this.#replica;
     // Commits stall during a defragmentation, and a slow disk may never catch up.
     if (machine.pendingBytes + cost > maxPendingBytes) throw new StoreError('too-many-requests');
