@@ -13,12 +13,21 @@ MEMBER is leader, follower or a name such as member-1.
   cut-link A B          Drop the messages between two members.
   heal-link A B         Let those messages pass again.
   partition MEMBER...   Cut the links between these members and the others.
+  partition-at-write MEMBER...
+                        Cut them at kubectl's next write.
   time-out MEMBER...    Make these members, or all "followers", start an election together.
   slow-disk MEMBER...   Add 400 ms to each of the member's log writes.
+  limit-space           Defragment, and set a low quota that works as in etcd.
   heal [MEMBER...]      Undo these faults, by default for all members.
   hold STAGE            Hold the next write before admission, transaction, disk or followers.
   release               Let a held write continue.
   compact               Discard the history before the current revision.
+  space                 Print each member's file size, size in use and quota.
+  defrag                Defragment each member's file.
+  disarm                Clear the NOSPACE alarm.
+  start-encryption      Encrypt Secrets when written, with a public example key.
+  stop-encryption       Write them unencrypted again.
+  bytes KEY             Print a key's last values as stored, shortened.
   restore FILE          Replace the cluster's data with a snapshot.
   start-controllers     Start the scheduler, the simulated kubelet and the workload controllers.
   stop-controllers      Stop them again.

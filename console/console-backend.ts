@@ -19,6 +19,8 @@ import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
 import type { ConsoleEvent, ControlCommand } from './events.js';
 import type { Hello } from './api-types.js';
+import { StorageCommands } from './storage-commands.js';
+import { describeStoredBytes } from './stored-bytes.js';
 import type { ConsoleStore } from './stored-value.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
@@ -80,6 +82,7 @@ export class ConsoleBackend {
   readonly #eventBuffer = new EventBuffer();
   readonly #keyBrowser: KeyBrowser;
   readonly #commands: ControlCommands;
+  readonly #storageCommands: StorageCommands;
   readonly #startedAt: number;
   #recording: AbortController | undefined;
   #attempt: ChallengeAttempt | undefined;
@@ -101,6 +104,12 @@ export class ConsoleBackend {
       },
       () => clock.now(),
     );
+    this.#storageCommands = new StorageCommands({
+      links: options.links,
+      clock,
+      commands: this.#commands,
+      onEvent: this.publish.bind(this),
+    });
     this.routeDeps = {
       eventBuffer: this.#eventBuffer,
       keyBrowser: this.#keyBrowser,
@@ -133,6 +142,7 @@ export class ConsoleBackend {
   #onEvents(events: readonly ConsoleEvent[]): void {
     for (const event of events) {
       this.#commands.handleEvent(event);
+      this.#storageCommands.handleEvent(event);
       this.#attempt?.handleEvent(event);
     }
     this.#eventBuffer.publish(events);
@@ -166,6 +176,8 @@ export class ConsoleBackend {
     if (command.type === 'compact') return this.#compact(command.revision);
     if (command.type === 'restore') return this.#restore(command.file);
     if (command.type === 'read') return this.#commands.readCopies(command.key);
+    if (command.type === 'storage' || command.type === 'bytes')
+      return this.#executeOnStorage(command);
     if (command.type === 'prepare-challenge') return this.#prepareChallenge(command.number);
     if (command.type === 'await-recovery') return this.#awaitRecovery();
     if (command.type === 'challenge') return this.#beginChallenge(command.number, command.revision);
@@ -176,6 +188,19 @@ export class ConsoleBackend {
     if ((command.type === 'lag' || command.type === 'stall') && processes === undefined)
       throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
     return this.#commands.execute(command);
+  }
+
+  /** On any other server, these commands would replace a real quota or real encryption keys. */
+  async #executeOnStorage(
+    command: ControlCommand & { type: 'storage' | 'bytes' },
+  ): Promise<string> {
+    const { processes, store, clock } = this.#options;
+    if (processes === undefined)
+      throw new ConsoleRequestError('only frontdesk learn has this command');
+    if (command.type === 'storage') return this.#storageCommands.execute(command.action);
+    const text = await describeStoredBytes(store, command.key);
+    this.publish({ type: 'bytes-read', at: clock.now(), member: '' });
+    return text;
   }
 
   /** A linearizable read returns once its member has applied all committed entries. */

@@ -4,8 +4,7 @@
 // command wins, and all viewers see the same state.
 import { printable } from '../runtime/sanitize.js';
 import { encodeUtf8 } from '../runtime/utf8.js';
-import { parseStoredObject } from './stored-value.js';
-import { summarizeObject } from './value-summary.js';
+import { summarizeValue } from './value-summary.js';
 import { CutLinks } from './cut-links.js';
 import type { MemberLink, MemberProcesses } from './member-link.js';
 import {
@@ -27,6 +26,8 @@ type MemberCommand = Exclude<
       | 'restore'
       | 'link'
       | 'read'
+      | 'bytes'
+      | 'storage'
       | 'prepare-challenge'
       | 'challenge'
       | 'check'
@@ -58,6 +59,7 @@ export class ControlCommands {
   #leader: string | undefined;
   readonly #roles = new Map<string, string>();
   #isLagging = false;
+  #isQuotaLowered = false;
   /** The paused requests by ID, with their member and breakpoint. */
   readonly #held = new Map<string, { readonly member: string; readonly breakpoint: Breakpoint }>();
   /**
@@ -73,8 +75,8 @@ export class ControlCommands {
   readonly #lastFaultTargets = new Map<string, string>();
   readonly #states = new Map<string, MemberState>();
   readonly #cutLinks: CutLinks;
-  /** The member to cut off when a write reaches the `disk` breakpoint. */
-  #cutOffAtWrite: string | undefined;
+  /** The cut-off or partition to make when a write reaches the `disk` breakpoint. */
+  #cutOffAtWrite: MemberCommand | undefined;
 
   constructor(
     links: readonly MemberLink[],
@@ -128,13 +130,19 @@ export class ControlCommands {
       if (this.#isStopped(member)) return `${member}  ${state}`;
       const [kv] = (await this.processes.range(member, query)).kvs;
       const copy = kv
-        ? `mod_revision ${kv.modRevision}  ${summarizeObject(parseStoredObject(kv.value))}`
+        ? `mod_revision ${kv.modRevision}  ${summarizeValue(kv.value)}`
         : 'no such key';
       return `${member}  ${state}  ${printable(copy)}`;
     };
     const lines = await Promise.all([...this.#links.keys()].map(describeCopy));
     this.#onEvent({ type: 'copies-read', at: this.#now(), member: '' });
     return lines.join('\n');
+  }
+
+  /** Sets the quota of all members until they are healed. 0 restores their own. */
+  setQuota(quotaBytes: number): void {
+    this.#isQuotaLowered = quotaBytes > 0;
+    this.#broadcast({ type: 'quota', quotaBytes });
   }
 
   /** Clears all breakpoints. Called when no viewer is left to release a paused write. */
@@ -150,12 +158,12 @@ export class ControlCommands {
         if (event.role === 'leader') this.#leader = event.member;
         return;
       case 'held': {
-        const target = event.breakpoint === 'disk' ? this.#cutOffAtWrite : undefined;
+        const cutOff = event.breakpoint === 'disk' ? this.#cutOffAtWrite : undefined;
         this.#disarm(event.breakpoint);
         this.#onWritePaused(event.id, event.member, event.breakpoint);
-        if (target === undefined) return;
+        if (cutOff === undefined) return;
         // A member gets its commands in order, so the write enters the log right after the cut.
-        this.execute({ type: 'fault', member: target, fault: 'cut off' });
+        this.execute(cutOff);
         this.#release(event.id);
         return;
       }
@@ -212,7 +220,7 @@ export class ControlCommands {
       case 'cut-off-at-write': {
         const { name } = this.#getLink(this.#resolveMember(command.member));
         this.execute({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
-        this.#cutOffAtWrite = command.member;
+        this.#cutOffAtWrite = { type: 'fault', member: command.member, fault: 'cut off' };
         return `${command.member === 'leader' ? 'The leader' : name} will be cut off at the next write.`;
       }
       case 'time-out':
@@ -222,6 +230,8 @@ export class ControlCommands {
         return this.#setLink(command.members, command.type === 'cut-link');
       case 'partition':
         return this.#partition(command.members);
+      case 'partition-at-write':
+        return this.#partitionAtWrite(command.members);
       case 'heal':
         return this.#healMembers(command.member);
     }
@@ -245,6 +255,10 @@ export class ControlCommands {
       this.#broadcast({ type: 'lag', ms: 0 });
       unhealthy.push('the watches');
     }
+    if (this.#isQuotaLowered && name === 'all') {
+      this.setQuota(0);
+      unhealthy.push('the quota');
+    }
     if (unhealthy.length === 0 && name !== 'all') return `Nothing to heal. ${target} has no fault.`;
     return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
   }
@@ -257,11 +271,23 @@ export class ControlCommands {
     return `${isCut ? 'Cut' : 'Healed'} the link between ${one} and ${other}.`;
   }
 
-  #partition(names: readonly string[]): string {
+  #resolveSides(names: readonly string[]): [side: string[], others: string[]] {
     const side = this.#resolveMembers(names);
     const others = [...this.#links.keys()].filter((member) => !side.includes(member));
     if (side.length === 0 || others.length === 0)
       throw new ConsoleRequestError('a partition needs a member on each side');
+    return [side, others];
+  }
+
+  #partitionAtWrite(names: readonly string[]): string {
+    const [side, others] = this.#resolveSides(names);
+    this.execute({ type: 'hold', breakpoint: 'disk', client: 'kubectl' });
+    this.#cutOffAtWrite = { type: 'partition', members: side };
+    return `The next write will separate ${side.join(', ')} from ${others.join(', ')}.`;
+  }
+
+  #partition(names: readonly string[]): string {
+    const [side, others] = this.#resolveSides(names);
     this.#cutLinks.set(side, others, true);
     return `Separated ${side.join(', ')} from ${others.join(', ')}.`;
   }

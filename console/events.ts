@@ -97,6 +97,27 @@ export type RaftEvent =
   /** The member has too many messages, and reports no more of them in this second. */
   | { readonly type: 'messages-omitted' };
 
+/** The commands of the lessons on a full store and on encryption. None takes an argument. */
+export const storageActions = [
+  'space',
+  'limit-space',
+  'defrag',
+  'disarm',
+  'start-encryption',
+  'stop-encryption',
+] as const;
+export type StorageAction = (typeof storageActions)[number];
+
+/** The sizes of one member's database. */
+export interface MemberSpace {
+  readonly member: string;
+  readonly fileBytes: number;
+  readonly inUseBytes: number;
+  readonly quotaBytes: number;
+  /** True while the NOSPACE alarm is active. */
+  readonly hasAlarm: boolean;
+}
+
 /** The names of two members. */
 export type Link = readonly [string, string];
 
@@ -265,6 +286,20 @@ export type ConsoleEvent = EventBase &
       }
     /** A `read` command has read a key from each member's own copy. */
     | { readonly type: 'copies-read' }
+    /** A `bytes` command has read the stored values of a key. */
+    | { readonly type: 'bytes-read' }
+    /** A member has finished a storage task. */
+    | {
+        readonly type: 'task-done';
+        readonly taskId: number;
+        readonly result: MemberSpace | { readonly error: string };
+      }
+    /** All running members have carried out this action. */
+    | {
+        readonly type: 'storage';
+        readonly action: StorageAction;
+        readonly spaces: readonly MemberSpace[];
+      }
     | { readonly type: 'challenge-set-up' }
     /** A snapshot is being taken at this revision. */
     | { readonly type: 'snapshot'; readonly revision: number }
@@ -311,6 +346,11 @@ export type ControlCommand =
   | { readonly type: 'cut-link' | 'heal-link'; readonly members: readonly string[] }
   /** Cuts each link between these members and the others. */
   | { readonly type: 'partition'; readonly members: readonly string[] }
+  /** Like `partition`, at the moment at which kubectl's next write is about to enter the log. */
+  | { readonly type: 'partition-at-write'; readonly members: readonly string[] }
+  | { readonly type: 'storage'; readonly action: StorageAction }
+  /** Reads the last values of the key as they are stored, without decrypting them. */
+  | { readonly type: 'bytes'; readonly key: string }
   /** Waits until each running member has all committed entries. */
   | { readonly type: 'await-recovery' }
   /** `member` is a member name or `all`. */
@@ -345,7 +385,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
   const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
   // `gate` and `mend` are aliases of `breakpoint` and `heal`.
   const { gate, breakpoint = gate, client, id, member, fault, revision, file, isRunning } = fields;
-  const { key, number, members } = fields;
+  const { key, number, members, action } = fields;
   const type = fields['type'] === 'mend' ? 'heal' : fields['type'];
   const isShortString = (text: unknown): text is string =>
     typeof text === 'string' && text.length <= 1024;
@@ -367,6 +407,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
     case 'cut-link':
     case 'heal-link':
     case 'partition':
+    case 'partition-at-write':
       return Array.isArray(members) && members.every(isShortString) ? { type, members } : undefined;
     case 'compact':
       return Number.isSafeInteger(revision) ? { type, revision: Number(revision) } : undefined;
@@ -374,7 +415,10 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
       return typeof isRunning === 'boolean' ? { type, isRunning } : undefined;
     case 'restore':
       return isShortString(file) ? { type, file } : undefined;
+    case 'storage':
+      return isOneOf(storageActions, action) ? { type, action } : undefined;
     case 'read':
+    case 'bytes':
       return isShortString(key) && key !== '' ? { type, key } : undefined;
     case 'challenge':
       return typeof number === 'number' && Number.isSafeInteger(revision)

@@ -16,7 +16,7 @@ import {
   type ConsoleStore,
 } from './stored-value.js';
 import type { EventOfType, KeyChange } from './events.js';
-import { summarizeObject } from './value-summary.js';
+import { summarizeValue } from './value-summary.js';
 import { loadOnDemand } from '../runtime/file-descriptors.js';
 import type { ListedKey, TableResponse } from './api-types.js';
 
@@ -179,7 +179,7 @@ const toKeyChange = ({ type, kv }: WatchEvent): KeyChange => ({
   type,
   bytes: kv.value.length,
   version: kv.version,
-  summary: type === 'put' ? summarizeObject(parseStoredObject(kv.value)) : '',
+  summary: type === 'put' ? summarizeValue(kv.value) : '',
 });
 
 function toListedKey(kv: KeyValue): ListedKey {
@@ -190,7 +190,7 @@ function toListedKey(kv: KeyValue): ListedKey {
     mod: kv.modRevision,
     version: kv.version,
     ...(kv.lease !== 0n && { lease: kv.lease.toString(16) }),
-    summary: summarizeObject(parseStoredObject(kv.value)),
+    summary: summarizeValue(kv.value),
   };
 }
 

@@ -1,8 +1,14 @@
 // The console server's connection to one member. This file implements it for a member in the same
 // process, and cli/learn for other processes.
+import { errorMessage } from '../runtime/error-message.js';
 import type { FaultInjector, RangeQuery, RangeResult } from '../store/index.js';
 import { Recorder, type RecorderSource } from './recorder.js';
-import type { Breakpoint, ConsoleEvent, Time } from './events.js';
+import type { Breakpoint, ConsoleEvent, MemberSpace, Time } from './events.js';
+
+/** A command that the member confirms with a `task-done` event. */
+export type StorageTask =
+  | { readonly type: 'measure' | 'defragment' | 'disarm-alarm' }
+  | { readonly type: 'encryption'; readonly config: string };
 
 /** A fault injection command for one member. It may be sent to another process. */
 export type MemberControlCommand =
@@ -20,6 +26,9 @@ export type MemberControlCommand =
   | { readonly type: 'slow'; readonly syncDelayMs: number }
   | { readonly type: 'controllers'; readonly isRunning: boolean }
   | { readonly type: 'lag'; readonly ms: number }
+  /** Sets a quota that works as in etcd. 0 restores the member's own. */
+  | { readonly type: 'quota'; readonly quotaBytes: number }
+  | (StorageTask & { readonly taskId: number })
   | { readonly type: 'compacted'; readonly revision: number };
 
 /** The supervisor sends the last command of each of these types again to a restarted member. */
@@ -29,12 +38,16 @@ export const lastingCommands: readonly MemberControlCommand['type'][] = [
   'slow',
   'controllers',
   'lag',
+  'quota',
+  'encryption',
 ];
 
 /** The operations of a member's API server that the console can use. */
 export interface MemberControls {
   /** Starts or stops the simulated controllers, if there are any. */
   readonly setControllersEnabled: (isEnabled: boolean) => void;
+  /** Replaces the EncryptionConfiguration. It is undefined if the server has none. */
+  readonly reconfigureEncryption: ((config: string) => Promise<void>) | undefined;
   /** Evicts the events up to this revision from the watch cache. */
   readonly dropWatchHistory: (revision: number) => void;
   /** Delays the events of all watches, if the server has test controls. 0 ends the delay. */
@@ -56,6 +69,7 @@ export class LocalMemberLink implements MemberLink {
   readonly name: string;
   readonly #source: RecorderSource;
   readonly #controls: MemberControls | undefined;
+  #recorder: Recorder | undefined;
 
   constructor(source: RecorderSource, controls?: MemberControls) {
     this.#controls = controls;
@@ -65,7 +79,9 @@ export class LocalMemberLink implements MemberLink {
 
   subscribe(onEvents: (events: readonly ConsoleEvent[]) => void): () => void {
     const recorder = new Recorder(this.#source, onEvents);
+    this.#recorder = recorder;
     return () => {
+      this.#recorder = undefined;
       recorder.stop();
     };
   }
@@ -75,7 +91,35 @@ export class LocalMemberLink implements MemberLink {
     if (command.type === 'controllers') this.#controls?.setControllersEnabled(command.isRunning);
     else if (command.type === 'compacted') this.#controls?.dropWatchHistory(command.revision);
     else if (command.type === 'lag') this.#controls?.setWatchLag(command.ms);
+    else if ('taskId' in command)
+      void this.#runTask(command)
+        .catch((error: unknown) => ({ error: errorMessage(error) }))
+        .then((result) => this.#recorder?.recordTask(command.taskId, result));
     else if (faultInjector) applyFaultCommand(faultInjector, command, nameOf);
+  }
+
+  async #runTask(task: StorageTask): Promise<MemberSpace> {
+    if (task.type === 'encryption') {
+      const reconfigure = this.#controls?.reconfigureEncryption;
+      if (reconfigure === undefined) throw new Error('--encryption-provider-config is not set');
+      await reconfigure(task.config);
+    }
+    const maintenance = this.#source.node?.maintenance;
+    if (maintenance === undefined) throw new Error('the store is not embedded');
+    // This read is linearizable, so a follower has then applied the latest compaction too.
+    const alarms = (await maintenance.alarms()).filter(({ alarm }) => alarm === 'nospace');
+    await maintenance.flush();
+    if (task.type === 'defragment') await maintenance.defragment();
+    if (task.type === 'disarm-alarm')
+      for (const alarm of alarms.splice(0)) await maintenance.deactivateAlarm(alarm);
+    const { dbSizeBytes, dbSizeInUseBytes, quotaBytes } = await maintenance.status();
+    return {
+      member: this.name,
+      fileBytes: dbSizeBytes,
+      inUseBytes: dbSizeInUseBytes,
+      quotaBytes,
+      hasAlarm: alarms.length > 0,
+    };
   }
 }
 
@@ -85,7 +129,10 @@ const isClient = (agent: string, client: string): boolean =>
 
 function applyFaultCommand(
   faultInjector: FaultInjector,
-  command: Exclude<MemberControlCommand, { type: 'controllers' | 'compacted' | 'lag' }>,
+  command: Exclude<
+    MemberControlCommand,
+    { type: 'controllers' | 'compacted' | 'lag' } | StorageTask
+  >,
   nameOf: RecorderSource['nameOf'],
 ): void {
   switch (command.type) {
@@ -113,6 +160,11 @@ function applyFaultCommand(
     case 'time-out':
       faultInjector.timeOut(command.voteDelayMs);
       return;
+    case 'quota': {
+      const { quotaBytes } = command;
+      faultInjector.quota = quotaBytes === 0 ? undefined : { quotaBytes, autoDisarmNoSpace: false };
+      return;
+    }
     case 'slow':
       faultInjector.syncDelayMs = command.syncDelayMs;
   }

@@ -16,7 +16,7 @@ import {
   sentResourceVersion,
   sourcesOfFields,
 } from './request-details.js';
-import type { ConsoleEvent, FieldSource } from './events.js';
+import type { ConsoleEvent, EventOfType, FieldSource } from './events.js';
 
 /** The components of a running server that the recorder observes. */
 export interface RecorderSource {
@@ -129,6 +129,10 @@ export class Recorder {
     if (faultInjector)
       this.#stops.push(faultInjector.observer.listen(raft.onReport, startWindowMs));
     isLive = true;
+  }
+
+  recordTask(taskId: number, result: EventOfType<'task-done'>['result']): void {
+    this.#emit({ type: 'task-done', taskId, result });
   }
 
   /** Stops recording and flushes the pending events. */

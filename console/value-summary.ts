@@ -8,6 +8,8 @@ import {
   getString,
   getStringMap,
 } from '../apiserver/apimachinery/field-accessors.js';
+import { isEncrypted } from '../apiserver/storage/decryption-state.js';
+import { parseStoredObject } from './stored-value.js';
 
 const phaseOf = (object: JsonObject): string => getString(object, 'status', 'phase');
 
@@ -50,10 +52,17 @@ const summarizerByKind: Readonly<Record<string, (object: JsonObject) => string>>
 
 const maxLength = 60;
 
-export function summarizeObject(object: JsonObject | undefined): string {
+function summarizeObject(object: JsonObject | undefined): string {
   if (object === undefined) return '';
   const kind = getString(object, 'kind');
   const summarize = Object.hasOwn(summarizerByKind, kind) ? summarizerByKind[kind] : undefined;
-  const summary = (summarize ?? phaseOf)(object);
+  const content = (summarize ?? phaseOf)(object);
+  // A Namespace has a phase that says so.
+  const isTerminating =
+    kind !== 'Namespace' && getString(object, 'metadata', 'deletionTimestamp') !== '';
+  const summary = [isTerminating && 'Terminating', content].filter(Boolean).join(', ');
   return summary.length <= maxLength ? summary : `${summary.slice(0, maxLength - 1)}…`;
 }
+
+export const summarizeValue = (value: Uint8Array): string =>
+  isEncrypted(value) ? 'encrypted' : summarizeObject(parseStoredObject(value));

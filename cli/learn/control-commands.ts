@@ -1,6 +1,12 @@
 // Subcommands such as `frontdesk learn kill leader`, which send a control command to the console.
 import { UsageError } from '../../runtime/flag-parser.js';
-import { breakpoints, type Fault, type ControlCommand } from '../../console/events.js';
+import {
+  breakpoints,
+  storageActions,
+  type Fault,
+  type ControlCommand,
+  type StorageAction,
+} from '../../console/events.js';
 import { connect, createClient, type ClientHost } from '../client/host.js';
 import { challenges } from '../../console/lessons/challenges/challenges.js';
 import { ChallengeSetup, type LearnDeps } from './challenge-setup.js';
@@ -20,6 +26,11 @@ interface Subcommand {
   readonly argumentType: 'members' | 'member' | 'file' | 'key' | 'breakpoint' | 'nothing';
   readonly command: (word: string) => ControlCommand;
 }
+
+const storageCommand = (action: StorageAction): Subcommand => ({
+  argumentType: 'nothing',
+  command: () => ({ type: 'storage', action }),
+});
 
 const subcommands: Readonly<Record<string, Subcommand>> = {
   kill: { argumentType: 'members', command: faultCommand('kill') },
@@ -47,11 +58,19 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
   'stall-watches': { argumentType: 'nothing', command: () => ({ type: 'stall' }) },
   restore: { argumentType: 'file', command: (file) => ({ type: 'restore', file }) },
   read: { argumentType: 'key', command: (key) => ({ type: 'read', key }) },
+  bytes: { argumentType: 'key', command: (key) => ({ type: 'bytes', key }) },
+  ...Object.fromEntries(storageActions.map((action) => [action, storageCommand(action)])),
   check: { argumentType: 'nothing', command: () => ({ type: 'check' }) },
 };
 
 /** These subcommands send one command for all their members. */
-const groupCommands = ['time-out', 'cut-link', 'heal-link', 'partition'] as const;
+const groupCommands = [
+  'time-out',
+  'cut-link',
+  'heal-link',
+  'partition',
+  'partition-at-write',
+] as const;
 
 const usage = `expected one of ${[...Object.keys(subcommands), ...groupCommands].join(', ')}, challenge`;
 const argumentErrors = {

@@ -26,6 +26,7 @@ import {
 } from './console-address.js';
 import { runControlCommand } from './control-commands.js';
 import type { MemberState } from '../../console/events.js';
+import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
@@ -205,6 +206,8 @@ async function createMembers(
   onStateChange: (name: string, state: MemberState) => void,
 ): Promise<readonly MemberProcess[]> {
   const addresses = await loadMemberAddresses(dir, count);
+  const encryptionFile = join(dir, 'encryption.json');
+  await writeFile(encryptionFile, formatEncryptionConfig({ encrypts: false }));
   const initialCluster = addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   return addresses.map(
     (address) =>
@@ -222,6 +225,7 @@ async function createMembers(
             : [`--listen-peer-urls=${address.peerUrl}`, `--initial-cluster=${initialCluster}`]),
           // The console browses the history, so `learn` compacts by size instead of by time.
           '--etcd-compaction-interval=0',
+          `--encryption-provider-config=${encryptionFile}`,
           '--enable-test-controls',
           '--ready-format=json',
           '--exit-with-parent',

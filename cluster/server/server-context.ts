@@ -11,7 +11,7 @@ import type { AdmissionSetup } from './admission/enabled-plugins.js';
 import type { ServerHost } from './server-host.js';
 import type { ShutdownStack } from './shutdown-stack.js';
 import type { Log } from './logger.js';
-import type { EncryptionWrapper } from './storage-backend/encryption.js';
+import type { Encryption } from './storage-backend/encryption.js';
 import type { OpenStore } from './storage-backend/types.js';
 import type { MutableCredentials } from './certs/credential-files.js';
 import type { HeapState } from '../../runtime/heap.js';
@@ -31,6 +31,8 @@ export interface ServerDeps {
   readonly onWarning: (text: string) => void;
   /** The console's fault injector, if fault injection is enabled. */
   readonly faultInjector?: FaultInjector | undefined;
+  /** The content of --encryption-provider-config, for a host that has no files. */
+  readonly encryptionConfig?: string | undefined;
   readonly podBehavior?: PodBehaviorFunction | undefined;
   /** Rules that take precedence over those of --pod-behavior-file. */
   readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
@@ -53,7 +55,7 @@ export interface ServerContext extends OpenStore, ServerDeps {
   readonly isBackup?: true;
   readonly trace: Trace;
   /** Undefined if encryption at rest is not configured. */
-  readonly encrypted: EncryptionWrapper | undefined;
+  readonly encryption: Encryption | undefined;
   readonly lifetime: ShutdownStack;
   /** Aborts when startup is canceled. */
   readonly starting: AbortSignal;

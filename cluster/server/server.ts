@@ -83,7 +83,7 @@ export async function startServer(
   const testRules = await readTestRules(config);
   const lifetime = new ShutdownStack();
   try {
-    const encrypted = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
+    const encryption = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
     const openedStore = await openStore(config, { ...serverDeps, trace, signal, lifetime });
     lifetime.defer(() => openedStore.store.close());
     const context: ServerContext = {
@@ -91,7 +91,7 @@ export async function startServer(
       ...openedStore,
       credentials,
       admissionSetup,
-      encrypted,
+      encryption,
       simulation,
       testRules,
       trace,

@@ -1,6 +1,6 @@
 // Derives the actions that lesson steps wait for from console events. For example, a request and
 // its response become one action, and a member's failure is combined with its Raft role.
-import type { ConsoleEvent, EventOfType, MemberState, Time } from '../events.js';
+import type { ConsoleEvent, EventOfType, MemberState, StorageAction, Time } from '../events.js';
 
 export type LessonAction = { readonly at: Time } & (
   | {
@@ -35,6 +35,8 @@ export type LessonAction = { readonly at: Time } & (
   | { readonly type: 'held' }
   | { readonly type: 'compacted' }
   | { readonly type: 'copies-read' }
+  | { readonly type: 'bytes-read' }
+  | { readonly type: 'storage'; readonly action: StorageAction }
   | { readonly type: 'snapshot' }
   | { readonly type: 'restored' }
 );
@@ -77,6 +79,9 @@ export class ActionDetector {
         return this.#onMemberStatus(event);
       case 'armed':
         return event.breakpoints.length > 0 ? [{ type: 'armed', at }] : [];
+      case 'storage':
+        return [{ type: 'storage', at, action: event.action }];
+      case 'bytes-read':
       case 'late':
       case 'held':
       case 'copies-read':

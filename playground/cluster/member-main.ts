@@ -17,6 +17,7 @@ import { serveEtcdCall } from './etcd-service.js';
 import { PauseGate } from './pause-gate.js';
 import { PeerTransport } from './peer-transport.js';
 import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.js';
+import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
 
 /** Holds back every message and timer while the member is paused. */
 const gate = new PauseGate();
@@ -87,6 +88,7 @@ async function start({ flags, disk, packageFiles }: MemberStart): Promise<void> 
   server = await startServer(parseFlags(flags), undefined, {
     host: browserHost({ transport, storage, onListening: (serve) => (serveRequest = serve) }),
     clock,
+    encryptionConfig: formatEncryptionConfig({ encrypts: false }),
     faultInjector: new FaultInjector(clock),
     log: (...entry) => {
       console.info(self.name, ...entry);

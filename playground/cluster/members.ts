@@ -15,6 +15,8 @@ const sharedFlags = [
   `--quota-backend-bytes=${quotaBytes}`,
   // The console browses the history, so only the user compacts it.
   '--etcd-compaction-interval=0',
+  // member-main.ts supplies the content of this file.
+  '--encryption-provider-config=encryption.json',
   '--enable-test-controls',
   '--simulated-nodes=1',
   // Without heartbeats, the store changes only when the user causes it.

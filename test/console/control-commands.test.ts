@@ -184,3 +184,14 @@ it('cuts a member off when the next write reaches its log, and lets that write c
     false,
   ]);
 });
+
+it('partition-at-write cuts the links only when the next write reaches the log', () => {
+  const { commands, faultInjectors } = cluster();
+  const [first] = faultInjectors;
+  const blocked = () => [2n, 3n].filter((peer) => first.blocks(peer));
+  commands.execute({ type: 'partition-at-write', members: ['member-1', 'member-2'] });
+  first.track('write', 'kubectl/v1');
+  expect(blocked()).toEqual([]);
+  first.holdIfQueued('write');
+  expect([blocked(), commands.hasPausedWrite]).toEqual([[3n], false]);
+});

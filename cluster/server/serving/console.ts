@@ -47,13 +47,14 @@ export const createRecorderSource = (
 /** Returns the console's connection to this server. */
 export function createMemberLink(
   recorderSource: RecorderSource,
-  { simulation }: ServerContext,
+  { simulation, encryption }: ServerContext,
   { caches }: Pick<ApiDeps, 'caches'>,
   { testControls }: TestSupport,
 ): MemberLink {
   let lag: FaultHandle | undefined;
   return new LocalMemberLink(recorderSource, {
     setControllersEnabled: (isEnabled) => simulation?.setEnabled(isEnabled),
+    reconfigureEncryption: encryption?.reconfigure,
     dropWatchHistory: (revision) => {
       caches.dropHistory(revision);
     },

@@ -24,7 +24,9 @@ import { createKeyToResource } from '../serving/key-to-resource.js';
 import { HeapGuardStore } from './heap-guard-store.js';
 
 type StorageContext = Pick<ServerContext, 'store' | 'clock'> &
-  Partial<Pick<ServerContext, 'encrypted' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'>>;
+  Partial<
+    Pick<ServerContext, 'encryption' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'>
+  >;
 
 export interface StorageLayers {
   readonly storage: StorageProvider<Resource>;
@@ -34,7 +36,7 @@ export interface StorageLayers {
 }
 
 export function createStorage(
-  { store: backend, encrypted, clock, trace, timeline, faultInjector, isExternal }: StorageContext,
+  { store: backend, encryption, clock, trace, timeline, faultInjector, isExternal }: StorageContext,
   resources: ResourceRegistry,
   layout: KeyLayout,
 ): StorageLayers {
@@ -45,7 +47,7 @@ export function createStorage(
   // The caches of an earlier revision are temporary, and a listener would keep them in memory.
   const onKeysReloaded = backend.isHistorical ? undefined : reloadUnreadable;
   const store =
-    encrypted?.(guarded, createKeyToResource(resources, layout), onKeysReloaded) ?? guarded;
+    encryption?.wrap(guarded, createKeyToResource(resources, layout), onKeysReloaded) ?? guarded;
   const caches = new WatchCacheManager(store, layout, clock, trace);
 
   const writeRulesOf = (resource: Resource): WriteRules => ({

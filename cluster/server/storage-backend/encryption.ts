@@ -8,13 +8,20 @@ import type { Log } from '../logger.js';
 import { readFlagFileText, flagFileError } from '../flag-files.js';
 
 /** Wraps a store so that values are encrypted on write and decrypted on read. */
-export type EncryptionWrapper = (
+type EncryptionWrapper = (
   store: KeyValueStore,
   resourceOf: (storeKey: string) => EncryptedResource | undefined,
   onKeysReloaded?: () => void,
 ) => KeyValueStore;
 
+export interface Encryption {
+  readonly wrap: EncryptionWrapper;
+  /** Switches to another EncryptionConfiguration, as a reload of the file does. */
+  readonly reconfigure: (text: string) => Promise<void>;
+}
+
 interface EncryptionDeps {
+  readonly encryptionConfig?: string | undefined;
   readonly clock: Clock;
   readonly log: Log;
   readonly signal: AbortSignal;
@@ -26,13 +33,13 @@ interface EncryptionDeps {
  */
 export async function openEncryption(
   { encryption: { path, automaticReload } }: Pick<Config, 'encryption'>,
-  { clock, log, signal }: EncryptionDeps,
-): Promise<EncryptionWrapper | undefined> {
+  { clock, log, signal, encryptionConfig }: EncryptionDeps,
+): Promise<Encryption | undefined> {
   if (path === undefined) return undefined;
   const { readEncryptionConfig, EncryptingStore } =
     await import('../../../apiserver/encryption/index.js');
   const flag = 'encryption-provider-config';
-  const text = await readFlagFileText(flag, path);
+  const text = encryptionConfig ?? (await readFlagFileText(flag, path));
   const read = ([contents = '']: readonly string[]) => readEncryptionConfig(contents);
   let keys = await read([text]).catch((error: unknown) => {
     throw flagFileError(flag, path, error);
@@ -44,8 +51,9 @@ export async function openEncryption(
   };
   if (automaticReload)
     void watchFiles({ paths: [path], flag, clock, signal, log, read, onChange }, [text]);
-  return (store, resourceOf, onKeysReloaded) => {
+  const wrap: EncryptionWrapper = (store, resourceOf, onKeysReloaded) => {
     if (onKeysReloaded) listeners.push(onKeysReloaded);
     return new EncryptingStore(store, { keys: () => keys, resourceOf });
   };
+  return { wrap, reconfigure: (contents) => readEncryptionConfig(contents).then(onChange) };
 }

@@ -145,7 +145,7 @@ async function createContext(
     lifetime,
     starting: signal,
     host: nodeHost,
-    encrypted: await openEncryption(config, { clock, log, signal }),
+    encryption: await openEncryption(config, { clock, log, signal }),
     credentials: await readCredentials(config),
     admissionSetup: await loadAdmissionSetup(config),
   };

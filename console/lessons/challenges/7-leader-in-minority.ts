@@ -8,7 +8,7 @@ export const leaderInMinority: Challenge = {
   lessons: [6, 11],
   members: 5,
   introduction:
-    'This cluster has five members, as with `frontdesk learn --members 5`. `frontdesk learn partition MEMBER...` separates some members from the others, and `frontdesk learn heal` joins them again.',
+    'This cluster has five members, as with `frontdesk learn --members 5`. `frontdesk learn partition-at-write MEMBER...` separates some members from the others just as your next write reaches the leader, and `frontdesk learn heal` joins them again.',
   goal: 'Leave the leader with exactly one follower, and find out which side accepts a write. During the partition, create the ConfigMap `which-side`, with the number of members on that side as `members`.',
   setup: [{ type: 'delete', object }],
   requirements: [
@@ -27,11 +27,12 @@ export const leaderInMinority: Challenge = {
     },
   ],
   hints: [
-    '`frontdesk learn partition leader follower` makes the two sides. Write at once, and again a few seconds later.',
+    '`frontdesk learn partition-at-write leader follower` makes the two sides. Your first write goes to the old leader, and later ones go to the newest leader.',
     'In the Raft view, count the acknowledgments of each leader’s entry. Which logs does your write reach?',
   ],
   solution: [
-    'frontdesk learn partition leader follower && sleep 6',
+    'frontdesk learn partition-at-write leader follower',
+    'kubectl create configmap which-side --from-literal=members=2 || sleep 3',
     'kubectl create configmap which-side --from-literal=members=3',
   ],
   recap:

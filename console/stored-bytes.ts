@@ -1,0 +1,39 @@
+// Shows a key's values as the store holds them, for `frontdesk learn bytes`.
+import { printable } from '../runtime/sanitize.js';
+import { encodeUtf8 } from '../runtime/utf8.js';
+import { StoreError } from '../store/index.js';
+import { ConsoleRequestError } from './control-commands.js';
+import type { ConsoleStore } from './stored-value.js';
+
+const maxRevisions = 5;
+/** The start of a value has its format or its encryption prefix, and the end has its data. */
+const headBytes = 26;
+const tailBytes = 51;
+
+/** As in hexdump, a dot stands for a byte that is not printable ASCII. */
+function formatValue(value: Uint8Array): string {
+  const text = Buffer.from(value)
+    .toString('latin1')
+    .replace(/[^ -~]/g, '.');
+  if (text.length <= headBytes + tailBytes) return text;
+  return `${text.slice(0, headBytes)}…${text.slice(-tailBytes)}`;
+}
+
+/** Lists the last values since the key's creation or the last compaction, oldest first. */
+export async function describeStoredBytes(store: ConsoleStore, name: string): Promise<string> {
+  const key = encodeUtf8(name);
+  const descriptions: string[] = [];
+  let [kv] = (await store.range({ key })).kvs;
+  if (kv === undefined) throw new ConsoleRequestError(`key ${printable(name)} not found`);
+  while (kv !== undefined && descriptions.length < maxRevisions) {
+    const { modRevision, value } = kv;
+    descriptions.unshift(`revision ${modRevision}, ${value.length} bytes:\n${formatValue(value)}`);
+    try {
+      [kv] = (await store.range({ key, revision: kv.modRevision - 1 })).kvs;
+    } catch (error) {
+      if (error instanceof StoreError && error.code === 'compacted') break;
+      throw error;
+    }
+  }
+  return descriptions.join('\n');
+}
