@@ -11,7 +11,7 @@ import { fromRoot } from './project.mjs';
 /** @typedef {LessonsModule['lessons'][number]} Lesson */
 
 const directory = fromRoot('docs/lessons');
-const { lessons } = /** @type {LessonsModule} */ (
+const { lessons, lessonsBySubject, numberOf } = /** @type {LessonsModule} */ (
   await importString(bundleToString('console/lessons/lessons.ts'))
 );
 
@@ -25,7 +25,7 @@ function fileNameOf(lesson) {
     .toLowerCase()
     .replace(/[^a-z]+/g, '-')
     .replace(/^-|-$/g, '');
-  return `${lessons.indexOf(lesson) + 1}-${slug}.md`;
+  return `${numberOf(lesson)}-${slug}.md`;
 }
 
 const { secondTerminalHint } = /** @type {typeof import('../console/lessons/lesson.js')} */ (
@@ -84,7 +84,10 @@ const overview = [
   'Start a local cluster and open the URL that it prints:',
   codeBlock('frontdesk learn'),
   'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there. In any other terminal, kubectl acts on your own cluster. If you have no kubectl, type `frontdesk` in its place.',
-  lessons.map((lesson, i) => `${i + 1}. ${linkTo(lesson)}, ${lesson.minutes} minutes`).join('\n'),
+  ...Object.entries(lessonsBySubject).flatMap(([subject, group]) => [
+    `${subject}:`,
+    group.map((lesson) => `- ${numberOf(lesson)}: ${linkTo(lesson)}`).join('\n'),
+  ]),
   'The console has the same lessons under *Lessons*, where it detects each step that you complete. The [glossary](glossary.md) defines the terms that the lessons introduce.',
   '## Challenges',
   'A challenge sets up a situation and states a goal, and you choose the commands. Open one under *Lessons*, or append `#challenge=NUMBER` to the address of the console or the playground. The page has hints and a solution.',

@@ -60,9 +60,12 @@ export const glossary = {
     'Log index':
       'The position of an entry in the Raft log. It is a different counter from the revision.',
     Partition: 'A network failure that separates some members from the others.',
+    'Pre-candidate':
+      'A member that asks whether it could win (a pre-vote) before it raises its term.',
     Quorum: 'A majority of the members: two of three, or three of five.',
     Raft: 'The consensus algorithm that etcd and frontdesk use.',
     Replication: 'Copying log entries from the leader to the followers.',
+    'Split vote': 'An election in which no candidate gets a quorum. Another follows.',
     Term: 'A numbered period that begins with an election and has at most one leader.',
   },
 };

@@ -13,7 +13,7 @@ export const whatIsStored: Lesson = {
       command: 'kubectl get namespaces',
       completesOn: { type: 'response', verb: 'list', plural: 'namespaces', code: 200 },
       explanation:
-        'Each namespace is one key in the store. The console shows them as rows, as far as they fit. A read changes nothing. Commands use the namespace `default`, unless you add `-n NAME`.',
+        'Each namespace is one key in the store. Their dots share a column, because frontdesk creates them in one transaction. kube-apiserver writes each separately. A read changes nothing. Commands use the namespace `default`, unless you add `-n NAME`.',
     },
     {
       instruction: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the key-value store, which has one row per key.`,
@@ -26,7 +26,7 @@ export const whatIsStored: Lesson = {
       instruction: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes -o pretty',
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
-      explanation: `The value is the whole object, with your \`day: monday\`. It is stored as JSON, and shown here as YAML. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
+      explanation: `The value is the object as JSON, shown here as YAML and without its \`managedFields\` (lesson 13). The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
       etcdctl: {
         purpose: 'The client of etcd, etcdctl, reads the same key:',
         command: 'etcdctl get /registry/configmaps/default/notes',

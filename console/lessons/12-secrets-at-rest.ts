@@ -52,7 +52,8 @@ export const secretsAtRest: Lesson = {
   ],
   recap:
     'By default, access to the store, its disks or a backup is access to every Secret. Protect backups as you protect passwords.',
-  realCluster: `By default, etcd holds the plain bytes \`swordfish\`, without even base64. With [encryption at rest](${links.encryption}), the API server encrypts each Secret before it reaches the store. Both kube-apiserver and \`frontdesk serve\` enable it with \`--encryption-provider-config\`. Earlier backups stay readable.`,
+  realCluster:
+    'By default, etcd holds the plain bytes `swordfish`, without even base64. Lesson 16 encrypts them.',
   cleanup: 'rm -f backup.db',
   abort: 'kubectl delete secret login --ignore-not-found',
 };

@@ -11,6 +11,10 @@ import { deploymentToPods } from './9-deployment-to-pods.js';
 import { staleCaches } from './10-stale-caches.js';
 import { partitionedLeader } from './11-partitioned-leader.js';
 import { secretsAtRest } from './12-secrets-at-rest.js';
+import { whatApplyStores } from './13-what-apply-stores.js';
+import { whatADeletionWrites } from './14-what-a-deletion-writes.js';
+import { aFullStore } from './15-a-full-store.js';
+import { encryptionAtRest } from './16-encryption-at-rest.js';
 import type { Lesson } from './lesson.js';
 
 export const lessons: readonly Lesson[] = [
@@ -26,4 +30,23 @@ export const lessons: readonly Lesson[] = [
   staleCaches,
   partitionedLeader,
   secretsAtRest,
+  whatApplyStores,
+  whatADeletionWrites,
+  aFullStore,
+  encryptionAtRest,
 ];
+
+export const numberOf = (lesson: Lesson): number => lessons.indexOf(lesson) + 1;
+
+export const lessonsBySubject: Readonly<Record<string, readonly Lesson[]>> = {
+  'Objects and revisions': [
+    whatIsStored,
+    onePodOneKey,
+    revisionsAndConflicts,
+    whatApplyStores,
+    whatADeletionWrites,
+  ],
+  'Watches and controllers': [watchAndCompaction, deploymentToPods, staleCaches],
+  Raft: [replicationAndQuorum, leaderElection, writeLatency, partitionedLeader],
+  'Operating the store': [backupAndRestore, secretsAtRest, aFullStore, encryptionAtRest],
+};

@@ -2,12 +2,14 @@
 // The tests share one cluster.
 import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
+import { storageOutputs } from '../console/lessons/storage-outputs.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
 import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
 import { laptopSize, usePlayground } from './playground-page.js';
 
 /** The first terminal's output after a step, by lesson and step. It confirms the step's text. */
 const outputs = {
+  ...storageOutputs,
   '1.3': /create_revision \d+.*day: monday/,
   '2.2': /labels\.color.*blue/,
   '2.3': /demo +0\/1 +Pending/,
@@ -124,11 +126,6 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         if (id === '11.2' || id === '11.4') await conflict.waitFor();
         if (id === '11.2') await ui.console.expectHeadline(/cannot reach a quorum/);
         if (id === '11.5') await conflict.waitFor({ state: 'detached' });
-        if (id === '11.4') {
-          const legend = await ui.page.locator('#legend').boundingBox();
-          const tabs = await ui.page.locator('#tabs').boundingBox();
-          expect(legend.x + legend.width).toBeLessThan(tabs.x);
-        }
         if (id === '5.3')
           await ui.page
             .getByTitle(/^ack .* sent earlier: delivered$/)

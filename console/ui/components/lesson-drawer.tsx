@@ -2,7 +2,7 @@
 // step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
-import { lessons as allLessons } from '../../lessons/lessons.js';
+import { lessons as allLessons, lessonsBySubject, numberOf } from '../../lessons/lessons.js';
 import { describeLessons } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import { ChallengeView } from './challenge-view.js';
@@ -124,7 +124,7 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
 const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
   <>
     <p>
-      Run commands and see what the API server and its etcd-compatible store do.
+      Take the lessons by number or by subject. Challenges follow below.
       {embedder.value === undefined &&
         ' First, open a second terminal and paste the lines that were printed with the address of this page.'}
     </p>
@@ -142,18 +142,27 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
         </label>
       </p>
     )}
-    <ol>
-      {allLessons.map(({ title, minutes }, n) => (
-        <li key={title}>
-          <LessonButton lessons={lessons} title={title}>
-            <b>
-              {n + 1}. {title}
-            </b>
-            <span>{lessons.done.value.has(title) ? '✓ done' : `${minutes} min`}</span>
-          </LessonButton>
-        </li>
+    <div class="subjects">
+      {Object.entries(lessonsBySubject).map(([subject, group]) => (
+        <div key={subject}>
+          <h3>{subject}</h3>
+          <ol>
+            {group.map((lesson) => (
+              <li key={lesson.title}>
+                <LessonButton lessons={lessons} title={lesson.title}>
+                  <b>
+                    {numberOf(lesson)}. {lesson.title}
+                  </b>
+                  <span>
+                    {lessons.done.value.has(lesson.title) ? '✓ done' : `${lesson.minutes} min`}
+                  </span>
+                </LessonButton>
+              </li>
+            ))}
+          </ol>
+        </div>
       ))}
-    </ol>
+    </div>
     <h3>Challenges: choose the commands yourself</h3>
     <ol>
       {challenges.map(({ title }, n) => (

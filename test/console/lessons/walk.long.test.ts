@@ -4,12 +4,13 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { resetCommandOf } from '../../../console/lessons/lesson.js';
-import { lessons } from '../../../console/lessons/lessons.js';
+import { lessons, numberOf } from '../../../console/lessons/lessons.js';
 import { LessonProgress } from '../../../console/lessons/progress.js';
 import { ActionDetector } from '../../../console/lessons/action-detector.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { LearnProcess } from '../../support/learn-process.js';
 import { Viewer, type ViewerStream } from '../viewer.js';
+import { storageOutputs } from './storage-outputs.js';
 
 const timeoutMs = 120_000;
 const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;
@@ -45,7 +46,8 @@ it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
     for (const [n, { command, keepsRunning, etcdctl }] of lesson.steps.entries()) {
       expect({ command, step: completedSteps() }).toEqual({ command, step: n });
       const output = learn.run(command);
-      if (!keepsRunning) await output;
+      if (!keepsRunning)
+        expect(await output).toMatch(storageOutputs[`${numberOf(lesson)}.${n + 1}`] ?? '');
       await stream.until(() => completedSteps() > n);
       if (etcdctl && hasEtcdctl)
         expect(await learn.run(`${etcdctl.command} && echo OK`)).toMatch(/\S\s+OK\n$/);

@@ -1,0 +1,59 @@
+import type { Lesson } from './lesson.js';
+import { links } from './links.js';
+
+const removeFinalizer = `kubectl patch configmap parent -p '{"metadata":{"finalizers":null}}'`;
+
+export const whatADeletionWrites: Lesson = {
+  title: 'What a deletion writes',
+  minutes: 3,
+  focus: 'store',
+  goal: 'Find out why a deleted object can stay, and what it leaves behind.',
+  introduction: `A [finalizer](${links.finalizer}) names cleanup work that a controller must finish before an object is removed.`,
+  steps: [
+    {
+      instruction: 'Create a ConfigMap with a finalizer.',
+      command: `kubectl create configmap parent && kubectl patch configmap parent -p '{"metadata":{"finalizers":["example.com/cleanup"]}}'`,
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
+      explanation: 'No controller handles this finalizer, so you will.',
+    },
+    {
+      instruction: 'Create another, with `parent` as its owner.',
+      command: `kubectl create configmap child && kubectl patch configmap child -p '{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"parent","uid":"'$(kubectl get configmap parent -o jsonpath='{.metadata.uid}')'"}]}}'`,
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
+      explanation: 'Only `child` stores this reference.',
+    },
+    {
+      instruction: 'Delete `parent`.',
+      prediction: {
+        question: 'What happens to its key?',
+        choices: ['It is deleted.', 'It is updated.'],
+        answer: 1,
+      },
+      command:
+        'kubectl delete configmap parent --wait=false && kubectl get configmap parent -o yaml | grep deletionTimestamp',
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 3 } },
+      explanation:
+        'The request succeeded, but the API server only set `deletionTimestamp`. The object stays while it has a finalizer.',
+    },
+    {
+      instruction: 'Remove the finalizer.',
+      command: removeFinalizer,
+      completesOn: { type: 'delete', plural: 'configmaps', times: 2 },
+      explanation:
+        'This update deleted the key. The garbage collector, a controller, then deleted `child` in a later revision, because its owner was gone.',
+    },
+    {
+      instruction: 'List the key’s history.',
+      command:
+        'frontdesk inspect --history /registry/configmaps/default/parent --keys-only --limit 4 | grep -v registry',
+      completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
+      explanation:
+        'The `delete` is a tombstone: a revision without a value, drawn as a red ring. The earlier values stay until compaction.',
+    },
+  ],
+  recap:
+    'Finalizers delay a deletion, and dependents follow their owner. Deleting a key adds a tombstone, and frees no space.',
+  realCluster:
+    'The garbage collector runs in kube-controller-manager. `etcdctl watch --rev` shows a key’s history.',
+  abort: `${removeFinalizer}; kubectl delete configmap parent child --ignore-not-found`,
+};

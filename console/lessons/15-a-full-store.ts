@@ -1,0 +1,58 @@
+import type { Lesson } from './lesson.js';
+import { links } from './links.js';
+
+export const aFullStore: Lesson = {
+  title: 'A full store',
+  minutes: 4,
+  focus: 'store',
+  goal: 'Fill the store, and make it accept writes again.',
+  introduction: `Each member keeps all revisions in one database file. A [quota](${links.compaction}) limits the size of that file.`,
+  needs: 'members',
+  steps: [
+    {
+      instruction: 'Lower the quota.',
+      command: 'frontdesk learn limit-space',
+      completesOn: { type: 'storage', action: 'limit-space' },
+      explanation: 'About 3 MB are left.',
+    },
+    {
+      instruction: 'Create an object of 1 MB, and keep updating it.',
+      command:
+        "seq 180000 | tr -d '\\n' > bulk.txt && kubectl create configmap bulk --from-file=bulk.txt && for i in 1 2 3 4 5; do sleep 1; kubectl label configmap bulk step$i=done; done",
+      completesOn: { type: 'response', plural: 'configmaps', code: 500 },
+      explanation:
+        'Each update stored another whole copy. The first that did not fit raised the `NOSPACE` alarm.',
+    },
+    {
+      instruction: 'Try a tiny write, and show the sizes.',
+      command: 'kubectl create configmap tiny; frontdesk learn space',
+      completesOn: { type: 'storage', action: 'space' },
+      explanation: 'It would fit, but during the alarm the store only reads and deletes keys.',
+    },
+    {
+      instruction: 'Compact the history.',
+      prediction: { question: 'Does the file shrink?', choices: ['Yes.', 'No.'], answer: 1 },
+      command: 'frontdesk learn compact && frontdesk learn space',
+      completesOn: { type: 'storage', action: 'space' },
+      explanation:
+        'Only the size in use fell. Compaction leaves free pages inside the file, and the quota counts them too. Another 1 MB would still exceed it.',
+    },
+    {
+      instruction: 'Defragment each member.',
+      command: 'frontdesk learn defrag',
+      completesOn: { type: 'storage', action: 'defrag' },
+      explanation: 'Each file was rewritten without its free pages. The alarm is still active.',
+    },
+    {
+      instruction: 'Disarm the alarm, and write again.',
+      command: 'frontdesk learn disarm && kubectl create configmap tiny',
+      completesOn: { type: 'response', verb: 'create', plural: 'configmaps', code: 201 },
+      explanation: 'The write succeeds.',
+    },
+  ],
+  recap: 'Compact to free pages, defragment to shrink the file, and then disarm the alarm.',
+  realCluster:
+    'The default quota is 2 GiB. Use `etcdctl endpoint status`, `compact`, `defrag` and `alarm disarm`. Outside this lesson, frontdesk’s API server counts only the size in use, and disarms the alarm itself.',
+  cleanup:
+    'frontdesk learn heal; kubectl delete configmap bulk tiny --ignore-not-found; rm -f bulk.txt',
+};
