@@ -58,7 +58,12 @@ export class RaftRecorder {
         const [vote, leader] = [report.state.vote, report.state.leader].map((member) =>
           member === undefined ? undefined : this.#nameOf(member),
         );
-        return { type: 'raft', state: { ...report.state, vote, leader } };
+        const progress = report.state.progress.map(({ member, next, match }) => ({
+          member: this.#nameOf(member),
+          next,
+          match,
+        }));
+        return { type: 'raft', state: { ...report.state, vote, leader, progress } };
       }
     }
   }

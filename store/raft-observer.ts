@@ -103,4 +103,7 @@ export class RaftObserver {
 const isSameState = (one: RaftState<MemberId>, other: RaftState<MemberId>): boolean =>
   (['role', 'term', 'vote', 'leader', 'commit'] as const).every((key) => one[key] === other[key]) &&
   one.log.at(-1)?.last === other.log.at(-1)?.last &&
-  one.log.at(-1)?.term === other.log.at(-1)?.term;
+  one.log.at(-1)?.term === other.log.at(-1)?.term &&
+  one.progress.every(
+    ({ next, match }, n) => next === other.progress[n]?.next && match === other.progress[n].match,
+  );

@@ -16,6 +16,7 @@ import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
 import { createTimelineContext } from './components/context.js';
 import { inPixels } from './components/shapes.js';
+import { tabsHeight } from './view-model/timeline-layout.js';
 import { embedder, requestedLesson } from './state/embedder.js';
 import { lessons as allLessons } from '../lessons/lessons.js';
 
@@ -26,16 +27,20 @@ export interface ConsoleState {
 
 export function Page({ app, lessons }: ConsoleState) {
   const { width, height, scale, isNarrow } = app.layout.value;
-  const style = { width: `${width}px`, height: `${height}px`, transform: `scale(${scale})` };
+  const style = {
+    width: `${width}px`,
+    height: `${height}px`,
+    transform: `translateY(${tabsHeight}px) scale(${scale})`,
+  };
   return (
     <main style={style}>
+      <ViewTabs app={app} />
       <CurrentView app={app} lessons={lessons} />
       <CaptionArea app={app} />
       {embedder.value === undefined && !isNarrow && <span id="product-name">frontdesk</span>}
       <KeyFilter app={app} />
       <ErrorBanner app={app} />
       <Legend app={app} />
-      <ViewTabs app={app} />
       <PlaybackBar app={app} lessons={lessons} />
     </main>
   );

@@ -56,6 +56,9 @@ export const isBackgroundChange = ({ key, version }: Pick<KeyChange, 'key' | 've
 export const isCustomResourceKey = (key: string): boolean =>
   /^\/registry\/(?!api(?:extensions|registration)\.k8s\.io\/)[^/]+\.[^/]+\//.test(key);
 
+/** The server's own records, such as the addresses of the API servers, are not API objects. */
+export const isInternalKey = (key: string): boolean => key.startsWith('/registry/.');
+
 export const isWorkloadKey = (key: string): boolean =>
   /^\/registry\/(?:deployments|replicasets|statefulsets|daemonsets|jobs|pods)\//.test(key);
 

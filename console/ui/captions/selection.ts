@@ -1,4 +1,4 @@
-// Captions for a selected item: a change, a key, a column, a member, a table or the keyboard help.
+// Captions for a selected item: a change, a key, a column, a table or the keyboard help.
 // Long content goes into a details sheet.
 import { alignColumns } from '../../../runtime/columns.js';
 import { formatBytes } from '../../../runtime/format-bytes.js';
@@ -10,21 +10,18 @@ import {
   dim,
   errorLine,
   formatYamlDiff,
-  largePanel,
   plain,
   type Caption,
   type PanelLine,
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { formatDuration, nameInKey, pluralize, shortKey } from './format.js';
+import { nameInKey, pluralize, shortKey } from './format.js';
 import { describeChange } from './actions.js';
 import type { Column } from '../state/records.js';
 import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
 import { causeOf, writerOf } from '../view-model/writers.js';
 import { formatRequestLine } from './requests.js';
 import type { Flight } from '../playback/raft-steps.js';
-import type { Frame } from '../view-model/frame.js';
-import { isResponsive, leaderOf } from '../view-model/members.js';
 
 export type SelectedItem =
   | { readonly type: 'change'; readonly key: string; readonly revision: number }
@@ -200,43 +197,6 @@ export function columnCaption(eventStore: EventStore, columnNumber: number): Sel
     description: describeRevision(eventStore, revision),
     panel,
     relatedItems: requestLinkOf(column),
-  };
-}
-
-export function memberCaption(eventStore: EventStore, name: string, frame: Frame): Caption {
-  const { members, realTime } = frame;
-  const member = members.find((each) => each.name === name);
-  if (member === undefined)
-    return { headline: name, description: 'This member has not reported its status yet.' };
-  const { state, role, term, silenceMs, electionTimeoutMs } = member;
-  const record = eventStore.member(name);
-  const steps = [
-    ['received', record.received],
-    ['on disk', record.saved],
-    ['committed', record.committed],
-    ['applied', record.applied],
-  ] as const;
-  const leader = leaderOf(members);
-  const roleText = role ? `${role === 'leader' ? 'the' : 'a'} ${role}` : 'running';
-  const heartbeatNote =
-    silenceMs > 0
-      ? `No heartbeat for ${formatDuration(silenceMs)}. Its election timeout is ${formatDuration(electionTimeoutMs)}.`
-      : role === 'leader'
-        ? 'It sends heartbeats to the followers.'
-        : leader
-          ? `The leader is ${leader.name}.`
-          : 'There is no leader.';
-  return {
-    headline: `${name} is ${isResponsive(member) ? roleText : state}.`,
-    description: isResponsive(member)
-      ? `Term ${term}. ${heartbeatNote}`
-      : 'It keeps the log entries on its disk.',
-    panel: largePanel(
-      ...steps.flatMap(([label, entries]) => {
-        const last = entries.valueAt(realTime);
-        return last === undefined ? [] : plain(`entry ${last}  ${label}`);
-      }),
-    ),
   };
 }
 

@@ -14,10 +14,11 @@ import {
   columnCaption,
   helpCaption,
   keyCaption,
-  memberCaption,
   tableCaption,
   type SelectionCaption,
 } from '../captions/selection.js';
+import { memberCaption } from '../captions/member-details.js';
+import { embedder } from '../state/embedder.js';
 import { requestCaption } from '../captions/request-details.js';
 import { messageCaption } from '../captions/raft-messages.js';
 import { formatRequestLine } from '../captions/requests.js';
@@ -42,7 +43,7 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
     case 'column':
       return columnCaption(eventStore, selection.columnNumber);
     case 'member':
-      return memberCaption(eventStore, selection.name, app.frame.value);
+      return memberCaption(app.scheduler, selection.name, app.frame.value);
     case 'message':
       return messageCaption(selection.flight);
     case 'request': {
@@ -59,6 +60,12 @@ const raftCaption = {
   headline: 'How the members agree',
   description:
     'Each member has its own copy of the log. Their messages appear here as they are sent.',
+};
+
+const playgroundCaption = {
+  headline: 'Start with lesson 1.',
+  description:
+    'The Lessons tab shows how Kubernetes stores its data, one command at a time. Or press Apply, which sends the manifest through the API server into the key-value store below, where each object is a key under `/registry/`.',
 };
 
 function currentCaption(app: AppState): SelectionCaption {
@@ -85,9 +92,10 @@ function currentCaption(app: AppState): SelectionCaption {
   }
 
   const isPast = !app.isPlaying.value && frame.cue === undefined && frame.revision > 0;
-  return isPast
-    ? historyCaption(frame, app.hello.value)
-    : selectCaption(eventStore, frame, app.hello.value);
+  if (isPast) return historyCaption(frame, app.hello.value);
+  const isFirstScreen = frame.cue === undefined && app.focus.value === undefined;
+  if (isFirstScreen && embedder.value !== undefined) return playgroundCaption;
+  return selectCaption(eventStore, frame, app.hello.value);
 }
 
 export function CaptionArea({ app }: { readonly app: AppState }) {

@@ -48,8 +48,7 @@ export function Legend({ app }: { readonly app: AppState }) {
   const { pad, barY, isNarrow, memberYs, minFontSize } = app.layout.value;
   if (isNarrow) return null;
   const items = app.isFlowView.value ? flowItems : itemsByView[app.view.value];
-  // The longer legends of the other views would reach the tabs.
-  const fontSize = items === raftItems ? Math.max(14, minFontSize) : 14;
+  const fontSize = Math.max(14, minFontSize);
   return (
     <ul id="legend" aria-label="Legend" style={inPixels({ left: pad, top: barY - 30, fontSize })}>
       {items

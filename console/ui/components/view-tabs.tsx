@@ -3,10 +3,11 @@ import type { Signal } from '@preact/signals';
 import { playbackSpeeds } from '../playback/player.js';
 import { Switch } from '../report/run-table.js';
 import type { AppState } from '../state/app-state.js';
+import { tabsHeight } from '../view-model/timeline-layout.js';
 import { inPixels } from './shapes.js';
 
 export function ViewTabs({ app }: { readonly app: AppState }) {
-  const { pad, barY, minFontSize } = app.layout.value;
+  const { pad, scale, minFontSize } = app.layout.value;
   const { members = [], hasRequests = false } = app.hello.value ?? {};
   const tabs = [
     ['timeline', 'Timeline', true],
@@ -20,7 +21,11 @@ export function ViewTabs({ app }: { readonly app: AppState }) {
     <div
       id="tabs"
       role="tablist"
-      style={inPixels({ right: pad, top: barY - 33, fontSize: Math.max(14, minFontSize) })}
+      style={inPixels({
+        left: pad,
+        top: (6 - tabsHeight) / scale,
+        fontSize: Math.max(14, minFontSize),
+      })}
     >
       {tabs
         .filter(([, , isAvailable]) => isAvailable)

@@ -1,6 +1,6 @@
 // Lists the keys that match a filter. If too many match, they are grouped by key prefix.
 import type { EventStore } from '../state/event-store.js';
-import { shortKey } from '../captions/format.js';
+import { isInternalKey, shortKey } from '../captions/format.js';
 import { stateAt } from '../state/key-history.js';
 
 export interface KeyListItem {
@@ -31,7 +31,10 @@ export function listMatchingKeys(
       found.push({ key: history.key, count: 1, bytes: state.bytes });
   }
   const sortByKey = (list: KeyListItem[]): KeyListItem[] =>
-    list.sort((a, b) => (a.key < b.key ? -1 : 1));
+    list.sort(
+      (a, b) =>
+        Number(isInternalKey(a.key)) - Number(isInternalKey(b.key)) || (a.key < b.key ? -1 : 1),
+    );
   if (found.length <= maxUngroupedKeys) return sortByKey(found);
   // Group by the next path segment below the open prefix, or below the root.
   const depth = filter.endsWith('/') ? filter.length : 1;

@@ -4,7 +4,7 @@ import { formatBytes } from '../../../runtime/format-bytes.js';
 import { changesIn } from '../state/entry-revisions.js';
 import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';
-import { isCustomResourceKey, pluralize } from '../captions/format.js';
+import { isCustomResourceKey, isInternalKey, pluralize } from '../captions/format.js';
 import type { KeyListItem } from './key-list.js';
 import { currentIndexOf, type Schedule } from '../playback/schedule.js';
 import { stateAt } from '../state/key-history.js';
@@ -30,7 +30,7 @@ export interface TimelineRow {
 
 export interface OtherKeysRow {
   readonly count: number;
-  /** The most recently changed key. */
+  /** The most recently changed key that is not internal. */
   readonly last: string;
   readonly dots: readonly (Omit<Dot, 'isDeletion'> & { readonly changes: number })[];
 }
@@ -161,7 +161,7 @@ function othersAt(eventStore: EventStore, rows: readonly TimelineRow[], context:
     const others = changes.filter(
       (each) => !keysWithRow.has(each.key) && !eventStore.isHidden(each),
     );
-    last = others[0]?.key ?? last;
+    last = others.find(({ key }) => !isInternalKey(key))?.key ?? last;
     const count = (more + others.length) * context.groupSize;
     return count > 0 ? { ...dot, changes: count } : [];
   });
@@ -172,13 +172,15 @@ function othersAt(eventStore: EventStore, rows: readonly TimelineRow[], context:
 
 /**
  * Picks the initial rows: the most recently changed custom resources, and then objects of common
- * kinds in the default namespace.
+ * kinds in the default namespace. A new cluster has neither, and shows its namespaces.
  */
 export function initialRows(eventStore: EventStore, max: number): readonly string[] {
   const commonKeys =
     /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;
-  return [...eventStore.keyHistories.keys.values()]
-    .filter(({ key, exists }) => exists && (commonKeys.test(key) || isCustomResourceKey(key)))
+  const existing = [...eventStore.keyHistories.keys.values()].filter(({ exists }) => exists);
+  const objects = existing.filter(({ key }) => commonKeys.test(key) || isCustomResourceKey(key));
+  const namespaces = existing.filter(({ key }) => key.startsWith('/registry/namespaces/'));
+  return (objects.length > 0 ? objects : namespaces)
     .sort((a, b) => (b.states.at(-1)?.revision ?? 0) - (a.states.at(-1)?.revision ?? 0))
     .map(({ key }) => key)
     .sort((a, b) => Number(isCustomResourceKey(b)) - Number(isCustomResourceKey(a)))

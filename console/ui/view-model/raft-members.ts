@@ -48,6 +48,7 @@ function deriveState(eventStore: EventStore, member: MemberView, at: number): Me
     leader: undefined,
     commit: committed.valueAt(at) ?? 0,
     log,
+    progress: [],
   };
 }
 

@@ -56,8 +56,13 @@ const minHeight = 720;
 const maxHeight = 900;
 const narrowBreakpoint = 760;
 
-export const layoutFor = (window: Viewport): Layout =>
-  window.width < narrowBreakpoint ? narrowLayout(window) : wideLayout(window);
+/** The height of the row of tabs, in screen pixels. The layout's origin is below it. */
+export const tabsHeight = 30;
+
+export function layoutFor(window: Viewport): Layout {
+  const view = { ...window, height: Math.max(1, window.height - tabsHeight) };
+  return window.width < narrowBreakpoint ? narrowLayout(view) : wideLayout(view);
+}
 
 const stagePositions = (
   clientY: number,

@@ -8,13 +8,18 @@ import { hasVoteFor, isUnderLease, isVoteRequest } from './votes.js';
 /** The diagram shows fewer entries than this, so it needs no more terms. */
 const maxRuns = 12;
 
-export const describeState = (core: Core, role: Role): RaftState<MemberId> => ({
+export const describeState = (
+  core: Core,
+  role: Role,
+  progress: RaftState<MemberId>['progress'],
+): RaftState<MemberId> => ({
   role,
   term: core.term,
   vote: core.vote === noMember ? undefined : core.vote,
   leader: core.leader === noMember ? undefined : core.leader,
   commit: core.log.commit,
   log: lastRunsOf(core.log),
+  progress: progress.filter(({ member }) => member !== core.id),
 });
 
 function lastRunsOf(log: ReplicatedLog): TermRun[] {

@@ -144,7 +144,7 @@ export class Raft {
   }
 
   describe(): RaftState<MemberId> {
-    return describeState(this.core, this.role);
+    return describeState(this.core, this.role, this.progress());
   }
 
   /** Returns the rule that `step` would apply to the message. */

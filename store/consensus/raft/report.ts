@@ -56,4 +56,10 @@ export interface RaftState<Member> {
   readonly commit: number;
   /** The end of the log, which may not be on disk yet. */
   readonly log: readonly TermRun[];
+  /** A leader's nextIndex and matchIndex for each other member (Raft, Figure 2). */
+  readonly progress: readonly {
+    readonly member: Member;
+    readonly next: number;
+    readonly match: number;
+  }[];
 }

@@ -13,6 +13,7 @@ import type { Columns } from './columns.js';
 interface HeadsProps {
   readonly app: AppState;
   readonly columns: Columns;
+  readonly showsLogs: boolean;
   readonly showsDiskTimes: boolean;
 }
 
@@ -41,17 +42,17 @@ export function MemberHeads({
   );
 }
 
-function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { member: RaftMember }) {
-  const { name, role, term, cells, silenceMs, electionTimeoutMs, cutPeers } = member;
+function MemberHead({
+  app,
+  columns,
+  member,
+  showsLogs,
+  showsDiskTimes,
+}: HeadsProps & { member: RaftMember }) {
+  const { name, role, term, silenceMs, electionTimeoutMs, cutPeers } = member;
   const state = member.state === 'cut off' && app.hidesPartitions.value ? 'running' : member.state;
   const isUp = isResponsive({ state });
   const isStopped = !isUp && state !== 'cut off';
-  const { fontSize, memberWidth } = columns;
-  const cellWidth = Math.max(2 * fontSize, widthOf(String(member.highestIndex), fontSize) + 8);
-  const slotCount = Math.min(maxCells, Math.floor((memberWidth - 18) / (cellWidth + 2)));
-  // An index has the same slot in each log. A member that is far behind still shows its last entry.
-  const behind = member.highestIndex - (cells.at(-1)?.index ?? 0);
-  const shownCells = cells.slice(-Math.max(slotCount - behind, 1));
   const cutNote =
     cutPeers.length > 0 && `no link to ${cutPeers.join(', ').replaceAll('member-', '')}`;
   const fault = state === 'running' ? cutNote : !isStopped && state;
@@ -60,7 +61,7 @@ function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { mem
       class={`member ${isUp ? (role ?? '') : 'failed'}`}
       data-member={name}
       aria-label={name}
-      style={inPixels({ width: memberWidth - 6 })}
+      style={inPixels({ width: columns.memberWidth - 6 })}
     >
       <header>
         <button type="button" onClick={app.selector({ type: 'member', name })}>
@@ -74,13 +75,7 @@ function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { mem
         <b>{isStopped ? state : role}</b>
         {term > 0 && ` term\u00a0${term}`}
       </p>
-      <ol class="log" aria-label={`Log of ${name}`}>
-        {shownCells.map((cell) => (
-          <li key={cell.index} class={`cell ${cell.state}`} style={inPixels({ width: cellWidth })}>
-            <b>{cell.index}</b>t{cell.term}
-          </li>
-        ))}
-      </ol>
+      {showsLogs && <MemberLog member={member} columns={columns} />}
       <p class="status">
         {fault && <span class="fault">{fault}</span>}
         <span>{showsDiskTimes ? member.diskTime : member.note}</span>
@@ -93,6 +88,25 @@ function MemberHead({ app, columns, member, showsDiskTimes }: HeadsProps & { mem
         />
       )}
     </section>
+  );
+}
+
+function MemberLog({ member, columns }: { member: RaftMember; columns: Columns }) {
+  const { name, cells } = member;
+  const { fontSize, memberWidth } = columns;
+  const cellWidth = Math.max(2 * fontSize, widthOf(String(member.highestIndex), fontSize) + 8);
+  const slotCount = Math.min(maxCells, Math.floor((memberWidth - 18) / (cellWidth + 2)));
+  // An index has the same slot in each log. A member that is far behind still shows its last entry.
+  const behind = member.highestIndex - (cells.at(-1)?.index ?? 0);
+  const shownCells = cells.slice(-Math.max(slotCount - behind, 1));
+  return (
+    <ol class="log" aria-label={`Log of ${name}`}>
+      {shownCells.map((cell) => (
+        <li key={cell.index} class={`cell ${cell.state}`} style={inPixels({ width: cellWidth })}>
+          <b>{cell.index}</b>t{cell.term}
+        </li>
+      ))}
+    </ol>
   );
 }
 

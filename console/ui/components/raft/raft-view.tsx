@@ -7,6 +7,7 @@ import { raftMembersAt } from '../../view-model/raft-members.js';
 import { rowsAt } from '../../view-model/raft-rows.js';
 import { inPixels } from '../shapes.js';
 import { layOutColumns } from './columns.js';
+import { LogRows } from './log-rows.js';
 import { MemberHeads } from './member-heads.js';
 import { SequenceDiagram } from './sequence-diagram.js';
 
@@ -37,10 +38,13 @@ export function RaftView({ app, latencies }: RaftViewProps) {
     size.width,
     fontSize,
   );
+  const hasLogRows = members.length > 3;
   const style = { ...inPixels({ left, top: raftY, ...size, fontSize }), scale: String(1 / scale) };
   return (
     <section id="raft" aria-label="Raft" style={style}>
+      {hasLogRows && <LogRows members={members} columns={columns} />}
       <MemberHeads
+        showsLogs={!hasLogRows}
         app={app}
         columns={columns}
         members={members}
@@ -54,7 +58,7 @@ export function RaftView({ app, latencies }: RaftViewProps) {
           <p class="folded">
             {selected
               ? 'The logs above are as they were when this message was sent.'
-              : 'Heartbeats are folded. Click a message for its fields.'}
+              : 'Heartbeats are folded. Click a message or a member.'}
             <Switch
               label="Fold background writes"
               isOn={app.foldsBackground.value}

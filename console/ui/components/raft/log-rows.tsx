@@ -1,0 +1,45 @@
+// The members' logs as rows, with each index in one column. The heads of five members are too
+// narrow for their logs.
+import { maxCells, type RaftMember } from '../../view-model/raft-members.js';
+import { widthOf } from '../labels.js';
+import { inPixels } from '../shapes.js';
+import type { Columns } from './columns.js';
+
+interface LogRowsProps {
+  readonly members: readonly RaftMember[];
+  readonly columns: Columns;
+}
+
+export function LogRows({ members, columns: { width, fontSize } }: LogRowsProps) {
+  const highestIndex = members[0]?.highestIndex ?? 0;
+  const highestTerm = Math.max(...members.map(({ term }) => term));
+  const nameWidth = Math.max(...members.map(({ name }) => widthOf(name, fontSize))) + 10;
+  const cellWidth = widthOf(`${highestIndex} t${highestTerm}`, fontSize) + 14;
+  const slotCount = Math.min(maxCells, Math.floor((width - nameWidth) / cellWidth));
+  const firstIndex = Math.max(1, highestIndex - slotCount + 1);
+  return (
+    <div class="log-rows">
+      {members.map(({ name, cells }) => {
+        const shown = cells.filter(({ index }) => index >= firstIndex);
+        const lastIndex = cells.at(-1)?.index;
+        return (
+          <div key={name}>
+            <b style={inPixels({ width: nameWidth })}>{name}</b>
+            <ol aria-label={`Log of ${name}`} style={inPixels({ gridAutoColumns: cellWidth })}>
+              {shown.map(({ index, term, state }) => (
+                <li
+                  key={index}
+                  class={`cell ${state}`}
+                  style={{ gridColumn: String(index - firstIndex + 1) }}
+                >
+                  <b>{index}</b> t{term}
+                </li>
+              ))}
+              {shown.length === 0 && lastIndex !== undefined && <li>ends at entry {lastIndex}</li>}
+            </ol>
+          </div>
+        );
+      })}
+    </div>
+  );
+}
