@@ -1,8 +1,17 @@
 // Captions for events that belong to no request: faults, elections, maintenance and high load.
+import { formatBytes } from '../../../runtime/format-bytes.js';
+import type { StorageAction } from '../../events.js';
 import type { Frame } from '../view-model/frame.js';
 import type { EventStore } from '../state/event-store.js';
 import type { CaptionCue, Scene } from '../playback/schedule.js';
-import { dim, largePanel, plain, type Caption, type DetailPanel } from './detail-panel.js';
+import {
+  dim,
+  errorLine,
+  largePanel,
+  plain,
+  type Caption,
+  type DetailPanel,
+} from './detail-panel.js';
 import {
   describeAvailability,
   hasQuorum,
@@ -89,15 +98,15 @@ export const memberCaptions: Captions = {
   'no heartbeat': () => ({
     headline: 'No heartbeat from a leader.',
     description:
-      'Each follower has a randomized election timeout. The first one to time out starts an election.',
+      'Each follower has a randomized election timeout. The first to time out becomes a pre-candidate: it asks whether it could win before it starts an election.',
   }),
   election: ({ name, members }) => ({
     headline: `${name} starts an election.`,
-    description: `This candidate needs ${numberWord(quorumSize(members.length))} of ${numberWord(members.length)} votes, including its own. Each member votes once per term.`,
+    description: `This candidate needs ${numberWord(quorumSize(members.length))} of ${numberWord(members.length)} votes, including its own. Each member votes once per term. If no candidate gets enough, that is a split vote, and another election follows.`,
   }),
-  elected: ({ name, members }) => ({
+  elected: ({ name, cue }) => ({
     headline: `${name} is the new leader.`,
-    description: `A quorum elected it for term ${members.find((each) => each.name === name)?.term ?? 0}. Waiting requests can continue.`,
+    description: `A quorum elected it for term ${String(cue.term)}. Waiting requests can continue.`,
   }),
   recovered: ({ name, members }) => {
     const member = members.find((each) => each.name === name);
@@ -120,7 +129,45 @@ export const memberCaptions: Captions = {
         },
 };
 
+const storageHeadlines: Readonly<Record<StorageAction, string>> = {
+  space: 'The size of the database',
+  'limit-space': 'The quota is lowered.',
+  defrag: 'The files are defragmented.',
+  disarm: 'The alarm is disarmed.',
+  'start-encryption': 'Encryption is on.',
+  'stop-encryption': 'Encryption is off.',
+};
+
+/** The length of the longest bar, in characters. */
+const barLength = 24;
+
+function storageCaption({ cue: { storage } }: MemberContext): Caption {
+  const { action = 'space', spaces: [space] = [] } = storage ?? {};
+  const headline = storageHeadlines[action];
+  if (space === undefined || action === 'start-encryption' || action === 'stop-encryption')
+    return {
+      headline,
+      description: 'This affects later writes of Secrets. No stored value has changed.',
+    };
+  const { member, quotaBytes, fileBytes, inUseBytes, hasAlarm } = space;
+  const bar = (label: string, bytes: number) => {
+    const length = Math.ceil((barLength * bytes) / Math.max(quotaBytes, fileBytes));
+    return plain(`${label.padEnd(7)}${'█'.repeat(length)} ${formatBytes(bytes)}`);
+  };
+  return {
+    headline,
+    description: `The file of ${member} consists of the pages in use and free pages.`,
+    panel: largePanel(
+      bar('quota', quotaBytes),
+      bar('file', fileBytes),
+      bar('in use', inUseBytes),
+      hasAlarm ? errorLine('alarm NOSPACE') : dim('no alarm'),
+    ),
+  };
+}
+
 export const storeCaptions: Captions = {
+  storage: storageCaption,
   compacted: ({ cue }) => ({
     headline: `Compacted at revision ${cue.revision ?? 0}.`,
     description:

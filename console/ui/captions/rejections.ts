@@ -9,7 +9,14 @@ import {
   requesterName,
   subjectOf,
 } from './requests.js';
-import { describeAvailability, hasQuorum } from '../view-model/members.js';
+import { isRejectedByStore, isUnknownResource } from '../playback/rejection-stage.js';
+import {
+  countReachable,
+  describeAvailability,
+  hasQuorum,
+  leaderOf,
+  quorumSize,
+} from '../view-model/members.js';
 
 export function rejectionCaption(context: RequestContext): Caption {
   const { request } = context;
@@ -38,6 +45,15 @@ function explainClientError(context: RequestContext, code: number, message: stri
       `409 Conflict: ${describeConflict(context)}.`,
       'The key has changed since the client read it. The write would undo that change, so it is rejected.',
     ];
+  if (code === 409 && message.startsWith('Apply failed'))
+    return [
+      '409 Conflict: the field has an owner.',
+      'The stored `managedFields` name another manager. Nothing was written.',
+    ];
+  if (code === 401)
+    return ['The client is not authenticated.', 'Its credentials are missing or invalid.'];
+  if (code === 404 && isUnknownResource(request))
+    return ['The API has no such resource.', 'The URL names nothing that this server serves.'];
   if (code === 403 && message.includes('is forbidden: User'))
     return [
       `${subjectOf(request)} is not authorized.`,
@@ -74,7 +90,12 @@ function describeConflict({ eventStore, request, frame }: RequestContext): strin
 
 function explainServerError(context: RequestContext, code: number, message: string): Explanation {
   const { request, frame } = context;
-  if (!hasQuorum(frame.members)) {
+  if (message.includes('database space exceeded'))
+    return [
+      'The store is full.',
+      'While the NOSPACE alarm is active, no key can be created or updated.',
+    ];
+  if (frame.members.length > 0 && !hasQuorum(frame.members)) {
     const ofWrite =
       request.columnNumber === undefined
         ? 'Without a quorum there is no leader, and nothing can be committed.'
@@ -90,9 +111,18 @@ function explainServerError(context: RequestContext, code: number, message: stri
       `${request.member} cannot reach a quorum.`,
       'It is cut off from the other members, so the request failed.',
     ];
+  const reachable = countReachable(frame.members, request.member);
+  const quorum = quorumSize(frame.members.length);
+  if (isRejectedByStore(request) && reachable > 0 && reachable < quorum)
+    return [
+      `${request.member} cannot reach a quorum.`,
+      `Its side of the partition has ${reachable} of ${frame.members.length} members, and a quorum is ${quorum}.`,
+    ];
   if (code === 503 && message.includes('no leader'))
     return [
-      'The cluster has no leader.',
+      leaderOf(frame.members)
+        ? `${request.member} knew of no leader.`
+        : 'The cluster has no leader.',
       'The election has not finished in time. The client can retry.',
     ];
   return [

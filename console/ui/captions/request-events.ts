@@ -72,6 +72,12 @@ export const requestCaptions: Partial<Record<Scene, (context: RequestContext) =>
     description: 'The request is complete. Each change to a key is a dot in the store’s history.',
     panel: httpPanel(request, added(formatStatusLine(request))),
   }),
+  unchanged: ({ request }) => ({
+    headline: 'Nothing was written.',
+    description:
+      'The result equals the stored object, so there is no transaction and no new revision.',
+    panel: httpPanel(request, added(formatStatusLine(request))),
+  }),
   rejected: rejectionCaption,
   read: readCaption,
   held: heldCaption,
@@ -100,8 +106,8 @@ export const requestCaptions: Partial<Record<Scene, (context: RequestContext) =>
 const defaultsPanel = ({ defaulted = [] }: RequestRecord) =>
   columnsPanel(formatYamlDiff(defaulted));
 
-function describeWrite({ verb, plural, name }: RequestRecord): string {
-  if (verb === 'create') return `creates a new ${kindOf(plural)}`;
+function describeWrite({ verb, plural, name, txn }: RequestRecord): string {
+  if (verb === 'create' || txn?.expected === 0) return `creates a new ${kindOf(plural)}`;
   const target = name === '' ? plural : `the ${kindOf(plural)} ${name}`;
   return `${verb.startsWith('delete') ? 'deletes' : 'updates'} ${target}`;
 }
@@ -151,7 +157,12 @@ function committedText({ frame }: RequestContext): Caption {
 
 function appliedCaption({ eventStore, request }: RequestContext): Caption {
   const key = request.txn?.key ?? '';
-  const revision = revisionOf(eventStore, request)?.revision ?? 0;
+  const revision = revisionOf(eventStore, request)?.revision;
+  if (revision === undefined)
+    return {
+      headline: 'The entry is applied.',
+      description: 'An entry changes no key if its comparison fails or an alarm is active.',
+    };
   const state = eventStore.changeOf(key, revision);
   const lines = [plain(key)];
   if (state?.isDeleted) lines.push(errorLine('deleted'));

@@ -12,8 +12,11 @@ type Receipt = EventOfType<'received'>;
 /** `isStandIn` is set if only the receiver has reported the message. */
 export type OrderedMessage = EventOfType<'message'> & { readonly isStandIn?: true };
 export type OrderedReceipt = Receipt & { readonly sent: OrderedMessage };
+/** `isOverdue` is set if a later message of the member has been released already. */
+export type OrderedState = EventOfType<'raft'> & { readonly isOverdue?: true };
 export type OrderedEvent =
-  | Exclude<ConsoleEvent, { type: 'message' | 'received' }>
+  | Exclude<ConsoleEvent, { type: 'message' | 'received' | 'raft' }>
+  | OrderedState
   | OrderedMessage
   | OrderedReceipt;
 
@@ -69,6 +72,8 @@ export class CausalQueue {
   readonly #reportedUntil = new Map<string, Time>();
   /** Each member's last start, and when a peer first received a message from it after that. */
   readonly #starts = new Map<string, { readonly at: Time; heardAt?: Time }>();
+  /** The time up to which stand-ins have replaced each member's own reports. */
+  readonly #replacedUntil = new Map<string, Time>();
   readonly #unreceived = new UnpairedMessages();
   readonly #standIns = new UnpairedMessages();
   /** The last held message of each link. Only that one is released, with a second receipt. */
@@ -159,8 +164,16 @@ export class CausalQueue {
     const sent = released ?? this.#unreceived.equalTo(standIn).pop() ?? standIn;
     if (receipt.outcome === 'held') this.#held.set(linkOf(receipt), sent);
     if (sent !== standIn) return [{ ...receipt, sent }];
+    if (this.#isOverdue(receipt)) return [];
     if (!isHeartbeat(receipt)) this.#standIns.add(standIn);
+    if ((this.#reportedUntil.get(receipt.from) ?? 0) < receipt.at)
+      this.#replacedUntil.set(receipt.from, receipt.at + maxSkewMs);
     return [standIn, { ...receipt, sent }];
+  }
+
+  /** Returns true if the event would be drawn below one of its effects. */
+  #isOverdue({ member, at }: ConsoleEvent): boolean {
+    return at <= (this.#replacedUntil.get(member) ?? 0);
   }
 
   /** Returns the events to draw. */
@@ -168,13 +181,16 @@ export class CausalQueue {
     if (event.type === 'state' && event.state === 'starting')
       this.#starts.set(event.member, { at: event.at });
     if (event.type === 'received') return this.#pair(event);
-    if (event.type !== 'message' || event.isDropped || isHeartbeat(event)) return [event];
+    if (event.type === 'raft' && this.#isOverdue(event)) return [{ ...event, isOverdue: true }];
+    if (event.type !== 'message') return [event];
+    if (event.isDropped || isHeartbeat(event)) return this.#isOverdue(event) ? [] : [event];
     const standIns = this.#standIns.equalTo(event);
     const drawn = standIns.findIndex(({ at }) => event.at < at + maxSkewMs);
     if (drawn >= 0) {
       standIns.splice(drawn, 1);
       return [];
     }
+    if (this.#isOverdue(event)) return [];
     this.#unreceived.add(event);
     return [event];
   }

@@ -41,6 +41,8 @@ export class MemberNarrator {
   /** Returns true if a status event is worth narrating. Most are not. */
   isNoteworthy(status: MemberStatus): boolean {
     const { member, role, term, sinceHeartbeatMs, electionTimeoutMs, leader } = status;
+    // A late report can be older than the election that the member's peers have reported.
+    if (term < this.#term) return false;
     if (member === this.#leader && role !== 'leader') return true;
     if (role === 'leader') return term > this.#term;
     if (!this.narratesElections) return false;
@@ -92,12 +94,13 @@ export class MemberNarrator {
   }
 
   #onElected(member: string, term: number): void {
-    const isFirst = this.#term === 0;
+    const isFirst = this.#term === 0 || this.#cursor.now < this.#eventStore.recordingStart;
     this.#term = term;
     this.#leader = member;
     this.#isSilent = false;
     this.#silenceShownSeconds = 0;
-    if (!isFirst && this.narratesElections) this.#narrate('elected', member, 2.6);
+    if (!isFirst && this.narratesElections)
+      this.#cursor.announce({ scene: 'elected', member, term }, 2.6);
   }
 
   /** Restored members form a new cluster, whose terms start again. */

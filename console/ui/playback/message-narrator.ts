@@ -5,7 +5,12 @@ import { isWrite, nameOf } from '../captions/requests.js';
 import type { EventStore } from '../state/event-store.js';
 import { memberStateAt, type RequestRecord } from '../state/records.js';
 import { isBackgroundStep } from '../view-model/background-steps.js';
-import { maxReportDelayMs, type OrderedMessage, type OrderedReceipt } from './causal-queue.js';
+import {
+  maxReportDelayMs,
+  type OrderedMessage,
+  type OrderedReceipt,
+  type OrderedState,
+} from './causal-queue.js';
 import type { PlaybackCursor } from './cursor.js';
 import { findRequest } from './find-request.js';
 import {
@@ -17,6 +22,7 @@ import {
   type RaftStep,
 } from './raft-steps.js';
 import { describeStateChange } from './state-notes.js';
+import { isOvertaken, moveLaterNotesBelow } from './step-order.js';
 
 /** Messages of one type and sender within this time were sent together, to different members. */
 const broadcastMs = 5;
@@ -55,6 +61,8 @@ export class MessageNarrator {
   /** When each message or note was last scheduled, oldest first. */
   readonly #lastSeen = new Map<string, Time>();
   readonly #memberStates = new Map<string, MemberState>();
+  /** The members whose last report of their state was overdue. */
+  readonly #lateMembers = new Set<string>();
   waitsForMessages = false;
   /** False in a challenge in which the learner must find the partition. */
   notesPartitions = true;
@@ -77,7 +85,8 @@ export class MessageNarrator {
       if (!isBlocked || wasUnreachable || (state === 'starting' && !event.isDropped)) return;
     }
     this.#cursor.moveTo(at);
-    const request = findRequest({ sender, to, message }, this.#cursor.schedule.raftSteps);
+    const { raftSteps } = this.#cursor.schedule;
+    const request = findRequest({ sender, to, message }, raftSteps);
     // A reply proves that its request arrived, even if the member died before it reported that.
     if (request) request.receipt ??= {};
     const entries = request ? request.entries : entriesOf(message);
@@ -91,8 +100,10 @@ export class MessageNarrator {
       request,
       entries,
       isNarrated,
+      ...(event.isStandIn && isOvertaken(event, raftSteps) && { isLateArrival: true }),
     });
     this.#flights.set(event, flight);
+    moveLaterNotesBelow(flight, raftSteps);
   }
 
   onReceipt({ sent, member, outcome, at }: OrderedReceipt): void {
@@ -109,7 +120,7 @@ export class MessageNarrator {
     if (outcome === 'held') flight.heldBy = 'breakpoint';
   }
 
-  onRaftState({ member, state, at }: EventOfType<'raft'>, isBusy: boolean): void {
+  onRaftState({ member, state, at, isOverdue }: OrderedState, isBusy: boolean): void {
     this.#cursor.moveTo(at);
     const { raftStates } = this.#cursor.schedule;
     const states = raftStates.get(member) ?? [];
@@ -118,6 +129,14 @@ export class MessageNarrator {
       states.splice(0, maxSteps >> 1);
     raftStates.set(member, states);
     if (before === undefined) return;
+    if (isOverdue) {
+      // The steps of the startup are folded anyway.
+      if (this.#lateMembers.has(member) || at <= this.#eventStore.recordingStart) return;
+      this.#lateMembers.add(member);
+      this.#addNote('fault', member, 'reported late, so some of its steps are not drawn');
+      return;
+    }
+    this.#lateMembers.delete(member);
     // A leader that has crashed did not step down.
     const wasRestarted = this.#eventStore
       .member(member)
@@ -126,7 +145,8 @@ export class MessageNarrator {
       );
     if (wasRestarted) return;
     for (const { kind, text, entries } of describeStateChange(before, state))
-      if (!isBusy || kind !== 'entry') this.#addNote(kind, member, text, entries);
+      if (!isBusy || entries === undefined)
+        this.#addNote(kind, member, text, { entries, term: state.term });
   }
 
   onMemberState({ member, state, at }: EventOfType<'state'>): void {
@@ -202,10 +222,10 @@ export class MessageNarrator {
     kind: Note['kind'],
     member: string | undefined,
     text: string,
-    entries?: Note['entries'],
+    details?: Pick<Note, 'entries' | 'term'>,
   ): void {
     const { playbackTime: from, now: at } = this.#cursor;
-    const note: Note = { type: 'note', from, at, kind, member, text, entries };
+    const note: Note = { type: 'note', from, at, kind, member, text, ...details };
     this.#add(note, `${member} ${text}`, displaySeconds.note);
   }
 

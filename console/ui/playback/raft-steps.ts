@@ -46,10 +46,20 @@ export interface Flight extends StepBase {
 
 export interface Note extends StepBase {
   readonly type: 'note';
-  readonly kind: 'timeout' | 'role' | 'elected' | 'entry' | 'discard' | 'fault' | 'recovery';
+  readonly kind:
+    | 'timeout'
+    | 'role'
+    | 'elected'
+    | 'entry'
+    | 'commit'
+    | 'discard'
+    | 'fault'
+    | 'recovery';
   /** Undefined for a note on the network. */
   readonly member: string | undefined;
   readonly text: string;
+  /** The member's term after a change of its Raft state. */
+  readonly term?: number;
 }
 
 export type RaftStep = Flight | Note;

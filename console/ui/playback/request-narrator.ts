@@ -22,6 +22,7 @@ import {
 import { nextLocation, type MarkerLocation, type RequestTrack, type Scene } from './schedule.js';
 import type { RequestRecord } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
+import { isRejectedByStore } from './rejection-stage.js';
 import { isInteractive, isWrite, keyOfRequest } from '../captions/requests.js';
 
 /**
@@ -32,9 +33,10 @@ const afterResponseMs = 40;
 
 /** Display times in seconds, for the steps that detail-level.ts does not scale. */
 const displaySeconds = {
-  read: { authentication: 0.7, response: 1.8 },
+  read: { authentication: 0.7, store: 0.7, response: 1.1 },
   keyReached: { firstWrite: 1.5, laterWrite: 0.5, afterPause: 0.7 },
   paused: 1.5,
+  unchanged: 2,
   /** The request waits for a leader or a quorum. */
   waiting: 2.4,
   /** The request has ended without a response. */
@@ -43,7 +45,7 @@ const displaySeconds = {
 
 /** The steps of a rejection, in seconds from its start. */
 const rejectionSeconds = {
-  read: { marked: 0, backAtClient: 1, captionEnds: 3 },
+  read: { marked: 0.6, backAtClient: 1.6, captionEnds: 3 },
   write: { marked: 0.8, backAtClient: 3, captionEnds: 4 },
 };
 
@@ -122,7 +124,7 @@ export class RequestNarrator {
   #showStoreRead({ name: key }: RequestRecord): void {
     if (this.#eventStore.key(key) !== undefined) this.#cursor.offerRow(key, 'narrated');
     this.#moveTo('key');
-    this.#cursor.showFor(0.7);
+    this.#cursor.showFor(displaySeconds.read.store);
   }
 
   #showListedKeys(request: RequestRecord): void {
@@ -288,22 +290,33 @@ export class RequestNarrator {
   #onResponse({ code, at }: EventOfType<'response'>): void {
     if (this.#current === undefined) return;
     if (code >= 400) this.#showRejection(this.#current, code);
-    else {
-      this.#moveTo('client');
-      if (this.#current.detailLevel === 'read') this.#cursor.showFor(displaySeconds.read.response);
-      else this.#narrate('response');
-    }
+    else this.#showSuccess(this.#current);
     this.#endAfter(at + afterResponseMs);
   }
 
-  #showRejection({ track, detailLevel }: NarratedRequest, code: number): void {
+  #showSuccess({ request, detailLevel }: NarratedRequest): void {
+    const { etcdCall, verb, txn } = request;
+    if (detailLevel === 'read' && etcdCall === undefined) {
+      this.#moveTo('key');
+      this.#cursor.showFor(displaySeconds.read.store);
+    }
+    this.#moveTo('client');
+    const isUpdate =
+      (verb === 'update' || verb === 'patch') && request.passed.validation !== undefined;
+    if (detailLevel === 'read') this.#cursor.showFor(displaySeconds.read.response);
+    else if (isUpdate && txn === undefined && detailLevel !== 'brief')
+      this.#announce('unchanged', displaySeconds.unchanged);
+    else this.#narrate('response');
+  }
+
+  #showRejection({ track, detailLevel, request }: NarratedRequest, code: number): void {
     const { playbackTime } = this.#cursor;
     const seconds = rejectionSeconds[detailLevel === 'read' ? 'read' : 'write'];
-    // A conflict is shown at the key. Any other rejection is shown at the current stage.
-    if (code === 409) {
-      this.#moveTo('transaction');
+    if (code === 401) this.#moveTo('auth');
+    if (code === 409 && request.response?.expected !== undefined) this.#moveTo('transaction');
+    // A write that has submitted its transaction is at the key already, or further.
+    if (isRejectedByStore(request) && (code === 409 || request.txn === undefined))
       this.#moveTo('key');
-    }
     track.rejectedFrom = playbackTime + seconds.marked;
     track.path.push({ from: playbackTime + seconds.backAtClient, location: 'client' });
     this.#announce('rejected', seconds.captionEnds);

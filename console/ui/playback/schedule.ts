@@ -41,6 +41,7 @@ export type Scene =
   | 'revision'
   | 'delivered'
   | 'response'
+  | 'unchanged'
   | 'rejected'
   | 'read'
   | 'held'
@@ -58,6 +59,7 @@ export type Scene =
   | 'stepped down'
   | 'disk healed'
   | 'compacted'
+  | 'storage'
   | 'snapshot'
   | 'restored'
   | 'action'
@@ -79,7 +81,10 @@ export interface CaptionCue {
   readonly member?: string;
   /** The revision of a compaction or a snapshot. */
   readonly revision?: number;
+  /** The term for which a leader was elected. */
+  readonly term?: number;
   readonly action?: Action;
+  readonly storage?: EventOfType<'storage'>;
   readonly restore?: EventOfType<'restored'>;
 }
 

@@ -111,12 +111,9 @@ export class PlaybackScheduler {
       case 'changed':
         this.#onChanged(event);
         return;
-      case 'delivered': {
-        const columnNumber = this.eventStore.columnNumberOfRevision(event.revision);
-        if (columnNumber !== undefined && columnNumber === this.#requestNarrator.columnNumber)
-          this.#requestNarrator.onDelivered();
+      case 'delivered':
+        this.#onDelivered(event);
         return;
-      }
       case 'rate':
         this.#becomeBusy(event.at);
         return;
@@ -135,6 +132,9 @@ export class PlaybackScheduler {
         return;
       case 'snapshot':
         this.#announceSnapshot(event);
+        return;
+      case 'storage':
+        this.#cursor.announce({ scene: 'storage', storage: event }, announcementSeconds);
         return;
       case 'restored':
         this.memberNarrator.onRestored();
@@ -156,6 +156,12 @@ export class PlaybackScheduler {
     this.#controllerNarrator.onChanged(event);
     if (!this.eventStore.hasLog)
       this.#onColumnApplied(this.eventStore.columnNumberOfRevision(event.revision));
+  }
+
+  #onDelivered({ revision }: EventOfType<'delivered'>): void {
+    const columnNumber = this.eventStore.columnNumberOfRevision(revision);
+    if (columnNumber !== undefined && columnNumber === this.#requestNarrator.columnNumber)
+      this.#requestNarrator.onDelivered();
   }
 
   #becomeBusy(at: Time): void {

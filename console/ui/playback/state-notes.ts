@@ -42,7 +42,7 @@ function describeLog(before: MemberRaftState, after: MemberRaftState): StateNote
   }
   if (after.commit > before.commit) {
     const entries = [before.commit + 1, after.commit] as const;
-    notes.push({ kind: 'entry', text: `commits ${formatEntries(...entries)}`, entries });
+    notes.push({ kind: 'commit', text: `commits ${formatEntries(...entries)}`, entries });
   }
   return notes;
 }

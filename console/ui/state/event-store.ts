@@ -1,6 +1,6 @@
 // The UI's store of received events, indexed by request, member, revision and key, so that the
 // state at any time can be looked up. PlaybackScheduler decides what is shown when.
-import type { ConsoleEvent, EventOfType, KeyChange } from '../../events.js';
+import type { ConsoleEvent, EventOfType, KeyChange, Time } from '../../events.js';
 import { AuthorIndex } from './authors.js';
 import {
   applyRequestEvent,
@@ -48,6 +48,8 @@ export class EventStore {
   #earlierColumns: Column[] = [];
   /** True if Raft log events are available. They are not for an external etcd. */
   hasLog = false;
+  /** The latest time at which a member began to report. It then replays its earlier messages. */
+  recordingStart: Time = 0;
 
   /** @param hidesBackground Gives no column to a revision that only writes Events or renews Leases. */
   constructor(hidesBackground = false) {
@@ -59,10 +61,10 @@ export class EventStore {
     return this.#hidesBackground && isBackgroundChange(change);
   }
 
-  /** Returns true if the entry has no column because it only writes Events or renews Leases. */
+  /** Returns true if the entry precedes the first column, or only writes Events or renews Leases. */
   isHiddenEntry(index: number): boolean {
-    const isRecorded = index > (this.#columns[0]?.index ?? Infinity);
-    return this.#hidesBackground && isRecorded && !this.#columnByIndex.has(index);
+    const isEarlier = index < (this.#columns[0]?.index ?? Infinity);
+    return (isEarlier || this.#hidesBackground) && !this.#columnByIndex.has(index);
   }
 
   #isHiddenRevision(revision: number): boolean {
@@ -179,6 +181,8 @@ export class EventStore {
         return;
       case 'status':
         this.hasLog = true;
+        if (this.member(event.member).raftStatuses.length === 0)
+          this.recordingStart = Math.max(this.recordingStart, event.at);
         recordMemberStatus(this.member(event.member), event);
         return;
       case 'state': {

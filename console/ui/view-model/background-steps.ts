@@ -14,6 +14,7 @@ function isBackgroundEntry(eventStore: EventStore, index: number): boolean {
 }
 
 export function isBackgroundStep(eventStore: EventStore, step: RaftStep): boolean {
+  if (step.at <= eventStore.recordingStart) return true;
   if (step.type === 'flight') {
     if (step.message.type === 'forward') return !step.isNarrated;
     // A released acknowledgment also covers the earlier entries, such as that of the held write.

@@ -23,8 +23,8 @@ export interface Arrow {
 
 export type Row =
   | { readonly type: 'note'; readonly note: Note; text: string; count: number }
-  /** Stands for `count` messages about background entries. */
-  | { readonly type: 'fold'; count: number }
+  /** Stands for `count` messages about background entries, or from before the recording. */
+  | { readonly type: 'fold'; readonly isStartup: boolean; count: number }
   /** Messages of one type that all leave `hub`, or all arrive there. None causes another. */
   | { readonly type: 'arrows'; readonly hub: string; readonly arrows: Arrow[] };
 
@@ -37,11 +37,21 @@ function fateOf({ receipt, isBlocked, heldBy, at }: Flight, latestAt: number): F
   return latestAt - at > maxReportDelayMs ? 'unconfirmed' : 'on its way';
 }
 
+const isPreVote = (step: RaftStep): boolean =>
+  step.type === 'note' ? step.kind === 'timeout' : step.message.type.startsWith('pre-vote');
+
 /** Members repeat these steps for as long as they get no further. */
 function isRetry(step: RaftStep): boolean {
-  if (step.type === 'note') return step.kind === 'timeout';
+  if (step.type === 'note' || isPreVote(step)) return isPreVote(step);
   const { message } = step.request ?? step;
-  return message.type === 'pre-vote' || (message.type === 'append' && message.entries.length === 0);
+  return message.type === 'append' && message.entries.length === 0;
+}
+
+/** The pre-votes of a minority stay folded while the majority replicates entries. */
+function endRetries(retries: Map<string, Item>, step: RaftStep): void {
+  const endsPreVotes = step.type === 'note' && step.entries === undefined;
+  for (const [key, item] of retries)
+    if (endsPreVotes || !isPreVote('flight' in item ? item.flight : item.note)) retries.delete(key);
 }
 
 /** Counts a retry with an equal earlier one. Returns false if it needs a row of its own. */
@@ -85,9 +95,9 @@ function addArrow(rows: Row[], arrow: Arrow): void {
 /** A leader's notes on its log continue its last note, which saves a row. */
 function addNote(rows: Row[], row: Row & { type: 'note' }): void {
   const last = rows.at(-1);
-  const { kind, member } = row.note;
+  const { entries, member } = row.note;
   if (
-    kind === 'entry' &&
+    entries !== undefined &&
     last?.type === 'note' &&
     last.note.member === member &&
     last.text === last.note.text
@@ -118,8 +128,9 @@ export function rowsAt(
     if (foldsBackground && isBackgroundStep(eventStore, step)) {
       const last = rows.at(-1);
       if (step.type === 'note' || step.isLateArrival) continue;
-      if (last?.type === 'fold') last.count++;
-      else rows.push({ type: 'fold', count: 1 });
+      const isStartup = step.at <= eventStore.recordingStart;
+      if (last?.type === 'fold' && last.isStartup === isStartup) last.count++;
+      else rows.push({ type: 'fold', isStartup, count: 1 });
       continue;
     }
     const item: Item =
@@ -131,7 +142,7 @@ export function rowsAt(
             progress: clamp((playbackTime - step.from) / step.seconds),
             count: 1,
           };
-    if (!isRetry(step)) retries.clear();
+    if (!isRetry(step)) endRetries(retries, step);
     else if (foldRetry(retries, item)) continue;
     if ('flight' in item) addArrow(rows, item);
     else addNote(rows, item);

@@ -10,6 +10,7 @@ import {
   type RequestTrack,
   type Schedule,
 } from '../playback/schedule.js';
+import { isRejectedByStore } from '../playback/rejection-stage.js';
 import type { RequestRecord } from '../state/records.js';
 import { isCommittedAt } from './members.js';
 
@@ -66,9 +67,12 @@ export function requestPositionAt(
   const realTime = schedule.realTimeAt(playbackTime);
   const end = response === undefined ? realTime : Math.min(realTime, response.at);
   const visited = new Set(path.slice(0, pathIndex + 1).map(({ location }) => location));
-  // A stale resourceVersion is detected before admission runs.
-  if (response?.code === 409 && request.passed.admission === undefined) visited.delete('admission');
-  const submittedAt = path.find(({ location }) => location === 'key')?.from;
+  // A stale resourceVersion or a missing object is detected before admission runs.
+  if (isRejectedByStore(request) && request.passed.admission === undefined)
+    visited.delete('admission');
+  // A read also reaches the key, but compares no revision.
+  const isCompared = request.txn !== undefined || response?.code === 409;
+  const submittedAt = path.find(({ location }) => isCompared && location === 'key')?.from;
   return {
     track,
     request,

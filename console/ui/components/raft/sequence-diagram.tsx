@@ -69,7 +69,8 @@ function DiagramRow({ app, row, columns }: DiagramProps & { row: Row }) {
         width: columns.width - columns.clientWidth,
       })}
     >
-      {pluralize(row.count, 'message')} for background writes
+      {pluralize(row.count, 'message')}{' '}
+      {row.isStartup ? 'from the startup' : 'for background writes'}
     </p>
   );
 }

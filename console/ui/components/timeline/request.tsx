@@ -224,6 +224,7 @@ function stageNote(
     case 'client':
       return hasResponse ? formatStatusLine(request) : `${verb} ${plural}`;
     case 'auth':
+      if (isRejectedHere && code === 401) return 'unknown user';
       if (isRejectedHere) return `denied: ${verb} ${plural}`;
       return to === 'auth' ? `checking ${requesterName(request)}` : `allowed: ${verb} ${plural}`;
     case 'admission':

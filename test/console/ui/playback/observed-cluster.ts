@@ -30,6 +30,8 @@ export class ObservedCluster {
   readonly faults = new Map<bigint, FaultInjector>();
   /** The messages that the cores really sent and received, in order. */
   readonly exchanges: Exchange[] = [];
+  /** The time before which no report of a member arrives. */
+  readonly silentUntilMs = new Map<bigint, number>();
   readonly #maxDelayMs: number;
 
   constructor(seed: number, members: number, maxDelayMs: number) {
@@ -130,7 +132,11 @@ export class ObservedCluster {
     let arrivesAtMs = 0;
     const report = (events: readonly ConsoleEvent[]): void => {
       const delayMs = world.random.chance(0.3) ? world.random.between(0, this.#maxDelayMs) : 0;
-      arrivesAtMs = Math.max(arrivesAtMs + 0.001, world.nowMs + delayMs);
+      arrivesAtMs = Math.max(
+        arrivesAtMs + 0.001,
+        world.nowMs + delayMs,
+        this.silentUntilMs.get(id) ?? 0,
+      );
       // A killed member loses the reports that it has not sent yet.
       process.later(arrivesAtMs - world.nowMs, () => {
         this.scheduler.handleEvents(events);

@@ -56,8 +56,34 @@ function drawingOf({ scheduler }: ObservedCluster, since = 0) {
   };
 }
 
+/** Lists the steps and captions in which a member's term or a leader's commit index goes back. */
+function findRegressions({ schedule }: PlaybackScheduler): string[] {
+  const regressions: string[] = [];
+  const highest = new Map<string, number>();
+  const check = (counter: string, value: number, text: string): void => {
+    if (value < (highest.get(counter) ?? 0))
+      regressions.push(`${counter} was ${highest.get(counter)} before ${text}`);
+    else if (!Number.isNaN(value)) highest.set(counter, value);
+  };
+  const commitOf = (member: string) => `commit of ${member} in ${highest.get(`term of ${member}`)}`;
+  for (const step of schedule.raftSteps) {
+    if (step.type === 'note') {
+      const { kind, member, text, entries } = step;
+      if (kind === 'commit') check(commitOf(member), entries[1], text);
+      else if (kind !== 'discard')
+        check(`term of ${member}`, Number(/term (\d+)/.exec(text)?.[1]), text);
+    } else if (!step.isLateArrival && /^(?:append|vote|heartbeat)/.test(step.message.type)) {
+      const { sender, message, key } = step;
+      check(`term of ${sender}`, message.term, key);
+      if (message.type === 'append') check(commitOf(sender), message.commit, key);
+    }
+  }
+  for (const { scene, term } of schedule.cues) if (scene === 'elected') check('term', term, scene);
+  return regressions;
+}
+
 function findMistakes(observed: ObservedCluster): string[] {
-  const mistakes: string[] = [];
+  const mistakes = findRegressions(observed.scheduler);
   const flights = observed.scheduler.schedule.raftSteps.filter(
     (step): step is Flight => step.type === 'flight' && step.message.type in comparedFields,
   );
@@ -167,6 +193,88 @@ it('draws what the members exchanged with more seeds and delays', async () => {
   for (let seed = 2; seed < 12; seed++)
     await expectTrueDrawing(seed, seed % 2 === 0 ? 3 : 5, 500 * (seed % 5));
 }, 240_000);
+
+it.each([2, 3])(
+  'no term or commit index goes back if one member reports many seconds late (seed %i)',
+  async (seed) => {
+    const observed = new ObservedCluster(seed, seed % 2 === 0 ? 3 : 5, 200);
+    const { world, scheduler } = observed;
+    // The first delay covers the startup, and outlasts the wait for a starting member.
+    for (const delayMs of [14_000, 7000]) {
+      const [late] = observed.followerIds;
+      const endMs = world.nowMs + delayMs;
+      observed.silentUntilMs.set(late, endMs);
+      await observed.runFor(delayMs > 10_000 ? 3000 : 500);
+      observed.faults.get(late).timeOut(0);
+      while (world.nowMs < endMs + 1000) {
+        for (const id of [late, late, observed.followerIds[0]]) observed.write(id);
+        await observed.runFor(700);
+      }
+      expect(observed.leaderId).toBe(late);
+    }
+    await observed.runFor(4000);
+
+    expect(findRegressions(scheduler)).toEqual([]);
+    expect(linesOf(scheduler)).toContainEqual(expect.stringMatching(/^reported late/));
+    const { term, lastIndex } = observed.cluster.leader;
+    expect(scheduler.schedule.cues.findLast(({ scene }) => scene === 'elected').term).toBe(term);
+    expect(scheduler.schedule.raftStates.get(nameOf(observed.leaderId)).at(-1).state).toMatchObject(
+      {
+        vote: nameOf(observed.leaderId),
+        progress: observed.followerIds.map((id) => ({
+          member: nameOf(id),
+          next: lastIndex + 1,
+          match: lastIndex,
+        })),
+      },
+    );
+  },
+  60_000,
+);
+
+it('draws an append that was built before a commit above the note on that commit', () => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const log = [{ first: 5, last: 5, term: 1 }];
+  const state = { role: 'leader', term: 1, log, progress: [] };
+  const message = { type: 'append', term: 1, prevIndex: 4, prevTerm: 1, entries: log, commit: 4 };
+  scheduler.handleEvents([
+    { type: 'raft', member: 'a', state: { ...state, commit: 4 }, at: 100 },
+    { type: 'raft', member: 'a', state: { ...state, commit: 5 }, at: 101 },
+    { type: 'message', member: 'a', to: 'b', message, isDropped: false, at: 102 },
+  ]);
+  scheduler.scheduleUpTo(1000);
+  expect(scheduler.schedule.raftSteps).toMatchObject([{ message }, { text: 'commits entry 5' }]);
+});
+
+it('adds no rows for the pre-votes of a minority while the majority takes writes', async () => {
+  const observed = new ObservedCluster(1, 5, 0);
+  await observed.runFor(6000);
+  observed.partition(observed.followerIds.slice(0, 2));
+  await observed.runFor(8000);
+  const countPreVotes = () =>
+    linesOf(observed.scheduler).filter((it) => /^pre-vote.*lost/.test(it)).length;
+  const before = countPreVotes();
+  for (let n = 0; n < 3; n++) {
+    observed.write(observed.leaderId);
+    await observed.runFor(2500);
+  }
+  expect(before).toBeGreaterThan(0);
+  expect(countPreVotes()).toBe(before);
+}, 60_000);
+
+it('folds the messages that a member replays from its startup into one row', () => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const message = { type: 'vote', term: 2, lastIndex: 1, lastTerm: 1 } as const;
+  scheduler.handleEvents([
+    ...[100, 200, 400].map((at) => ({ type: 'message', member: 'a', to: 'b', message, at })),
+    { type: 'status', member: 'a', role: 'follower', term: 2, at: 300 },
+  ]);
+  scheduler.scheduleUpTo(1000);
+  expect(rowsAt(scheduler, Infinity, { since: 0, foldsBackground: true })).toMatchObject([
+    { type: 'fold', isStartup: true, count: 2 },
+    { type: 'arrows' },
+  ]);
+});
 
 it('draws how a new leader replaces the conflicting entry of an old one, and says why', async () => {
   const observed = new ObservedCluster(1, 3, 0);

@@ -1,0 +1,17 @@
+// Decides at which stage a request was rejected. The server reports only the stages that a write
+// passes, so the rest follows from the status, whose messages are those of kube-apiserver and etcd.
+import type { RequestRecord } from '../state/records.js';
+
+/** Returns true for the 404 of a URL that names no resource, which needs no read. */
+export const isUnknownResource = ({ response }: RequestRecord): boolean =>
+  response?.message?.includes('could not find the requested resource') === true;
+
+/** Returns true if the error depends on what the store holds, or on its being available. */
+export function isRejectedByStore(request: RequestRecord): boolean {
+  const { code = 0, message = '' } = request.response ?? {};
+  // A create gets 404 from admission, if its namespace does not exist.
+  if (code === 404) return request.verb !== 'create' && !isUnknownResource(request);
+  // A webhook or an extension server can fail with the same codes as the store.
+  if (code >= 500) return /etcdserver: |no leader/.test(message);
+  return code === 409 || code === 410;
+}
