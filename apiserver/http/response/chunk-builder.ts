@@ -2,6 +2,8 @@
 
 const chunkBytes = 128 * 1024;
 const firstChunkBytes = 16 * 1024;
+/** A full chunk leaves this much for its last item, so that the buffer rarely has to grow. */
+const spareBytes = 16 * 1024;
 const noBytes = Buffer.alloc(0);
 const maxBytesPerCodeUnit = 3;
 /** The maximum size of a varint length below 4 GiB. */
@@ -24,7 +26,7 @@ export class ChunkBuilder {
 
   /** True once there is enough data for one write. */
   get isFull(): boolean {
-    return this.#used >= chunkBytes / 2;
+    return this.#used >= chunkBytes - spareBytes;
   }
 
   text(text: string): void {

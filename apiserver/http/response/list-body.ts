@@ -46,6 +46,9 @@ const maxSliceMs = 8;
 const chunkBytes = 128 * 1024;
 const suffix = encodeUtf8(']}\n');
 
+/** Lists up to this size are sent in one write. */
+export const maxSingleWriteBytes = 64 * 1024;
+
 export interface ListBody {
   readonly chunks: Iterable<Uint8Array>;
   /** The same chunks in one reused buffer. Each is valid only until the next is requested. */
@@ -61,8 +64,8 @@ export function listBody(layout: ListLayout, page: ListPage): ListBody {
   for (const item of items) length += item.length - itemStart;
   return {
     length,
-    chunks: joinItems(prefix, items, itemStart),
-    reusedChunks: joinItems(prefix, items, itemStart, true),
+    chunks: joinItems({ prefix, items, itemStart, length }),
+    reusedChunks: joinItems({ prefix, items, itemStart, length }, true),
   };
 }
 
@@ -175,13 +178,19 @@ export function listMetadata(page: ListPage): Record<string, string | number> {
   };
 }
 
+interface ListContent {
+  readonly prefix: Uint8Array;
+  readonly items: readonly Uint8Array[];
+  readonly itemStart: number;
+  /** The length of the whole response. */
+  readonly length: number;
+}
+
 function* joinItems(
-  prefix: Uint8Array,
-  items: readonly Uint8Array[],
-  itemStart: number,
+  { prefix, items, itemStart, length }: ListContent,
   reuseBuffer = false,
 ): Generator<Uint8Array> {
-  let chunk = Buffer.allocUnsafe(chunkBytes);
+  let chunk = Buffer.allocUnsafe(Math.min(length, chunkBytes));
   chunk.set(prefix);
   let used = prefix.length;
   for (const [index, bytes] of items.entries()) {

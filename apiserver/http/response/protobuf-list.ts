@@ -8,13 +8,10 @@ import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encod
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { Reply } from '../request-context.js';
 import { ChunkBuilder } from './chunk-builder.js';
-import { listMetadata, type ListTypeMeta } from './list-body.js';
+import { listMetadata, maxSingleWriteBytes, type ListTypeMeta } from './list-body.js';
 import type { ProtobufCache } from './protobuf-cache.js';
 
 const maxSliceMs = 8;
-
-/** Lists up to this size are sent in one write. */
-const maxSingleWriteBytes = 64 * 1024;
 
 export interface ProtobufList extends ListTypeMeta {
   readonly page: ListPage;

@@ -28,6 +28,7 @@ import {
   listBody,
   getListLayout,
   listParts,
+  maxSingleWriteBytes,
   transformedListChunks,
   transformedListParts,
   type ListParts,
@@ -173,8 +174,12 @@ function listReply(context: RequestContext, page: ListPage, target: RenderTarget
   if (media.as === undefined) {
     const layout = getListLayout(resource);
     const body = listBody(layout, page);
-    if (isCompactJson(context, media))
-      return { type: 'chunks', code: 200, contentType: 'application/json', ...body };
+    if (isCompactJson(context, media)) {
+      const base = { code: 200, contentType: 'application/json' };
+      return body.length > maxSingleWriteBytes
+        ? { type: 'chunks', ...base, ...body }
+        : { type: 'bytes', ...base, body: Buffer.concat([...body.chunks]) };
+    }
     return formatList(context, page, target, {
       json: body.chunks,
       toParts: () => listParts(layout, page),
