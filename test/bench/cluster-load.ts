@@ -40,15 +40,18 @@ export class ClusterLoad {
   async addNodes(count: number): Promise<void> {
     const first = this.nodeCount;
     this.nodeCount += count;
-    await this.#server.client.sendAll(count * podsPerNode, (index) => {
+    await repeat(count * podsPerNode, 32, (index) => {
       const node = first + (index % count);
       const name = `p${first * podsPerNode + index}`;
       const containers = [{ name: 'web', image: 'web:1', ports: [{ containerPort: 80 }] }];
-      return post(paths.pods, {
-        metadata: { name, labels: { app: `a${node}`, tier: 'web' } },
-        spec: { nodeName: `n${node}`, containers },
-      });
+      return this.#client.send(
+        post(paths.pods, {
+          metadata: { name, labels: { app: `a${node}`, tier: 'web' } },
+          spec: { nodeName: `n${node}`, containers },
+        }),
+      );
     });
+    this.disconnect();
     await this.#server.waitUntilIdle();
   }
 

@@ -11,8 +11,7 @@ export interface Endpoint {
   readonly ca: string;
 }
 
-export interface Http2Request extends Omit<Request, 'token' | 'status' | 'body'> {
-  readonly body?: object;
+export interface Http2Request extends Omit<Request, 'token' | 'status'> {
   readonly acceptsGzip?: boolean;
 }
 
@@ -59,7 +58,7 @@ export class Http2Client {
       'accept-encoding': request.acceptsGzip ? 'gzip' : undefined,
       'content-type': request.contentType ?? 'application/json',
     });
-    if (body !== undefined) stream.end(JSON.stringify(body));
+    if (body !== undefined) stream.end(typeof body === 'string' ? body : JSON.stringify(body));
     const [headers] = await once(stream, 'response');
     const status: number = headers[':status'];
     if (status < 300) return { stream, isGzipped: headers['content-encoding'] === 'gzip' };
