@@ -12,6 +12,9 @@ import type { Change } from './event-history.js';
 /** A change with up to this many recipients on sockets is sent at once. */
 export const maxDirectRecipients = 48;
 
+/** A write takes a few iterations, so a pass of this many lets several writes share each send. */
+const iterationsPerPass = 48;
+const minSendsPerIteration = 12;
 const maxSendsPerIteration = 48;
 /** Processing changes of this size, in `Change.readBytes`, costs about as much as one more send. */
 const readBytesPerSend = 64 * 1024;
@@ -109,7 +112,8 @@ export class FanOut {
     for (let count = 1; count < responseIterations; count++) await nextIteration();
     do {
       await nextIteration();
-      this.flush(maxSendsPerIteration);
+      const sends = Math.max(this.#queue.size / iterationsPerPass, minSendsPerIteration);
+      this.flush(Math.min(sends, maxSendsPerIteration));
     } while (this.#queue.size > 0);
     this.#isRunning = false;
   }

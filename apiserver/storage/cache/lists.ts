@@ -118,7 +118,7 @@ async function fromSnapshot(
   if (snapshot.inScope(query, next).take(1).length === 0) return { revision, entries: page };
   cache.retainSnapshot(snapshot);
   const countRemaining = (): number => snapshot.countAfter(query, { start, size: maxItems, next });
-  return cutPage(query, { prefix, revision, page, lastKey, countRemaining });
+  return cutPage(query, { prefix, revision, page, lastKey }, countRemaining);
 }
 
 async function selected(
@@ -146,12 +146,12 @@ interface Cut {
   readonly revision: number;
   readonly page: readonly StoredEntry[];
   readonly lastKey: string;
-  readonly countRemaining: () => number;
 }
 
 function cutPage(
   query: ListQuery,
-  { prefix, revision, page, lastKey, countRemaining }: Cut,
+  { prefix, revision, page, lastKey }: Cut,
+  countRemaining: () => number,
 ): StoredPage {
   return {
     revision,
@@ -224,13 +224,7 @@ async function fromStore(
     const remaining = result.count - taken;
     if (page.length >= maxItems && remaining > 0) {
       reportUnreadable();
-      return cutPage(query, {
-        prefix,
-        revision: at,
-        page,
-        lastKey,
-        countRemaining: () => remaining,
-      });
+      return cutPage(query, { prefix, revision: at, page, lastKey }, () => remaining);
     }
     if (!result.more && remaining <= 0) {
       reportUnreadable();

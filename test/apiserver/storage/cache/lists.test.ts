@@ -1,4 +1,5 @@
 // Checks when lists use snapshots and indexes. equivalence.test.ts checks their results.
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import type {
   CacheEntry,
@@ -81,6 +82,8 @@ describe('a list with a selector', () => {
     const { cache, write } = await openWithPods(3000);
     const filter = filterOf('app=v99');
     const indexed = list(cache, filter);
+    // The build takes several iterations, and has not reached the last objects after this one.
+    await setImmediate();
     await write([deletePod(pathOf(2999)), putPod(pathOf(2899)), putPod('a/a', { app: 'v99' })]);
     interrupt(cache);
     const scanned = await list(cache, { selects: filter.selects });
