@@ -231,6 +231,7 @@ function toOutcome(item: Found, rendered: Rendered, context: DeliveryContext): D
   for (const it of [...delivery.manifests, ...preview])
     manifests.add(it.object, it.position, namespace);
   const objects = manifests.listManifests(firstIndex);
+  context.secrets.addObjects(objects);
   const content = delivery.release?.digest ?? stringifyJson(objects);
   const isComplete = (delivery.omissions ?? []).length === 0;
   const inputs = isComplete ? content : kind.describeRemoteInputs?.(manifest, context);

@@ -3,22 +3,16 @@
 // inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
 // has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { realpath } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
+import { mayBeDirectory } from './kustomize/fields.js';
+import { emptyContent } from './kustomize/kustomization-index.js';
+import { listPaths } from './kustomize/kustomization.js';
 import { findKustomization, findKustomizationFile } from './kustomize/program.js';
 import { dependenciesOf, readYamlOrEmpty } from './helm/chart-dependencies.js';
-import {
-  baseFields,
-  listNamedFiles,
-  listStrings,
-  readKustomization,
-} from './kustomize/named-files.js';
 import { chartPathOf, formatOf } from './project-format.js';
-import { isInside, isInWorkTree } from './root.js';
+import { isInside } from './root.js';
 import { listHelmCharts } from './helm/helm-charts.js';
-import { portableNameOf } from './working-directory.js';
 
 /** Whether the paths are the same, or one contains the other. */
 export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
@@ -27,10 +21,13 @@ export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isI
 export const locationOf = (project: string): string =>
   findKustomization(project) ?? chartPathOf(project);
 
+/** A `Tree` needs all its files, but those of an old version are extracted one base at a time. */
 function basesOf(directory: string): string[] {
   const file = findKustomizationFile(directory);
   if (file === undefined) return [];
-  return listStrings(readYamlOrEmpty(file), baseFields);
+  return listPaths({ ...emptyContent(file), value: readYamlOrEmpty(file) }).flatMap(
+    ({ name, role }) => (mayBeDirectory(role) ? name : []),
+  );
 }
 
 /** Returns the local charts and the values files of `helmCharts`, which may lie in other directories. */
@@ -123,25 +120,4 @@ export async function listInputs(
   if (!needsWholeRepository) return [...inputs];
   await beforeRead?.(root);
   return [...inputs, root];
-}
-
-/** @throws ManifestError for a kustomization whose bases `listInputs` cannot know, or that reads `.git`. */
-export async function requireValidKustomizations(project: string): Promise<void> {
-  // The loop also visits the bases that it adds.
-  const directories = new Set([await realpath(locationOf(project))]);
-  for (const directory of directories) {
-    const file = findKustomizationFile(directory);
-    if (file === undefined) continue;
-    const kustomization = readKustomization(file);
-    // Kustomize itself refuses a file outside the directory.
-    const gitFile = listNamedFiles(directory, kustomization).find(
-      (it) => isInside(directory, it) && !isInWorkTree(directory, it),
-    );
-    if (gitFile !== undefined)
-      throw new ManifestError(`${portableNameOf(gitFile)} leads out of the repository`);
-    for (const base of listStrings(kustomization, baseFields)) {
-      const path = resolve(directory, base);
-      if (existsSync(path)) directories.add(await realpath(path));
-    }
-  }
 }

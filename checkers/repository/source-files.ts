@@ -5,7 +5,12 @@ import {
   type ParsedDocument,
 } from '../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { maxDocumentLength } from '../../client/diagnostics/check-file.js';
@@ -133,3 +138,9 @@ function flattenList(field: SourceField): SourceField[] {
   const isList = getString(field.value, 'kind').endsWith('List') && Array.isArray(items.value);
   return isList ? membersOf(items).flatMap(flattenList) : [field];
 }
+
+/** A directory or a URL has no objects. */
+export const readObjects = (file: string): JsonObject[] =>
+  fallBackOnError([], () => (statSync(file).isFile() ? readDocuments(readFileSync(file)) : []))
+    .map(({ value }) => value)
+    .filter(isJsonObject);

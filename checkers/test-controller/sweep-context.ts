@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import { KnownSecrets } from '../live/known-secrets.js';
+import { addClusterSecrets } from '../live/cluster-secrets.js';
+import { KnownSecrets } from '../repository/secrets/known-secrets.js';
 import { CleanRuns } from './clean-runs/clean-runs.js';
 import type { ResolvedOptions } from './input/options.js';
 import { chooseParallelism } from './input/read-inputs.js';
@@ -71,7 +72,7 @@ export class SweepContext {
       signal,
     };
     for (const { object } of manifestsOf(inputs))
-      if (isSecretObject(object)) this.secrets.addSecret(object);
+      if (isSecretObject(object)) this.secrets.addObjects([object]);
     this.results = new Results({
       accept: options.accept,
       failOnWarning: options.failOnWarning,
@@ -115,7 +116,7 @@ export class SweepContext {
   };
 
   readonly #learnSecrets = (run: Run): void => {
-    this.secrets.addCluster(run.environment.cluster.recorder);
+    addClusterSecrets(this.secrets, run.environment.cluster.recorder);
   };
 
   readonly #inspectEndedRun = (run: Run, id: string): void => {

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asClusterError } from '../../cluster/cluster-error.js';
+import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { requireOldVersion, resolveOptions, type TrySettings } from './input/options.js';
 import { listUnusedSources } from '../repository/flux/flux-sources.js';
 import { loadPlan } from './installers/plan.js';
@@ -57,6 +58,8 @@ export async function runTry(given: TrySettings, hooks: TryHooks = {}): Promise<
       await hooks.onReport?.(report, trial, verdict);
       return report;
     });
+  }).catch((error: unknown) => {
+    throw hideSecretsInError(error, given.secrets);
   });
 }
 

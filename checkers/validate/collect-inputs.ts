@@ -3,6 +3,9 @@ import { basename, resolve } from 'node:path';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { uniqueBy } from '../append.js';
+import { RenderCache, type BuildCache } from '../repository/model/render-cache.js';
+import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
+import { KnownSecrets } from '../repository/secrets/known-secrets.js';
 import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
 import type { FileRoles } from './file-roles.js';
@@ -30,7 +33,7 @@ import {
 } from './kustomize/select-trees.js';
 import { toCandidate } from './kustomize/target.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
-import { findOutcomes } from './kustomize/tree-outcome.js';
+import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
 import type { Run } from './prepare-run.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
@@ -57,6 +60,7 @@ export interface Inputs {
   readonly listPostponedRoles: TreeInputs['listPostponedRoles'];
   /** The charts and deliveries of each repository that has any. */
   readonly deployed: readonly Deployed[];
+  readonly secrets: KnownSecrets;
   /** Removes the temporary files. */
   readonly close: () => void;
 }
@@ -67,8 +71,9 @@ export interface InputOptions {
   readonly run: Run;
   readonly signal: AbortSignal | undefined;
   readonly host?: Host;
-  /** Replaces the builds of the roots. */
-  readonly findOutcomes?: typeof findOutcomes;
+  readonly postpone?: RunContext['postpone'];
+  /** An editor keeps the builds from one check to the next. */
+  readonly builds?: BuildCache;
   /** Whether no program may run now, which leaves out charts, deliveries and edits without effect. */
   readonly isWithoutPrograms?: boolean;
   /** The result of `searchPaths`, if the caller already has it. */
@@ -85,6 +90,14 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
   const isExcluded = (file: string): boolean =>
     file !== stdinName && directories.some((it) => run.matchesExclude(file, it));
   const repositories = await surveyRepositories(searches, isExcluded, host);
+  const secrets = new KnownSecrets('<hidden>');
+  const hosted = {
+    ...options,
+    host,
+    secrets,
+    cache: new RenderCache(options.builds),
+    onProgress: run.onProgress,
+  };
   const deployed: Deployed[] = [];
   const close = (): void => {
     for (const each of deployed) each.close();
@@ -94,17 +107,17 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
       const { charts, gitOps } = surveyed;
       if (charts.length + gitOps.deliveries.size + gitOps.releases.size === 0) continue;
       const { renderDeployed } = await import('./deployed/render-deployed.js');
-      deployed.push(await renderDeployed(surveyed, { ...options, host }));
+      deployed.push(await renderDeployed(surveyed, hosted));
     }
     const found = { searches, repositories, deployed, roles };
-    return { ...(await toInputs(found, { ...options, host })), deployed, isExcluded, close };
+    return { ...(await toInputs(found, hosted)), deployed, secrets, isExcluded, close };
   } catch (error) {
     close();
-    throw error;
+    throw hideSecretsInError(error, secrets);
   }
 }
 
-type HostedOptions = InputOptions & { readonly host: Host };
+type HostedOptions = InputOptions & RunContext & { readonly host: Host };
 
 interface Found {
   readonly searches: readonly PathSearch[];
@@ -117,7 +130,7 @@ interface Found {
 async function toInputs(
   found: Found,
   options: HostedOptions,
-): Promise<Omit<Inputs, 'deployed' | 'isExcluded' | 'close'>> {
+): Promise<Omit<Inputs, 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
   const { searches, repositories, deployed } = found;
   const { paths, kustomize, isWithoutPrograms = false } = options;
   const files = listFiles(searches);
@@ -188,10 +201,10 @@ async function buildTrees(
   trees: readonly SelectedTree[],
   deployed: readonly Deployed[],
   names: ReadonlyMap<string, string>,
-  options: InputOptions,
+  options: HostedOptions,
 ): Promise<TreeInputs> {
-  const { run, signal, isWithoutPrograms = false } = options;
-  const built = await (options.findOutcomes ?? findOutcomes)(trees, signal, run.onProgress);
+  const { run, isWithoutPrograms = false } = options;
+  const built = await findOutcomes(trees, options);
   const outcomes = new Map([...built, ...deployed.flatMap((it) => [...it.outcomes])]);
   const inputs = new TreeInputs(outcomes, names);
   if (isWithoutPrograms) return inputs;
@@ -199,7 +212,7 @@ async function buildTrees(
     isNamed: (file: string) => names.has(file),
     hasAllUsers: run.settings.exclude.length === 0,
   };
-  for (const finding of await findUnmatchedEdits(outcomes, scope, signal))
+  for (const finding of await findUnmatchedEdits(outcomes, scope, options))
     inputs.addSharedFinding(finding);
   return inputs;
 }

@@ -12,6 +12,7 @@ import { parseOptions, type OptionNamer } from '../option-table.js';
 import { causesFailure } from '../report.js';
 import { isInside } from '../repository/root.js';
 import { maxParallelRenderers } from '../repository/run-renderer.js';
+import { hideSecrets, hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
@@ -128,7 +129,11 @@ export async function reportOn(
   signal: AbortSignal | undefined,
 ): Promise<ValidateReport> {
   const { options, directories, warnings, settings, catalog } = run;
-  const checked = await checkInputs(inputs, run, loadSchemas, signal).finally(inputs.close);
+  const checked = await checkInputs(inputs, run, loadSchemas, signal)
+    .catch((error: unknown) => {
+      throw hideSecretsInError(error, inputs.secrets);
+    })
+    .finally(inputs.close);
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
   const { kept, ignoredCount, unused } = applyIgnore(
@@ -158,7 +163,7 @@ export async function reportOn(
     ...(isWholeRun || run.bounds?.eachValues === undefined ? findUnusedGlobs(inputs, run) : []),
     ...(isWholeRun ? unused : []).map(({ text }) => `the ignore pattern ${text} matches nothing`),
   ];
-  return {
+  const report = {
     ok:
       errors.length === 0 && !diagnostics.some(({ severity }) => causesFailure(severity, options)),
     kubernetesVersion: catalog.release.name,
@@ -171,6 +176,7 @@ export async function reportOn(
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
   };
+  return hideSecrets(report, inputs.secrets);
 }
 
 async function checkInputs(

@@ -1,5 +1,5 @@
 // Formats the hunks of `diff -u`.
-import { diffLines } from '../../console/report/diff-lines.js';
+import { diffLines } from '../../runtime/diff-lines.js';
 
 const contextLines = 3;
 

@@ -8,7 +8,7 @@ import { isSmallEnoughToParse, parseObject } from '../stored-value.js';
 import { mergeWrites } from './log-rows.js';
 import { packReport } from './packed-report.js';
 import { nameOf, type RecordedWrite, type Recording } from './recording.js';
-import { Redactor } from './redactor.js';
+import { Redactor } from '../../client/redaction/redactor.js';
 import type { LogRow, Report, ReportSummary, RunLog } from './report-types.js';
 import { yamlDiff } from './yaml-diff.js';
 

@@ -1,7 +1,7 @@
 // Compares two versions of an object as YAML, and keeps the changed lines with their parent keys.
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { diffLines } from './diff-lines.js';
+import { diffLines } from '../../runtime/diff-lines.js';
 
 const contextLines = 2;
 const maxLines = 300;

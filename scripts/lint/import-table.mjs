@@ -15,15 +15,7 @@ const storeBase = [
 ];
 const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'apiserver/releases', 'runtime'];
 
-const checkerBase = [
-  'cluster',
-  'console/report/redactor',
-  'simulation',
-  'controllers',
-  'client',
-  'apiserver',
-  'runtime',
-];
+const checkerBase = ['cluster', 'simulation', 'controllers', 'client', 'apiserver', 'runtime'];
 
 /** @param {string} directory */
 const filesIn = (directory) =>
@@ -58,7 +50,7 @@ const installerBase = [
   ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
   ...filesIn('checkers/try/installers'),
 ];
-const rendererStages = ['model', 'helm', 'overlay', 'flux', 'argo'];
+const rendererStages = ['secrets', 'model', 'helm', 'overlay', 'flux', 'argo'];
 const repositoryBase = [
   ...checkerBase,
   ...filesIn('checkers'),
@@ -336,6 +328,7 @@ export const mayImport = {
   'console/lessons': ['console/events'],
   console: [
     ...apiBase,
+    'client/redaction',
     'console/lessons',
     'apiserver/storage',
     'apiserver/kinds',
@@ -493,6 +486,7 @@ export const packageImporters = {
     'runtime/ttl-cache',
     'apiserver/admission/plugins/optional/token-bucket',
     'checkers/validate/workspace/',
+    'checkers/repository/model/render-cache',
   ],
   msgpackr: ['store/consensus/msgpack'],
   'msgpackr/pack': ['store/consensus/msgpack'],

@@ -24,7 +24,6 @@ import { portablePath } from '../root.js';
 import {
   passivePolicy,
   withMetadata,
-  type Build,
   type DeliveryContent,
   type DeliveryContext,
   type GitOpsKind,
@@ -156,7 +155,7 @@ function resolveValuesFile(
 }
 
 /** Argo CD runs `helm template`, and applies the objects itself. */
-async function renderChart(
+async function renderHelmSource(
   source: JsonObject,
   { path, pulled }: Location,
   application: KubeObject,
@@ -226,7 +225,7 @@ async function renderKustomization(
   source: JsonObject,
   path: string,
   context: DeliveryContext,
-): Promise<Build> {
+): Promise<Rendering> {
   requireKnownOptions(source, 'kustomize', [...overlayFields, 'images', 'replicas', 'version']);
   const options = getObject(source, 'kustomize') ?? {};
   const kustomizationFields: JsonObject = {
@@ -294,11 +293,11 @@ async function renderSource(
   source: JsonObject,
   application: KubeObject,
   context: DeliveryContext,
-): Promise<Build & { location: Location }> {
+): Promise<Rendering & { location: Location }> {
   const remote = findArgoChart(source);
   if (remote !== undefined) {
     const location = await locateRemoteChart(remote, context);
-    return { location, ...(await renderChart(source, location, application, context)) };
+    return { location, ...(await renderHelmSource(source, location, application, context)) };
   }
   const location = context.repository.locate(
     gitSourceOf(source, context),
@@ -311,7 +310,7 @@ async function renderSource(
   if (overrides !== undefined) throw new NotRendered(`${overrides} is not evaluated`);
   switch (chooseTool(source, path)) {
     case 'helm':
-      return { location, ...(await renderChart(source, location, application, context)) };
+      return { location, ...(await renderHelmSource(source, location, application, context)) };
     case 'kustomize':
       return { location, ...(await renderKustomization(source, path, context)) };
     case 'directory':

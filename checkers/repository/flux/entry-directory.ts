@@ -10,12 +10,10 @@ import {
   isSet,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { inApplyOrder } from '../../../client/apply/apply-order.js';
-import type { ManifestSet } from '../../../client/manifests/manifests.js';
+import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf, isKind } from '../../group-kind.js';
-import type { RenderedManifest } from '../model/rendering.js';
+import type { RenderedManifest, Rendering } from '../model/rendering.js';
 import { formatOf } from '../project-format.js';
 import { locationOf } from '../project-inputs.js';
 import { isInside } from '../root.js';
@@ -51,16 +49,15 @@ export async function readEntryDirectory(
   project: string,
   hasBase: boolean,
   context: RenderContext,
-): Promise<ManifestSet | undefined> {
+): Promise<Rendering | undefined> {
   const { repository } = context;
   if (!statSync(locationOf(project)).isDirectory()) return undefined;
   const directory = await realpath(locationOf(project));
-  const isOwn = (path: string | undefined): boolean =>
-    path !== undefined && path !== '' && relative(directory, join(repository.root, path)) === '';
   const objects = readFluxObjects(directory, repository);
   const paths = objects.flatMap((it) => syncedPathOf(it) ?? []);
   const syncsItself =
-    paths.some(isOwn) || existsSync(join(directory, 'flux-system', 'gotk-sync.yaml'));
+    objects.some((it) => syncedPathOf(it) !== '' && syncs(it, directory, context)) ||
+    existsSync(join(directory, 'flux-system', 'gotk-sync.yaml'));
   const syncsOthers =
     paths.length > 0 && !paths.some((it) => isInside(directory, join(repository.root, it)));
   if (!syncsItself && !(syncsOthers && (hasBase || formatOf(project) === 'kustomization')))
@@ -69,29 +66,47 @@ export async function readEntryDirectory(
     const source = objects.find(
       ({ kind, metadata }) => kind === 'GitRepository' && metadata.name === 'flux-system',
     );
-    const built = await renderDirectory(directory, context, getString(source, 'spec', 'ignore'));
-    const own = built.manifests.find(
-      ({ object }) => object.kind === 'Kustomization' && isOwn(syncedPathOf(object)),
-    );
+    const built = await renderEntrypoint(directory, context, getString(source, 'spec', 'ignore'));
     // Only the directory's own Kustomization would report that a remote base is missing.
-    if (built.remoteBases !== undefined && own === undefined) return undefined;
-    return {
-      manifests: inApplyOrder(
-        withInlineVariables(built.manifests.map(withoutEncryption), own?.object),
-      ),
-      errors: built.errors.map(({ message }) => new ManifestError(message)),
-    };
+    if (built.remoteBases !== undefined && findOwn(built, directory, context) === undefined)
+      return undefined;
+    return built;
   } catch (error) {
     if (!(error instanceof NotRendered)) throw error;
     if (error.mistake !== undefined && syncsItself)
-      return { manifests: [], errors: [new ManifestError(error.message)] };
+      return { manifests: [], errors: [{ type: 'unspecific', message: error.message }] };
     // The caller then reads the directory in the ordinary way, and a finding names what that omits.
     return undefined;
   }
 }
 
+function syncs(object: KubeObject, directory: string, { repository }: RenderContext): boolean {
+  const path = syncedPathOf(object);
+  return path !== undefined && relative(directory, join(repository.root, path)) === '';
+}
+
+const findOwn = (
+  { manifests }: Rendering,
+  directory: string,
+  context: RenderContext,
+): KubeObject | undefined =>
+  manifests
+    .map(({ object }) => object)
+    .find((it) => it.kind === 'Kustomization' && syncs(it, directory, context));
+
+/** Renders the directory from which a cluster starts. @throws NotRendered */
+export async function renderEntrypoint(
+  directory: string,
+  context: RenderContext,
+  ignore = '',
+): Promise<Rendering> {
+  const built = await renderDirectory(directory, context, ignore);
+  const own = findOwn(built, directory, context);
+  return { ...built, manifests: withInlineVariables(built.manifests.map(withoutEncryption), own) };
+}
+
 /** The directory's own Kustomization applies it again, and then reports the mistakes in its variables. */
-export function withInlineVariables(
+function withInlineVariables(
   manifests: readonly RenderedManifest[],
   own: KubeObject | undefined,
 ): readonly RenderedManifest[] {

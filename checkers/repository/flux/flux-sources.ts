@@ -295,5 +295,7 @@ export function readData(
   if (target.kind === 'Secret')
     for (const [key, value] of Object.entries(data))
       data[key] = Buffer.from(value, 'base64').toString();
-  return { ...data, ...getStringMap(object, 'stringData') };
+  const texts = { ...data, ...getStringMap(object, 'stringData') };
+  if (target.kind === 'Secret') context.secrets.addInput(target.name, texts);
+  return texts;
 }

@@ -23,12 +23,8 @@ import type {
 } from '../model/delivery.js';
 import { isEncrypted } from '../model/encryption.js';
 import { hiddenValueFor } from '../model/hidden-values.js';
-import {
-  toSource,
-  type LikelyMistake,
-  type RenderedManifest,
-  type Target,
-} from '../model/rendering.js';
+import type { LikelyMistake } from '../model/not-rendered.js';
+import { toSource, type RenderedManifest, type Target } from '../model/rendering.js';
 import { describeMissingData, readData, targetOf } from './flux-sources.js';
 import { envsubst, ExpansionLimitError, ExpressionError } from './envsubst.js';
 
@@ -171,7 +167,7 @@ function describeUndefined(
   const effect = variables.isStrict ? 'Flux fails to build' : 'it is empty in';
   return {
     type: 'variable-not-expanded',
-    use: { manifest, name },
+    use: { written: manifest.written, name },
     severity: variables.isStrict ? 'error' : 'warning',
     message: `postBuild does not define "${name}", so ${effect} ${kind} ${metadata.name ?? ''}`,
     advice:

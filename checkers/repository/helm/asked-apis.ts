@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { append } from '../../append.js';
 import type { AskedApis } from '../model/chart.js';
 import { isArchive } from '../project-format.js';
-import { isCustomApi, matchApi } from './api-versions.js';
+import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.js';
 import { unpackChart } from './chart-files.js';
 
 /** Resolves to `''` for a directory, and for an unreadable file, which Helm itself reports. */
@@ -92,12 +92,11 @@ const computedCheck = /\.Has\s+[$.(]/;
 /** These groups are the formats of configuration files, and no cluster serves them. */
 const configurationGroup = /\.config\.k8s\.io\//;
 
-/** Returns the APIs in a text that a CRD can provide, because --api-versions can add only those. */
-const findApis = (text: string): string[] =>
-  text.split(/[\s"'`,[\]{}()]+/).filter((word) => {
-    const api = word.includes('/v') ? matchApi(word) : undefined;
-    return api !== undefined && isCustomApi(api) && !configurationGroup.test(word);
-  });
+const findApis = (text: string): Api[] =>
+  text
+    .split(/[\s"'`,[\]{}()]+/)
+    .filter((word) => word.includes('/v') && !configurationGroup.test(word))
+    .flatMap((word) => matchApi(word) ?? []);
 
 export async function findAskedApis(chart: string, unpackDirectory: string): Promise<AskedApis> {
   const texts = await readChartTexts(chart, unpackDirectory);
@@ -109,9 +108,11 @@ export async function findAskedApis(chart: string, unpackDirectory: string): Pro
   const textsToSearch = hasComputedName
     ? [...actions, ...texts.map(({ values }) => values)]
     : checks;
+  const apis = textsToSearch.flatMap(findApis);
   return {
     // The user's values can include any helper, through `tpl`.
     readsCapabilities: files.flat().some((action) => capabilityCheck.test(action)),
-    names: [...new Set(textsToSearch.flatMap(findApis))].sort(),
+    names: [...new Set(apis.filter(isCustomApi).map(formatApi))].sort(),
+    builtInNames: apis.filter((it) => !isCustomApi(it) && it.kind === undefined).map(formatApi),
   };
 }

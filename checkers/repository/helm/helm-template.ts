@@ -1,10 +1,11 @@
-// Runs the user's `helm template` without a cluster.
+// Runs the user's `helm template`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram } from '../../../runtime/programs.js';
+import type { CommandEnd } from '../../command.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { HelmRun } from '../model/rendering.js';
@@ -20,25 +21,34 @@ export interface HelmResult {
   readonly isAborted?: boolean;
 }
 
+export interface HelmContext extends Pick<RenderContext, 'directory' | 'signal'> {
+  /** The default has no cluster and no plugins. */
+  readonly env?: NodeJS.ProcessEnv;
+}
+
 /** @throws NotRendered */
 export function requireHelm(): void {
   if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
 }
 
+export const describeFailedStart = (end: Extract<CommandEnd, { type: 'not-started' }>): string =>
+  `helm ${end.isMissing ? 'is not on PATH' : end.description}`;
+
 /** @throws NotRendered if Helm cannot be started. */
 export async function runHelmTemplate(
   { path, args, values }: HelmRun,
-  { directory: parent, signal }: Pick<RenderContext, 'directory' | 'signal'>,
+  { directory: parent, signal, env: givenEnv }: HelmContext,
   timeoutMs?: number,
 ): Promise<HelmResult> {
   const directory = mkdtempSync(join(parent, 'values-'));
   try {
-    const copies = values.map(({ content, file }, index) => {
+    const copies = values.map(({ content, file, location }, index) => {
+      if (location !== undefined) return { copy: location, name: location };
       const copy = join(directory, `values-${index + 1}.yaml`);
       writeFileSync(copy, content);
       return { copy, name: file === undefined ? 'the inline values' : portableNameOf(file) };
     });
-    const env = {
+    const env = givenEnv ?? {
       // Helm runs only briefly, and by default spends a fifth of its time collecting garbage.
       GOGC: '400',
       ...isolatedEnvironment(devNull),
@@ -49,7 +59,7 @@ export async function runHelmTemplate(
     const flags = copies.map(({ copy }) => `--values=${copy}`);
     const command = ['helm', 'template', ...args, resolve(path), ...flags];
     const end = await runRenderer(command, { env, signal, timeoutMs });
-    if (end.type === 'not-started') throw new NotRendered(`helm ${end.description}`);
+    if (end.type === 'not-started') throw new NotRendered(describeFailedStart(end));
     // Go's runtime exits with code 2, as when it runs out of memory.
     if (end.type === 'timed-out' || end.exitCode > 1)
       return { stdout: '', error: `helm ${end.description}`, isAborted: true };

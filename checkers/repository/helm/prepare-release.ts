@@ -3,11 +3,12 @@
 // temporary file, which Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
+import type { ChartValues, CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
+import type { ValuesFile } from '../model/rendering.js';
 import { isArchive, isFile } from '../project-format.js';
 import { portableNameOf } from '../working-directory.js';
 import { addDependencies, unchanged } from './dependencies.js';
@@ -24,7 +25,12 @@ import {
   readSchemas,
 } from './schema-references.js';
 import { digestOf } from '../model/render-cache.js';
-import type { DeliveryContext, ProjectContext, Release } from '../model/delivery.js';
+import type {
+  DeliveryContext,
+  ProjectContext,
+  Release,
+  ReleaseWorkspace,
+} from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { rethrowAsNotRendered } from './locate-remote-chart.js';
@@ -237,8 +243,18 @@ function isPackedIn({ directory }: PulledChart, file: string): boolean {
 
 const inlineValuesPrefix = 'INLINE-VALUES-';
 
-/** Whether a name in `values.files` of a release stands for the inline values of its owner. */
-export const isInlineValues = (name: string): boolean => name.startsWith(inlineValuesPrefix);
+/** Reads the values files of a release from their copies. */
+export const readValuesCopies = (
+  { files }: ChartValues,
+  { valuesCopies }: ReleaseWorkspace,
+): ValuesFile[] =>
+  files.map((name) => {
+    const copy = valuesCopies.get(name) ?? name;
+    const file = name.startsWith(inlineValuesPrefix) ? undefined : resolve(name);
+    return isFile(copy)
+      ? { content: readFileSync(copy), file }
+      : { content: Buffer.alloc(0), file, location: copy };
+  });
 
 /**
  * Maps the name of each values file, as messages show it, to a copy in `directory`. Helm gets the

@@ -2,13 +2,13 @@
 // file in an error. It resolves a relative one against the root of the file system.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { foldKey } from '../kustomize/fields.js';
 import { isArchive } from '../project-format.js';
 import { listSubcharts } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
-import { listStrings } from '../kustomize/named-files.js';
 
 const referenceKeywords = ['$ref', '$dynamicref', '$recursiveref', '$schema'];
 const keywords = [...referenceKeywords, '$id', 'id'];
@@ -57,3 +57,11 @@ export const hasRemoteReference = (schemas: Json[]): boolean =>
 
 export const describeFileReference = (reference: string): string =>
   `the reference ${JSON.stringify(reference)} of a values.schema.json leads out of the repository`;
+
+/** Collects the strings of the fields, in any case. `key` is the one under which `value` stands. */
+function listStrings(value: Json | undefined, fields: readonly string[], key = ''): string[] {
+  if (typeof value === 'string') return fields.includes(foldKey(key)) ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => listStrings(item, fields, key));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([name, member]) => listStrings(member, fields, name));
+}

@@ -31,3 +31,14 @@ export function withValueAt(parent: Json | undefined, path: FieldPath, value: Js
     index === key ? withValueAt(items[index], rest, value) : (items[index] ?? null),
   );
 }
+
+export function parseSetFlag(flag: string): { path: FieldPath; value: Json } | undefined {
+  const [, isString, key, text = ''] = /^--set(-string)?=([^=]+)=(.*)/s.exec(flag) ?? [];
+  if (key === undefined) return undefined;
+  return { path: parseValuePath(key), value: isString === undefined ? parseScalar(text) : text };
+}
+
+export const parseSetFlags = (args: readonly string[]): Json =>
+  args
+    .flatMap((flag) => parseSetFlag(flag) ?? [])
+    .reduce<Json>((values, { path, value }) => withValueAt(values, path, value), {});

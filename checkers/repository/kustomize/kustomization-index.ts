@@ -44,6 +44,12 @@ export class KustomizationIndex {
     return kustomization;
   }
 
+  /** Returns nothing if a directory, which is a real path, has no kustomization that may be read. */
+  findTree(directory: string): Tree | undefined {
+    const base = findBase(directory, this.repository);
+    return base.type === 'kustomization' ? readTree(this.read(base.file), this) : undefined;
+  }
+
   /** Returns the tree of each root, and of each Component that nothing includes. */
   listTrees(): Tree[] {
     return (this.#trees ??= this.#readTrees());
@@ -158,6 +164,13 @@ export class KustomizationIndex {
     if (this.#directories.has(parent)) return parent;
     return parent === path ? undefined : this.findDirectoryAround(parent);
   }
+}
+
+/** Returns the absolute paths that a kustomization names, itself or in the configuration of a plugin. */
+export function listNamedFiles(directory: string): string[] {
+  const root = realpathSync.native(directory);
+  const tree = new KustomizationIndex({ root, trustsBases: true }, []).findTree(root);
+  return (tree?.layers.at(-1)?.references ?? []).map(({ name }) => resolve(directory, name));
 }
 
 const commentedEntry =

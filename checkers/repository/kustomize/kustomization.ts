@@ -79,21 +79,30 @@ export interface PathContext {
   readonly repository: Repository;
 }
 
-/** @param roles The role of each member of `content` that holds paths. */
+/** Lists the paths as they are written. `roles` has the role of each member that holds some. */
+export const listPaths = (
+  content: SourceField,
+  roles = kustomizationPaths,
+): Pick<Reference, 'at' | 'name' | 'role'>[] =>
+  Object.entries(roles).flatMap(([member, role]) =>
+    selectFields(content, member).flatMap((at) => {
+      if (typeof at.value !== 'string' || (at.value === '' && !mayBeDirectory(role))) return [];
+      // A generator's file may be given as KEY=PATH.
+      const name = member.endsWith('files') ? at.value.replace(/^[^=]+=/, '') : at.value;
+      return { at, name, role };
+    }),
+  );
+
 export const listReferences = (
   content: SourceField,
   roles: Readonly<Record<string, PathRole>>,
   context: PathContext,
 ): Reference[] =>
-  Object.entries(roles).flatMap(([member, role]) =>
-    selectFields(content, member).flatMap((at): Reference[] => {
-      if (typeof at.value !== 'string' || (at.value === '' && !mayBeDirectory(role))) return [];
-      // A generator's file may be given as KEY=PATH.
-      const name = member.endsWith('files') ? at.value.replace(/^[^=]+=/, '') : at.value;
-      const target = findTarget(name, role, context);
-      return [{ at, name, directory: context.directory, role, target }];
-    }),
-  );
+  listPaths(content, roles).map((path) => ({
+    ...path,
+    directory: context.directory,
+    target: findTarget(path.name, path.role, context),
+  }));
 
 function findTarget(name: string, role: PathRole, context: PathContext): Target {
   const { directory, repository } = context;

@@ -90,19 +90,8 @@ export interface RunOptions {
   readonly isOffline?: boolean;
 }
 
-export type RunResult =
-  | { readonly type: 'built'; readonly output: string }
-  | {
-      readonly type: 'failed';
-      readonly command: string;
-      readonly reason: string;
-      /** That of kustomize, also if the command is kubectl. */
-      readonly version?: string | undefined;
-    }
-  | { readonly type: 'no-program' };
-
-/** @throws The signal's reason if it is aborted. */
-export async function runKustomize(directory: string, options: RunOptions): Promise<RunResult> {
+/** Resolves to the output. @throws BuildFailure, MissingProgram, or the signal's reason. */
+export async function runKustomize(directory: string, options: RunOptions): Promise<string> {
   const { signal, timeoutMs, readsAnyFile = false, isOffline = false } = options;
   const env = {
     ...isolatedEnvironment(devNull),
@@ -117,29 +106,37 @@ export async function runKustomize(directory: string, options: RunOptions): Prom
     const renderer = program.build;
     const end = await run([...renderer, ...flags, resolve(directory)]);
     if (end.type === 'not-started') continue;
-    if (end.type === 'timed-out')
-      return {
-        type: 'failed',
-        command: renderer.join(' '),
-        reason: `the build ${end.description}`,
-      };
-    if (end.exitCode === 0) return { type: 'built', output: end.stdout };
+    const command = renderer.join(' ');
+    const describeFailure = (reason: string, hint?: string): BuildFailure => {
+      const advice = adviseOnFlags(reason, command, directory);
+      return new BuildFailure(`${command} ${directory} failed: ${reason}${advice}`, reason, hint);
+    };
+    if (end.type === 'timed-out') throw describeFailure(`the build ${end.description}`);
+    if (end.exitCode === 0) return end.stdout;
     // The shim of a version manager is on PATH even if it has no program to run.
     const help = await run([...renderer, '--help']);
     if (help.type !== 'exited' || help.exitCode !== 0) continue;
     const reason = extractErrorMessage(end.stderr) || end.description;
     const version = await readVersion(program, env);
-    return { type: 'failed', command: renderer.join(' '), reason, version };
+    throw describeFailure(
+      reason,
+      version && `the program is "${command}", with kustomize ${version}`,
+    );
   }
-  return { type: 'no-program' };
+  throw new MissingProgram(describeMissingProgram(directory));
 }
+
+export class MissingProgram extends UsageError {}
 
 export class BuildFailure extends UsageError {
   /** Kustomize's own message. */
   readonly reason: string;
+  /** Names the program and its version. */
+  readonly hint: string | undefined;
 
-  constructor(message: string, reason: string) {
+  constructor(message: string, reason: string, hint?: string) {
     super(message);
+    this.hint = hint;
     this.reason = reason;
   }
 }
@@ -154,15 +151,9 @@ export async function renderKustomization(
   options: Omit<RunOptions, 'signal'> = {},
 ): Promise<SourceManifest[]> {
   const directory = requireKustomization(path);
-  const result = await runKustomize(directory, { ...options, signal });
-  if (result.type === 'no-program') throw new UsageError(describeMissingProgram(directory));
-  if (result.type === 'failed') {
-    const { command, reason } = result;
-    const advice = adviseOnFlags(reason, command, directory);
-    throw new BuildFailure(`${command} ${directory} failed: ${reason}${advice}`, reason);
-  }
+  const output = await runKustomize(directory, { ...options, signal });
   // The line numbers of the rendered text would not help the user.
-  const manifests = readManifests(Buffer.from(result.output), directory);
+  const manifests = readManifests(Buffer.from(output), directory);
   const sourceOf = ({ kind, metadata }: KubeObject): string =>
     `${directory} (${kind} ${metadata.name ?? ''})`;
   return inApplyOrder(manifests.map(({ object }) => ({ object, source: sourceOf(object) })));

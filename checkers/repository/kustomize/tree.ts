@@ -1,5 +1,7 @@
 // Follows a kustomization to all that kustomize would read for it, without running kustomize.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { isInside, type Repository } from '../root.js';
@@ -7,11 +9,13 @@ import {
   fieldNameOf,
   membersOf,
   parseFields,
+  readText,
   selectString,
   type SourceField,
   type SourceFiles,
 } from '../source-files.js';
-import { builtInPluginPaths, findKustomizationField } from './fields.js';
+import { portableNameOf } from '../working-directory.js';
+import { builtInPluginPaths, findKustomizationField, mayBeDirectory } from './fields.js';
 import {
   findIntendedPath,
   listReferences,
@@ -90,6 +94,31 @@ export const hasOnlyFields = (
     const known = findKustomizationField(fieldNameOf(field));
     return field.value === null || properties.some((property) => known?.[property] === true);
   });
+
+export const listEnvFiles = (
+  { references }: Layer,
+  generator: 'configMapGenerator' | 'secretGenerator',
+): string[] =>
+  references.flatMap(({ at: { path }, target }) =>
+    path[0] === generator && (path[2] === 'envs' || path[2] === 'env') && target.type === 'file'
+      ? target.file
+      : [],
+  );
+
+/**
+ * Kustomize accepts some files that are not valid YAML, such as one with a broken second document.
+ * The paths in such a file cannot be checked, so it must not reach kustomize.
+ * @throws ManifestError
+ */
+export function requireReadable({ roles }: Tree, sources: SourceFiles): void {
+  for (const [file, role] of roles) {
+    if (role !== 'kustomization' || sources.documentsOf(file).every((it) => isJsonObject(it.value)))
+      continue;
+    const name = portableNameOf(file);
+    const value = readDocuments(Buffer.from(readText(file)), name)[0]?.value ?? {};
+    if (!isJsonObject(value)) throw new ManifestError(`${name} is not a map`);
+  }
+}
 
 class TreeReader {
   readonly #deps: TreeDeps;
@@ -245,7 +274,7 @@ class TreeReader {
     this.#enter(included);
     const plugins: SourceField[] = [];
     for (const each of included.references) {
-      if (each.role === 'resource') plugins.push(...this.#readPlugins(each, included));
+      if (mayBeDirectory(each.role)) plugins.push(...this.#readPlugins(each, included));
       else if (each.target.type === 'file') this.#addRole(each.target.file, 'configuration');
     }
     this.#ancestors.delete(included);

@@ -57,6 +57,8 @@ export interface AskedApis {
   readonly readsCapabilities: boolean;
   /** Each is `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
   readonly names: readonly string[];
+  /** The built-in APIs, each as `GROUP/VERSION`. `names` has only those that a CRD can provide. */
+  readonly builtInNames: readonly string[];
 }
 
 /** The part of a release that does not depend on its name and values. */
@@ -91,4 +93,8 @@ export interface ChartValues {
 export interface Capabilities {
   readonly kubeVersion: string | undefined;
   readonly apiVersions: readonly string[];
+  /** Whether a CRD of the project provides a further API, for which a chart asks. */
+  readonly hasCrd?: (api: string) => boolean;
+  /** Whether a chart that refuses to render without an API is given that API. */
+  readonly mayHaveOtherCrds?: boolean;
 }

@@ -4,22 +4,15 @@
 import { availableParallelism } from 'node:os';
 import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { ObjectName } from '../../report.js';
 import type { Tree } from '../kustomize/tree.js';
-import type {
-  AskedApis,
-  Capabilities,
-  ChartProvider,
-  ChartValues,
-  Downloads,
-  PulledChart,
-} from './chart.js';
+import type { KnownSecrets } from '../secrets/known-secrets.js';
+import type { AskedApis, Capabilities, ChartProvider, ChartValues, Downloads } from './chart.js';
 import type { KnownManifests } from './known-manifests.js';
 import type { RenderCache } from './render-cache.js';
-import type { NotRendered } from './not-rendered.js';
-import type { LikelyMistake, RenderedManifest, Rendering, Target } from './rendering.js';
+import type { LikelyMistake, NotRendered } from './not-rendered.js';
+import type { RenderedManifest, Rendering, Target } from './rendering.js';
 import type { Location, SourceResolver } from './source-resolver.js';
 import type { FieldTable } from './spec-fields.js';
 
@@ -34,6 +27,7 @@ export interface ProjectContext {
   readonly directory: string;
   readonly charts: ChartProvider;
   readonly cache: RenderCache;
+  readonly secrets: KnownSecrets;
 }
 
 export interface RenderContext extends ProjectContext {
@@ -158,25 +152,7 @@ export interface VariableUse {
   readonly value: 'defined' | 'default' | 'unknown';
 }
 
-/** An entry of a kustomization's `helmCharts` that was left out. */
-export interface OmittedChart {
-  /** The name of the release, or else of the chart. */
-  readonly name: string;
-  readonly namespace: string;
-  readonly position: FilePosition;
-  readonly reason: NotRendered;
-  /** Changes with the entry, its values, and the patches and images that may be meant for it. */
-  readonly digest: string;
-}
-
-/** A rendering that may come from a kustomization with `helmCharts`. */
-export interface Build extends Rendering {
-  readonly omittedCharts?: readonly OmittedChart[];
-  /** The charts and dependencies of `helmCharts` that have come from the cache or a server. */
-  readonly pulledCharts?: readonly PulledChart[];
-}
-
-export interface DeliveryContent extends Build {
+export interface DeliveryContent extends Rendering {
   /** The paths in the repository from which it was rendered. */
   readonly locations: readonly Location[];
   readonly release?: FluxRelease;

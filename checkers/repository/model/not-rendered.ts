@@ -1,6 +1,27 @@
 // The error for a Flux or Argo CD source that cannot be rendered, such as a suspended one. It does
 // not stop the run, whose report lists the source as not checked.
-import type { LikelyMistake } from './rendering.js';
+import type { ObjectName, Source } from '../../report.js';
+import type { SourceField } from '../source-files.js';
+
+/** A likely mistake in a Flux or Argo CD object, such as a misspelled path. */
+export interface LikelyMistake {
+  readonly type:
+    | 'missing-path'
+    | 'missing-key'
+    | 'missing-configmap'
+    | 'missing-secret'
+    | 'variable-not-expanded';
+  readonly message: string;
+  /** A suffix of the message with the likely fix. */
+  readonly advice?: string;
+  readonly severity?: 'error' | 'warning';
+  /** Whether the source is certainly this work tree, which lacks the path. */
+  readonly isCertain?: boolean;
+  readonly target?: Omit<ObjectName, 'apiVersion'>;
+  /** The object that uses an undefined variable, and that variable. */
+  readonly use?: { readonly written: SourceField | undefined; readonly name: string };
+  readonly source?: Source | undefined;
+}
 
 /** The message completes "not rendered, because". */
 export class NotRendered extends Error {

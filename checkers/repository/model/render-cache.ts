@@ -1,6 +1,8 @@
 // Keeps the output of kustomize and of `helm template` for one run. Most sources are the same in the
 // old version, in the new one and in its fresh installation, and starting a program is slow.
 import { createHash } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { PreparedChart } from './chart.js';
 import type { Rendering } from './rendering.js';
@@ -9,6 +11,14 @@ export function digestOf(...parts: readonly (string | Buffer)[]): string {
   const hash = createHash('sha256');
   for (const part of parts) hash.update(`${part.length}:`).update(part);
   return hash.digest('hex');
+}
+
+/** One object in the output of kustomize. */
+export interface BuildOutput {
+  readonly object: KubeObject;
+  readonly document: ParsedDocument;
+  /** The object's file, relative to the top kustomization. */
+  readonly origin: string | undefined;
 }
 
 class Outputs<T> {
@@ -26,15 +36,47 @@ class Outputs<T> {
     this.#byKey.set(key, output);
     return output;
   }
+
+  protected delete(key: string): void {
+    this.#byKey.delete(key);
+  }
+}
+
+/** The limit for kustomize's output, in characters. Its objects take a few times as much memory. */
+const maxKeptLength = 32 << 20;
+
+/** Its keys are digests of the files' contents, so an editor can keep it while those change. */
+export class BuildCache extends Outputs<BuildOutput[]> {
+  readonly #recent = new LRUCache<string, true>({
+    maxSize: maxKeptLength,
+    dispose: (_, key) => {
+      this.delete(key);
+    },
+  });
+
+  override async get(key: string, build: () => Promise<BuildOutput[]>): Promise<BuildOutput[]> {
+    try {
+      const outputs = await super.get(key, build);
+      const size = outputs.reduce((sum, { document }) => sum + document.text.length, key.length);
+      this.#recent.set(key, true, { size });
+      return outputs;
+    } finally {
+      // The build has failed, or exceeds the limit by itself.
+      if (!this.#recent.has(key)) this.delete(key);
+    }
+  }
 }
 
 /** Each key stands for everything that is read to make the output. */
 export class RenderCache {
   readonly directories = new Outputs<Rendering>();
   readonly charts = new Outputs<PreparedChart>();
-  readonly builds = new Outputs<KubeObject[]>();
-  /** The runs of Helm without a cluster. */
+  readonly builds: BuildCache;
+  readonly chartCopies = new Outputs<string>();
   readonly templates = new Outputs<{ stdout: string; error: string | undefined }>();
-  /** The runs of Helm against a cluster. */
-  readonly helmOutputs = new Outputs<{ stdout: string; stderr: string; exitCode: number }>();
+  readonly helmVersions = new Outputs<{ stdout: string }>();
+
+  constructor(builds = new BuildCache()) {
+    this.builds = builds;
+  }
 }

@@ -1,5 +1,6 @@
 // The result of turning a source, such as a kustomization or a chart, into manifests.
 import { statSync } from 'node:fs';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import type {
   FilePosition,
   SourceManifest,
@@ -9,6 +10,8 @@ import type { Source } from '../../report.js';
 import type { Tree } from '../kustomize/tree.js';
 import type { SourceField } from '../source-files.js';
 import { portableNameOf } from '../working-directory.js';
+import type { PulledChart } from './chart.js';
+import type { NotRendered } from './not-rendered.js';
 
 /** The object that a reference names. */
 export interface Target {
@@ -32,26 +35,6 @@ export type RenderError = { readonly message: string; readonly source?: Source |
   | { readonly type: 'helm'; readonly fullText: string }
 );
 
-/** A likely mistake in a Flux or Argo CD object, such as a misspelled path. */
-export interface LikelyMistake {
-  readonly type:
-    | 'missing-path'
-    | 'missing-key'
-    | 'missing-configmap'
-    | 'missing-secret'
-    | 'variable-not-expanded';
-  readonly message: string;
-  /** A suffix of the message with the likely fix. */
-  readonly advice?: string;
-  readonly severity?: 'error' | 'warning';
-  /** Whether the source is certainly this work tree, which lacks the path. */
-  readonly isCertain?: boolean;
-  readonly target?: Target;
-  /** The object that uses an undefined variable, and that variable. */
-  readonly use?: { readonly manifest: RenderedManifest; readonly name: string };
-  readonly source?: Source | undefined;
-}
-
 /** The resources of a kustomization that were left out. */
 interface RemoteBases {
   readonly urls: readonly string[];
@@ -69,8 +52,16 @@ export interface HelmRun {
   readonly path: string;
   /** The name of the release, and the flags other than --values. */
   readonly args: readonly string[];
-  /** A later one takes precedence. `file` is undefined for inline values. */
-  readonly values: readonly { readonly content: Buffer; readonly file?: string | undefined }[];
+  /** A later one takes precedence. */
+  readonly values: readonly ValuesFile[];
+}
+
+export interface ValuesFile {
+  readonly content: Buffer;
+  /** It is undefined for inline values. */
+  readonly file?: string | undefined;
+  /** A URL or a missing file, which Helm gets in place of `content`. */
+  readonly location?: string;
 }
 
 /** A manifest that remembers where it comes from. */
@@ -79,6 +70,21 @@ export interface RenderedManifest extends SourceManifest {
   readonly written?: SourceField | undefined;
   /** It is set if `written` is in the output of this run. */
   readonly helmRun?: HelmRun | undefined;
+  /** Kustomize's output. It is outdated if its `value` is no longer `object`. */
+  readonly document?: ParsedDocument;
+  /** Whether its file is remote or outside the repository. Such objects share `written`. */
+  readonly isExternal?: boolean;
+}
+
+/** An entry of a kustomization's `helmCharts` that was left out. */
+export interface OmittedChart {
+  /** The name of the release, or else of the chart. */
+  readonly name: string;
+  readonly namespace: string;
+  readonly position: FilePosition;
+  readonly reason: NotRendered;
+  /** Changes with the entry, its values, and the patches and images that may be meant for it. */
+  readonly digest: string;
 }
 
 export interface Rendering {
@@ -87,6 +93,9 @@ export interface Rendering {
   readonly trees?: readonly Tree[];
   readonly errors: readonly RenderError[];
   readonly remoteBases?: RemoteBases | undefined;
+  readonly omittedCharts?: readonly OmittedChart[];
+  /** The charts and dependencies of `helmCharts` that have come from the cache or a server. */
+  readonly pulledCharts?: readonly PulledChart[];
 }
 
 /** `template` is set if the position only declares the pulled chart that has this template. */

@@ -19,9 +19,7 @@ import { uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Kustomization, Reference } from '../kustomize/kustomization.js';
 import { findKustomizationFile } from '../kustomize/program.js';
-import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
-import { listNamedFiles, readKustomization } from '../kustomize/named-files.js';
-import type { Tree } from '../kustomize/tree.js';
+import { requireReadable, type Tree } from '../kustomize/tree.js';
 import { isFile } from '../project-format.js';
 import { remoteBase } from '../kustomize/fields.js';
 import { digestOf } from '../model/render-cache.js';
@@ -70,12 +68,7 @@ export function listBuildInputs(
   repository: SourceResolver,
   onNeededFile?: (file: string) => void,
 ): BuildInputs {
-  // The paths in a kustomization that does not parse have not been checked, so reading it must throw.
-  for (const [file, role] of tree.roles) {
-    const documents =
-      role === 'kustomization' ? repository.kustomizations.sources.documentsOf(file) : [];
-    if (documents.some(({ value }) => !isJsonObject(value))) readKustomization(file);
-  }
+  requireReadable(tree, repository.kustomizations.sources);
   const links = new Map<string, string>();
   const namedFiles = new Set<string>();
   for (const reference of tree.references) {
@@ -154,7 +147,6 @@ export const describeRemoteBase = (url: string): string =>
  * Unlike `listBuildInputs`, it skips what is remote or outside the repository.
  */
 export function listLocalFiles(path: string, repository: SourceResolver): string[] {
-  const files = new Set<string>();
   const isKustomization = (it: string): boolean => findKustomizationFile(it) !== undefined;
   // A work tree may have files that no commit has, such as those of `helm dependency build`.
   const isChart = isFile(path) || isFile(join(path, 'Chart.yaml'));
@@ -162,19 +154,13 @@ export function listLocalFiles(path: string, repository: SourceResolver): string
     isChart
       ? it === path || !/^\.|\.(lock|tgz)$/.test(basename(it))
       : /\.ya?ml$/.test(it) || isKustomization(it);
-  // The loop also visits the entries that it adds.
-  const entries = new Set(listEntries(path, isKustomization).filter(isInput));
-  for (const entry of entries) {
-    const realPath = fallBackOnError(undefined, () => repository.confine(entry));
-    if (realPath === undefined) continue;
-    const kustomizationFile = isFile(realPath) ? undefined : findKustomizationFile(realPath);
-    if (isFile(realPath)) files.add(realPath);
-    if (kustomizationFile === undefined) continue;
-    entries.add(kustomizationFile);
-    for (const named of listNamedFiles(realPath, readYamlOrEmpty(kustomizationFile)))
-      entries.add(named);
-  }
-  return [...files];
+  const files = listEntries(path, isKustomization)
+    .filter(isInput)
+    .flatMap((entry) => fallBackOnError([], () => [repository.confine(entry)]))
+    .flatMap((entry) =>
+      isFile(entry) ? entry : [...(repository.kustomizations.findTree(entry)?.roles.keys() ?? [])],
+    );
+  return [...new Set(files)];
 }
 
 /** The files count as read, because a new digest gives their delivery a finding. */

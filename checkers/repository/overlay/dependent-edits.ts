@@ -12,8 +12,10 @@ import {
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listNamedFiles } from '../kustomize/named-files.js';
+import { emptyContent } from '../kustomize/kustomization-index.js';
+import { listPaths } from '../kustomize/kustomization.js';
 import { digestOf } from '../model/render-cache.js';
+import type { RenderedManifest } from '../model/rendering.js';
 import { isFile } from '../project-format.js';
 
 /** The kustomizations of one build, by their directory. The top one comes first. */
@@ -36,7 +38,7 @@ export const isUnmatchedEdit = (error: unknown): boolean =>
   );
 
 export interface PartialBuild {
-  readonly objects: readonly KubeObject[];
+  readonly manifests: readonly RenderedManifest[];
   /** The kustomization's own objects that take a value from a missing chart, and so are left out. */
   readonly incomplete: readonly KubeObject[];
   /** Changes with the edits and the objects that are left out. */
@@ -49,7 +51,7 @@ export interface PartialBuild {
  */
 export async function buildWithoutDependentEdits(
   kustomizations: Kustomizations,
-  build: (edited: Kustomizations) => Promise<readonly KubeObject[]>,
+  build: (edited: Kustomizations) => Promise<readonly RenderedManifest[]>,
 ): Promise<PartialBuild> {
   const applied: Edit[] = [];
   const skipped: Edit[] = [];
@@ -65,17 +67,19 @@ export async function buildWithoutDependentEdits(
     applied.push(...(isUnmatched ? markTargets(edit, skipped.length) : [edit]));
   }
   const built = await build(withEdits(kustomizations, applied));
-  const own = built.filter(({ metadata }) => metadata.name?.includes(marker) !== true);
+  const own = built.filter(({ object }) => object.metadata.name?.includes(marker) !== true);
   const variables = skipped
     .filter(({ field }) => field === 'vars')
     .map(({ entry }) => `$(${getString(entry, 'name')})`);
-  const incomplete = own.filter(
-    (object) =>
-      object.metadata.annotations?.[marker] !== undefined ||
-      variables.some((it) => stringifyJson(object).includes(it)),
-  );
+  const incomplete = own
+    .map(({ object }) => object)
+    .filter(
+      (object) =>
+        object.metadata.annotations?.[marker] !== undefined ||
+        variables.some((it) => stringifyJson(object).includes(it)),
+    );
   return {
-    objects: own.filter((it) => !incomplete.includes(it)),
+    manifests: own.filter(({ object }) => !incomplete.includes(object)),
     incomplete,
     digest: digestOf(stringifyJson(incomplete), ...skipped.flatMap(listContents)),
   };
@@ -139,6 +143,8 @@ function markTargets({ directory, field, entry }: Edit, index: number): Edit[] {
 }
 
 function listContents({ directory, field, entry }: Edit): (string | Buffer)[] {
-  const files = listNamedFiles(directory, { [field]: [entry] }).filter(isFile);
+  const files = listPaths({ ...emptyContent(directory), value: { [field]: [entry] } })
+    .map(({ name }) => resolve(directory, name))
+    .filter(isFile);
   return [stringifyJson(entry), ...files.map((it) => readFileSync(it))];
 }

@@ -17,23 +17,25 @@ import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/m
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
-import { HelmFailure, requireHelm, runHelmTemplate } from '../helm/helm-template.js';
+import { HelmFailure, requireHelm } from '../helm/helm-template.js';
+import { renderChart } from '../helm/render-chart.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import type { Capabilities, PulledChart } from '../model/chart.js';
-import type { HelmRun, RenderedManifest } from '../model/rendering.js';
+import type { HelmRun, OmittedChart, RenderedManifest } from '../model/rendering.js';
 import { isFile, isUrl } from '../project-format.js';
 import { isInside } from '../root.js';
 import { parseVersion } from '../helm/remote-chart.js';
 import { findMistake, listHelmCharts, type HelmChartEntry } from '../helm/helm-charts.js';
-import { parseTemplateOutput } from '../helm/helm-output.js';
 import { digestOf } from '../model/render-cache.js';
-import { TemplateFiles } from '../helm/template-files.js';
-import type { OmittedChart, RenderContext } from '../model/delivery.js';
+import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { prepareChart } from '../helm/prepare-release.js';
 import { locateRemoteChart } from '../helm/locate-remote-chart.js';
+import { helmGeneratedAnnotation, type GeneratedFile } from './build-tree.js';
+import type { Overlay } from './overlay.js';
 
-type InflationContext = RenderContext & Capabilities;
+type InflationContext = RenderContext &
+  Pick<Overlay, 'isProject'> & { readonly capabilities: Capabilities };
 
 /** An entry of `helmCharts`, with what it takes from its kustomization. */
 interface Declaration extends HelmChartEntry {
@@ -44,13 +46,6 @@ interface Declaration extends HelmChartEntry {
   readonly label: string;
 }
 
-/** The file from which kustomize reads one object of a chart. */
-export interface GeneratedFile extends Pick<RenderedManifest, 'position' | 'written' | 'helmRun'> {
-  readonly content: Buffer;
-  /** The namespace of the release. It is empty if nothing names one. */
-  readonly namespace: string;
-}
-
 export interface Inflation {
   /** Each kustomization that has `helmCharts`, with resources in their place, by its directory. */
   readonly kustomizations: Map<string, JsonObject>;
@@ -58,9 +53,6 @@ export interface Inflation {
   readonly pulled: PulledChart[];
   readonly omitted: OmittedChart[];
 }
-
-/** From version 5.8 on, kustomize's `namespace` leaves an object with this annotation alone. */
-export const helmGeneratedAnnotation = 'internal.config.kubernetes.io/helm-generated';
 
 /**
  * @param kustomizations All those of one build, by their directory. The top one comes first.
@@ -97,7 +89,10 @@ export async function inflateCharts(
         rejectEarlierMerge(manifest, declaration, kustomization);
         const name = `helm-output-${resources.length}.json`;
         resources.push(name);
-        result.files.set(join(directory, name), toFile(manifest, declaration));
+        result.files.set(
+          join(directory, name),
+          toFile(manifest, context.isProject === true ? declaration.namespace : ''),
+        );
       }
     }
     // Kustomize rejects a kustomization without any content.
@@ -150,7 +145,7 @@ function rejectEarlierMerge(
   );
 }
 
-function toFile(manifest: RenderedManifest, { namespace }: Declaration): GeneratedFile {
+function toFile(manifest: RenderedManifest, namespace: string): GeneratedFile {
   const { object, position, written, helmRun } = manifest;
   const annotations = { ...object.metadata.annotations, [helmGeneratedAnnotation]: 'true' };
   const marked = { ...object, metadata: { ...object.metadata, annotations } };
@@ -185,24 +180,24 @@ async function render(
   const chart = await cache.charts.get(path, () =>
     prepareChart({ path, pulled, files: [] }, context),
   );
-  const values = listValues(declaration, ownValues, pulled?.directory ?? path);
-  const args = [releaseNameOf(declaration), ...listFlags(declaration, context)];
-  if (context.isOffline === true && chart.hasRemoteSchema) args.push('--skip-schema-validation');
-  const helmRun = { chart: path, path: chart.path, args, values };
-  // An unchanged chart keeps its random values, which must not count as an effect of the change.
-  const { stdout, error: failure } = await cache.templates.get(
-    digestOf(chart.digest, ...args, ...values.map(({ content }) => content)),
-    () => runHelmTemplate(helmRun, context),
-    (result) => result.error === undefined,
-  );
-  if (failure !== undefined) throw new HelmFailure(declaration.label, helmRun, failure);
-  const templates = new TemplateFiles(path, pulled && declaration.position);
-  const output = parseTemplateOutput(stdout, templates, declaration.name);
+  const input = {
+    chart: path,
+    prepared: chart,
+    name: releaseNameOf(declaration),
+    namespace: declaration.namespace,
+    values: listValues(declaration, ownValues, pulled?.directory ?? path),
+    flags: listFlags(declaration),
+    declaration: pulled && declaration.position,
+    // An unchanged chart keeps its random values, which must not count as an effect of the change.
+    digest: chart.digest,
+  };
+  const output = await renderChart(input, 'kustomize', context);
+  if (output.error !== undefined)
+    throw new HelmFailure(declaration.label, output.run, output.error);
   const [error] = output.readErrors;
   if (error !== undefined) throw failureOf(declaration, error.message);
   repository.markRead(output.templateFiles, 'template');
-  const manifests = output.manifests.map((it) => ({ ...it, helmRun }));
-  return { manifests, pulled: chart.complete.dependencies.concat(pulled ?? []) };
+  return { manifests: output.manifests, pulled: chart.complete.dependencies.concat(pulled ?? []) };
 }
 
 /** @throws NotRendered */
@@ -299,17 +294,15 @@ function releaseNameOf({ fields }: Declaration): string {
   return name;
 }
 
-/** Each value is joined to its flag, so that none can become a flag itself. */
-function listFlags({ fields, namespace }: Declaration, capabilities: Capabilities): string[] {
-  const kubeVersion = capabilities.kubeVersion ?? getString(fields, 'kubeVersion');
-  const apis = [...getStrings(fields, 'apiVersions'), ...capabilities.apiVersions];
+/** The release of the cluster, if it is known, takes precedence over `kubeVersion`. */
+function listFlags({ fields }: Declaration): string[] {
+  const kubeVersion = getString(fields, 'kubeVersion');
   return [
-    `--namespace=${namespace || 'default'}`,
     `--include-crds=${getBool(fields, 'includeCRDs')}`,
     `--no-hooks=${getBool(fields, 'skipHooks')}`,
     // A patch may name a test. `isPartOfSync` leaves the tests out after the build.
     `--skip-tests=${getBool(fields, 'skipTests')}`,
     ...(kubeVersion === '' ? [] : [`--kube-version=${kubeVersion}`]),
-    ...(apis.length === 0 ? [] : [`--api-versions=${apis.sort().join()}`]),
+    ...getStrings(fields, 'apiVersions').map((api) => `--api-versions=${api}`),
   ];
 }

@@ -15,9 +15,9 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readObjects } from '../kustomize/named-files.js';
 import { isInside } from '../root.js';
 import { digestOf } from '../model/render-cache.js';
+import { readObjects } from '../source-files.js';
 import { digestOfRemoteEdits, type BuildInputs } from './build-inputs.js';
 
 const parseObjects = (text: string): JsonObject[] =>

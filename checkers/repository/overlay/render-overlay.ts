@@ -16,8 +16,10 @@ import {
   ManifestError,
   readDocuments,
   readManifests,
+  toManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { localInputs } from '../../../client/manifests/local-manifests.js';
 import { readManifestSet, type ManifestInputs } from '../../../client/manifests/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
@@ -29,41 +31,30 @@ import { BuildFailure, findKustomizationFile, findUnsafeFlags } from '../kustomi
 import type { Tree } from '../kustomize/tree.js';
 import {
   toSource,
+  type OmittedChart,
   type RenderedManifest,
   type RenderError,
   type Rendering,
 } from '../model/rendering.js';
-import {
-  findFileInTree,
-  findOrigin,
-  originAnnotation,
-  positionOf,
-  readOriginFile,
-} from '../kustomize/origins.js';
 import { digestOf } from '../model/render-cache.js';
-import {
-  withMetadata,
-  type Build,
-  type OmittedChart,
-  type RenderContext,
-} from '../model/delivery.js';
+import type { RenderContext } from '../model/delivery.js';
 import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { portableNameOf } from '../working-directory.js';
-import { buildCopy, digestOfCopy, type Copy } from './build-copy.js';
 import {
   describeRemoteBase,
   digestOfRemoteEdits,
   listBuildInputs,
   type BuildInputs,
 } from './build-inputs.js';
+import { buildTree, digestOfCopy, type Copy } from './build-tree.js';
 import {
   buildWithoutDependentEdits,
   isUnmatchedEdit,
   type Kustomizations,
   type PartialBuild,
 } from './dependent-edits.js';
-import { helmGeneratedAnnotation, inflateCharts, type Inflation } from './inflate-charts.js';
+import { inflateCharts, type Inflation } from './inflate-charts.js';
 import { digestOfChartEdits, withOptionalPatches } from './optional-patches.js';
 import { readOverlay, type Overlay } from './overlay.js';
 
@@ -129,7 +120,7 @@ export function requireKustomize(): void {
 }
 
 /** Runs kustomize, unless the entries are plain files that it would leave as they are. */
-export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Build> {
+export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Rendering> {
   const { tree, kustomization } = readOverlay(overlay, context.repository);
   context.requireBuildable?.(tree);
   const trees = [tree];
@@ -165,8 +156,9 @@ async function build(
   kustomization: JsonObject,
   overlay: Overlay,
   context: RenderContext,
-): Promise<Build> {
-  const { repository, cache } = context;
+): Promise<Rendering> {
+  const { repository } = context;
+  const { kustomizations: index } = repository;
   const { directory, file: ownFile } = tree.top;
   if (overlay.entries.includes(directory)) overlay.onNeededFile?.(ownFile);
   const inputs = listBuildInputs(tree, kustomization, repository, overlay.onNeededFile);
@@ -174,8 +166,10 @@ async function build(
     [...inputs.files].map((file) => [file, readFileSync(file)]),
   );
   contents.set(ownFile, Buffer.from(stringifyJson(kustomization)));
+  const { helm: capabilities, isProject = false } = overlay;
   const charts =
-    overlay.helm && (await inflateCharts(inputs.kustomizations, { ...context, ...overlay.helm }));
+    capabilities &&
+    (await inflateCharts(inputs.kustomizations, { ...context, capabilities, isProject }));
   for (const [file, { content }] of charts?.files ?? []) contents.set(file, content);
   const omittedCharts = charts?.omitted ?? [];
   const kustomizations = listEditedKustomizations(inputs, charts);
@@ -186,38 +180,54 @@ async function build(
       ([base, it]) =>
         [findKustomizationFile(base) ?? ownFile, Buffer.from(stringifyJson(it))] as const,
     );
-    return { contents: new Map([...contents, ...files]), links: inputs.links, readsAnyFile };
+    return {
+      contents: new Map([...contents, ...files]),
+      links: inputs.links,
+      readsAnyFile,
+      generated: charts?.files,
+    };
   };
-  const buildCached = (copy: Copy, key = digestOfCopy(directory, copy, repository)) =>
-    cache.builds.get(key, () => buildCopy(directory, copy, context));
-  const copy = copyWith(kustomizations);
-  const key = digestOfCopy(directory, copy, repository);
-  const { objects, incomplete, digest } = await buildCached(copy, key)
+  const buildWith = async (replaced: Kustomizations): Promise<readonly RenderedManifest[]> =>
+    (await buildTree(tree, { ...context, index }, copyWith(replaced))).manifests;
+  const built = await buildWith(kustomizations)
     .then(
-      (all): PartialBuild => ({ objects: all, incomplete: [], digest: '' }),
+      (all): PartialBuild => ({ manifests: all, incomplete: [], digest: '' }),
       (error: unknown) => {
         if (omittedCharts.length === 0 || !isUnmatchedEdit(error)) throw error;
-        return buildWithoutDependentEdits(kustomizations, (it) => buildCached(copyWith(it)));
+        return buildWithoutDependentEdits(kustomizations, buildWith);
       },
     )
     .catch((error: unknown) => {
       throw blameMissingParts(error, inputs, omittedCharts);
     });
   repository.markRead([ownFile, ...inputs.namedFiles]);
-  const manifests = toManifests(objects, tree, charts, overlay, repository);
+  const whole = {
+    manifests: toApplicable(built.manifests),
+    errors: [],
+    pulledCharts: charts?.pulled ?? [],
+  };
+  if (inputs.remoteBases.length + omittedCharts.length === 0) return whole;
+  const inputsDigest = digestOfCopy(tree, copyWith(kustomizations), index);
+  return { ...whole, ...describeOmittedParts(built, inputs, omittedCharts, inputsDigest) };
+}
+
+function describeOmittedParts(
+  { manifests, incomplete, digest }: PartialBuild,
+  inputs: BuildInputs,
+  omittedCharts: readonly OmittedChart[],
+  inputsDigest: string,
+): Pick<Rendering, 'omittedCharts' | 'remoteBases'> {
   const urls = inputs.remoteBases;
-  const whole = { manifests, errors: [], pulledCharts: charts?.pulled ?? [] };
-  if (urls.length + omittedCharts.length === 0) return whole;
+  const objects = manifests.map(({ object }) => object);
   const editsDigest = digestOfRemoteEdits(inputs, objects);
   const chartEdits = digestOfChartEdits(inputs, objects);
   return {
-    ...whole,
     omittedCharts: omittedCharts.map((chart) => ({
       ...chart,
       reason: mentionIncomplete(chart.reason, incomplete),
       digest: digestOf(chart.digest, chartEdits, digest),
     })),
-    remoteBases: urls.length === 0 ? undefined : { urls, inputsDigest: key, editsDigest },
+    remoteBases: urls.length === 0 ? undefined : { urls, inputsDigest, editsDigest },
   };
 }
 
@@ -258,40 +268,8 @@ function mentionIncomplete(reason: NotRendered, incomplete: readonly KubeObject[
   return reason.withDetail(`also left out, for lack of a chart's value: ${names.join(', ')}`);
 }
 
-/** Gives each object of a build its origin. */
-function toManifests(
-  objects: readonly KubeObject[],
-  tree: Tree,
-  charts: Inflation | undefined,
-  { isProject = false }: Overlay,
-  { kustomizations: { sources } }: SourceResolver,
-): RenderedManifest[] {
-  const { directory, file: ownFile } = tree.top;
-  const name = portableNameOf(directory) || '.';
-  return objects.map((built) => {
-    const object = withoutBuildAnnotations(built);
-    const source = `${name} (${object.kind} ${object.metadata.name ?? ''})`;
-    const named = readOriginFile(built, directory);
-    const generated = charts?.files.get(named ?? '');
-    if (generated !== undefined) {
-      const { position = { file: ownFile }, written, helmRun, namespace } = generated;
-      const manifest = { object, source, position, written, helmRun };
-      const needsNamespace = isProject && !object.metadata.namespace && namespace !== '';
-      return needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
-    }
-    const file = findFileInTree(named, tree);
-    const written = findOrigin(object, file === undefined ? tree.resources : [file], sources);
-    const position =
-      written === undefined ? { file: ownFile } : positionOf(object, written, sources);
-    return { object, source, position, written };
-  });
-}
-
-function withoutBuildAnnotations(object: KubeObject): KubeObject {
-  const { annotations: all = {}, ...metadata } = object.metadata;
-  const kept = Object.entries(all).filter(
-    ([key]) => key !== originAnnotation && key !== helmGeneratedAnnotation,
-  );
-  const annotations = Object.fromEntries(kept);
-  return { ...object, metadata: kept.length === 0 ? metadata : { ...metadata, annotations } };
+/** Sorts the objects of a build. @throws ManifestError for one that no client could send. */
+export function toApplicable(manifests: readonly RenderedManifest[]): RenderedManifest[] {
+  for (const { object, source } of manifests) toManifests(object, source);
+  return inApplyOrder(manifests);
 }

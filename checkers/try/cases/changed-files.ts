@@ -5,12 +5,11 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { listNamedFiles } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
-import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
 import { toSource } from '../../repository/model/rendering.js';
 import { isFile } from '../../repository/project-format.js';
 import type { Reading } from '../../repository/readings.js';
-import { listNamedFiles } from '../../repository/kustomize/named-files.js';
 import { isInside, isInWorkTree, portablePath } from '../../repository/root.js';
 import { emptyReport } from '../report/build-report.js';
 import { ignorableNames } from '../rules/all-rules.js';
@@ -97,7 +96,7 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
         const text = readFileSync(file, 'utf8');
         return names.some((name) => text.includes(name));
       })
-      .flatMap((file) => listNamedFiles(dirname(file), readYamlOrEmpty(file))),
+      .flatMap((file) => listNamedFiles(dirname(file))),
   );
   return [...paths].sort().flatMap((path): ChangedFile | [] => {
     const inChart = toChartFile(path);

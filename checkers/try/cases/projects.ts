@@ -5,10 +5,10 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { expandGlob } from '../../../runtime/glob.js';
 import type { OptionNamer } from '../../option-table.js';
-import { listNamedFiles, readObjects } from '../../repository/kustomize/named-files.js';
-import { findKustomizationFile } from '../../repository/kustomize/program.js';
 import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
+import { listNamedFiles } from '../../repository/kustomize/kustomization-index.js';
 import { chartPathOf, formatOf, isArchive } from '../../repository/project-format.js';
+import { readObjects } from '../../repository/source-files.js';
 import { chartOptions, resolveOptions, type CaseSettings } from '../input/options.js';
 import { locationOf } from '../../repository/project-inputs.js';
 import { listOf } from '../input/values-files.js';
@@ -83,11 +83,7 @@ function hasOnlyData(file: string): boolean {
 function isNamedBy(project: string, file: string): boolean {
   const directory = resolve(dirname(file));
   if (resolve(locationOf(project)) !== directory) return false;
-  const kustomization = findKustomizationFile(project);
-  return (
-    kustomization !== undefined &&
-    listNamedFiles(directory, readYamlOrEmpty(kustomization)).includes(resolve(file))
-  );
+  return listNamedFiles(directory).includes(resolve(file));
 }
 
 /** @throws UsageError if an option is for charts, and would have no effect on any of the paths. */

@@ -9,6 +9,7 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
 import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
 import { formatOf, isUrl } from '../../repository/project-format.js';
+import { KnownSecrets } from '../../repository/secrets/known-secrets.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { Reading } from '../../repository/readings.js';
@@ -38,6 +39,8 @@ export interface TrySettings extends TryOptions, CaseSettings {
   readonly filename: string | undefined;
   readonly command: readonly string[];
   readonly switches: Switches;
+  /** All trials of a run share it. */
+  readonly secrets: KnownSecrets;
   readonly phases: readonly TryPhase[];
   /** The phases as the user has given them. */
   readonly namedPhases: readonly TryPhase[] | undefined;
@@ -98,8 +101,10 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   for (const { directory } of parsed.source)
     if (!existsSync(directory) || !statSync(directory).isDirectory())
       throw new UsageError(`${nameOf('source')}: ${directory} is not a directory`, 'source');
+  const secrets = new KnownSecrets();
   return {
     ...options,
+    secrets,
     filename,
     command,
     switches: chooseSwitches(hasPath, hasPhases),
@@ -117,7 +122,7 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     timeoutMs: parsed.timeout,
     simulatedNodes: parsed.simulatedNodes,
     kubernetesVersion: parsed.kubernetesVersion,
-    log: options.onProgress ?? (() => undefined),
+    log: (line) => options.onProgress?.(secrets.redact(line)),
   };
 }
 

@@ -5,13 +5,13 @@
 // It does not pass --wait, because Helm 4 would wait for custom resources whose operators do not
 // run here.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type {
-  FilePosition,
-  SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../client/transport/http-transport.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { shorten } from '../../../runtime/shorten.js';
+import { describeFailedStart } from '../../repository/helm/helm-template.js';
+import { readValuesCopies } from '../../repository/helm/prepare-release.js';
+import { renderChart, type Deployer } from '../../repository/helm/render-chart.js';
 import type {
   AskedApis,
   ChartValues,
@@ -19,6 +19,7 @@ import type {
   PulledChart,
 } from '../../repository/model/chart.js';
 import type { ReleaseWorkspace } from '../../repository/model/delivery.js';
+import { NotRendered } from '../../repository/model/not-rendered.js';
 import { toSource, type RenderError } from '../../repository/model/rendering.js';
 import type { ChartStore } from '../downloads/chart-store.js';
 import {
@@ -40,10 +41,8 @@ import { commandEnvironment, drive } from './drive.js';
 import {
   deliberateFailure,
   errorOf,
-  parseTemplateOutput,
   type TemplateOutput,
 } from '../../repository/helm/helm-output.js';
-import { digestOf } from '../../repository/model/render-cache.js';
 import type { StepResult } from './step.js';
 import { TemplateFiles } from '../../repository/helm/template-files.js';
 
@@ -60,6 +59,8 @@ export interface HelmOperation {
   /** The directory or archive to give to Helm. */
   readonly chart: string;
   readonly values: ChartValues;
+  /** Default: `helm`. */
+  readonly deployer?: Deployer;
   /** Further flags, which `helm template` must also accept. */
   readonly flags?: readonly string[];
   /** The flags that `helm template` does not get. */
@@ -163,7 +164,7 @@ export class HelmRelease {
   /** Returns the numbers of a version such as `v3.19.0+g3d8990f`. */
   async readVersion(trial: Trial): Promise<{ major: number; minor: number }> {
     const args = ['version', '--short'];
-    const { stdout } = await this.#workspace.cache.helmOutputs.get('version', () =>
+    const { stdout } = await this.#workspace.cache.helmVersions.get('helm', () =>
       this.#spawnHelm(trial, args),
     );
     const [, major, minor] = /(\d+)\.(\d+)/.exec(stdout) ?? [];
@@ -203,14 +204,15 @@ export class HelmRelease {
     operation: HelmOperation,
     capabilities: ReadonlySet<string> = listCapabilities(trial),
   ): Promise<Pick<TemplateOutput, 'manifests' | 'directoryCrds'> & { errors: RenderError[] }> {
-    const { manifests, directoryCrds, readErrors, exitCode, stderr } = await this.#render(
-      trial,
-      operation,
-      capabilities,
-    );
+    const {
+      manifests,
+      directoryCrds,
+      readErrors,
+      error: text,
+    } = await this.#render(trial, operation, capabilities);
     this.directoryCrds = directoryCrds;
-    if (exitCode === 0) return { manifests, directoryCrds, errors: readErrors };
-    const error = this.#describeError(trial, 'helm template failed', stderr, operation.values);
+    if (text === undefined) return { manifests, directoryCrds, errors: readErrors };
+    const error = this.#describeError(trial, 'helm template failed', text, operation.values);
     return { manifests: [], directoryCrds: [], errors: [error] };
   }
 
@@ -271,7 +273,8 @@ export class HelmRelease {
       const { manifests, directoryCrds } = await this.#render(trial, operation, capabilities);
       this.directoryCrds = directoryCrds;
       const earlyCrds = operation.verb === 'install' ? directoryCrds : [];
-      this.#recordManifests(trial, manifests);
+      for (const { object, position } of manifests)
+        trial.origins.add(object, position, this.#namespaceIn(trial));
       const objects = manifests.map(({ object }) => object);
       await provideStandIns(trial, objects);
       await provideDeclaredApis(trial, objects);
@@ -281,11 +284,8 @@ export class HelmRelease {
     this.absentApis = this.#askedApis.names.filter((api) => !capabilities.has(api));
   }
 
-  /** Lets the report name the file of each object, and hide the values of Secrets. */
-  #recordManifests(trial: Trial, manifests: readonly SourceManifest[]): void {
-    for (const { object, position } of manifests)
-      trial.origins.add(object, position, this.#namespace ?? trial.settings.namespace);
-    trial.addSecrets(manifests.map(({ object }) => object));
+  #namespaceIn({ settings }: Trial): string {
+    return this.#namespace ?? settings.namespace ?? 'default';
   }
 
   /** Lets the report name the version of each dependency, and each chart that may be outdated. */
@@ -307,48 +307,64 @@ export class HelmRelease {
   /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
     this.#recordDownloads(trial);
-    const { verb, flags = [], digest } = operation;
-    const apis = `--api-versions=${[...capabilities].sort().join(',')}`;
-    const run = async () =>
-      this.#spawnHelm(trial, [
-        'template',
-        ...this.#argumentsOf(operation),
+    const { verb, chart, values, flags = [], digest, deployer = 'helm' } = operation;
+    const { signal, secrets } = trial.settings;
+    const input = {
+      chart: this.#userChartPath,
+      prepared: { path: chart, askedApis: this.#askedApis, hasRemoteSchema: false },
+      name: this.#name,
+      namespace: this.#namespaceIn(trial),
+      values: readValuesCopies(values, this.#workspace),
+      assignments: values,
+      flags: [
+        ...flags,
         `--include-crds=${!flags.includes('--skip-crds')}`,
-        '--skip-tests',
-        `--kube-version=${await readGitVersion(trial)}`,
         `--is-upgrade=${verb === 'upgrade'}`,
-        apis,
-      ]);
-    const key =
-      digest && digestOf(digest, verb, ...flags, this.#askedApis.readsCapabilities ? apis : '');
-    const { stdout, stderr, exitCode } = await (key
-      ? this.#workspace.cache.helmOutputs.get(key, run, (output) => output.exitCode === 0)
-      : run());
-    const output = parseTemplateOutput(stdout, this.#templates, this.#userChartPath);
+        '--skip-tests',
+      ],
+      declaration: this.#downloads.declaration,
+      digest,
+    };
+    const output = await renderChart(input, deployer, {
+      ...this.#workspace,
+      signal,
+      secrets,
+      env: this.#environmentOf(trial),
+      capabilities: { kubeVersion: await readGitVersion(trial), apiVersions: [...capabilities] },
+    }).catch((error: unknown) => {
+      throw error instanceof NotRendered ? this.#describeMissingHelm(error.message) : error;
+    });
     for (const path of output.templateFiles)
       reportReading({ type: 'template', path }, trial.settings.onRead);
-    return { ...output, stderr, exitCode };
+    return output;
   }
 
-  /** `isStuck` in the result means that Helm was ended, because it would have waited forever. */
-  async #spawnHelm(trial: Trial, args: readonly string[]) {
-    const env = {
+  #environmentOf(trial: Trial): NodeJS.ProcessEnv {
+    return {
       // Helm runs only briefly, and by default spends a fifth of its time collecting garbage.
       GOGC: '400',
       ...commandEnvironment(trial),
-      HELM_NAMESPACE: this.#namespace ?? trial.settings.namespace ?? 'default',
+      HELM_NAMESPACE: this.#namespaceIn(trial),
       HELM_CACHE_HOME: this.#workspace.directory,
       HELM_DEBUG: 'false',
       // Helm's own rate limit would only slow the run down.
       HELM_QPS: '1000',
       HELM_BURST_LIMIT: '1000',
     };
+  }
+
+  /** `isStuck` in the result means that Helm was ended, because it would have waited forever. */
+  async #spawnHelm(trial: Trial, args: readonly string[]) {
+    const env = this.#environmentOf(trial);
     const output = { type: 'capture' } as const;
     const { end, isStuck } = await drive(trial, ['helm', ...args], { env, output });
     if (end.type === 'exited') return { ...end, isStuck };
-    const reason = end.isMissing ? 'is not on PATH' : end.description;
-    throw new Error(
-      `${this.#userChartPath} is a chart, but helm ${reason}; see https://helm.sh/docs/intro/install/`,
+    throw this.#describeMissingHelm(describeFailedStart(end));
+  }
+
+  #describeMissingHelm(reason: string): Error {
+    return new Error(
+      `${this.#userChartPath} is a chart, but ${reason}; see https://helm.sh/docs/intro/install/`,
     );
   }
 }

@@ -6,6 +6,7 @@ import { dirname, resolve } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
+  ManifestError,
   readManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -17,10 +18,12 @@ import { describeManifestError } from '../../../client/manifests/manifest-errors
 import type { ManifestSet } from '../../../client/manifests/manifests.js';
 import { describeFailure } from '../../../client/describe-failure.js';
 import { findManifestFiles } from '../../../runtime/glob.js';
-import { toSource } from '../../repository/model/rendering.js';
+import { toSource, type Rendering } from '../../repository/model/rendering.js';
+import { toApplicable } from '../../repository/overlay/render-overlay.js';
 import { expandFilename } from '../input/sources.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
 import { withoutUnservedApis } from '../prerequisites/unserved-apis.js';
+import type { KustomizationFile } from '../rules/moments.js';
 import { labelOf, nameOf } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { localEndpoint } from './local-endpoint.js';
@@ -66,6 +69,19 @@ export function manifestProject(
   };
 }
 
+/** @param files The kustomizations of the build, for the rules that read them. */
+export function renderedProject(
+  { manifests, errors }: Rendering,
+  files?: readonly KustomizationFile[],
+  isApplied: (object: KubeObject) => boolean = () => true,
+): Project {
+  return manifestProject({
+    manifests: toApplicable(manifests.filter(({ object }) => isApplied(object))),
+    errors: errors.map(({ message }) => new ManifestError(message)),
+    kustomization: files && { files, rendered: manifests.map(({ object }) => object) },
+  });
+}
+
 interface ApplyResult {
   readonly accepted: SourceManifest[];
   readonly errors: StepError[];
@@ -93,8 +109,7 @@ export async function applyManifests(
     : manifests;
   for (const { object, position } of named) trial.origins.add(object, position, namespace);
   const objects = named.map(({ object }) => object);
-  // The trial must know the Secrets to keep their values out of the report.
-  trial.addSecrets(objects);
+  trial.settings.secrets.addObjects(objects);
   await provideStandIns(trial, objects);
   const served = switches.providesStandIns ? withoutUnservedApis(named, trial) : named;
   return applyAll(trial, served, applyOne);

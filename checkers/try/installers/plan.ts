@@ -2,17 +2,28 @@
 // that the phases will run. For example,
 // `frontdesk try charts/shop -f crds.yaml --upgrade-from old/shop` applies crds.yaml (`prepare`),
 // installs old/shop (`installOld`), and upgrades it to charts/shop (`project`).
+import { realpath } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { localInputs } from '../../../client/manifests/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../client/manifests/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
+import { requireKustomization } from '../../repository/kustomize/program.js';
+import { requireReadable, type Tree } from '../../repository/kustomize/tree.js';
+import type { Rendering } from '../../repository/model/rendering.js';
+import { buildTree } from '../../repository/overlay/build-tree.js';
 import { formatOf } from '../../repository/project-format.js';
+import { isInside, isInWorkTree } from '../../repository/root.js';
+import { portableNameOf } from '../../repository/working-directory.js';
 import { ChartStore } from '../downloads/chart-store.js';
-import { readKustomizationFiles } from '../input/kustomization-files.js';
 import type { TrySettings } from '../input/options.js';
-import { locationOf, requireValidKustomizations } from '../../repository/project-inputs.js';
+import { locationOf } from '../../repository/project-inputs.js';
 import { rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
+import type { KustomizationFile } from '../rules/moments.js';
 import type { Trial } from '../trial/trial.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
@@ -21,12 +32,10 @@ import { readEntryDirectory } from '../../repository/flux/entry-directory.js';
 import { followGitOps, type ProjectVersion } from './gitops/follow.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
 import { findSourceRoot, SourceResolver } from '../../repository/model/source-resolver.js';
-import { listLocalFiles } from '../../repository/overlay/build-inputs.js';
 import { markChartRead } from '../../repository/helm/prepare-release.js';
 import type { Workspace } from './helm.js';
-import { renderWithPositions } from '../../repository/kustomize/origins.js';
 import { compareOmittedParts, loadKustomizedCharts } from './gitops/kustomized-charts.js';
-import { manifestProject } from './manifests.js';
+import { manifestProject, renderedProject } from './manifests.js';
 import { RenderCache } from '../../repository/model/render-cache.js';
 import type { Project, ProjectStep } from './step.js';
 
@@ -133,7 +142,8 @@ async function loadVersion(
     onWarning: createWarningLog(settings),
   });
   const { directory, charts, cache } = workspace;
-  const context = { repository, directory, charts, cache, signal: settings.signal };
+  const { signal, secrets } = settings;
+  const context = { repository, directory, charts, cache, signal, secrets };
   return { project: await loadByFormat(path, settings, workspace, context), context };
 }
 
@@ -150,18 +160,8 @@ async function loadByFormat(
     return loadChart(path, settings, workspace);
   }
   const entry = await readEntryDirectory(path, settings.base !== undefined, context);
-  if (format === 'kustomization') {
-    const kustomizationFiles = readKustomizationFiles(path);
-    const hasCharts = kustomizationFiles.some(({ content }) => isSet(content, 'helmCharts'));
-    if (entry === undefined && hasCharts) return loadKustomizedCharts(path, settings, context);
-    const files = entry ?? (await renderPlainKustomization(path, settings, context));
-    const kustomization = {
-      files: kustomizationFiles,
-      rendered: files.manifests.map(({ object }) => object),
-    };
-    return manifestProject({ ...files, kustomization });
-  }
-  if (entry !== undefined) return manifestProject(entry);
+  if (format === 'kustomization') return loadKustomization(path, entry, settings, context);
+  if (entry !== undefined) return renderedProject(entry);
   // This throws for a directory that only contains other projects, such as `charts/`.
   await rejectProjectRoot(path);
   const files = await loadManifests({ ...settings, filename: path }, (text) => {
@@ -171,16 +171,60 @@ async function loadByFormat(
   return manifestProject(files, path);
 }
 
-async function renderPlainKustomization(
+/** @param entry The build, if Flux starts a cluster from this directory. */
+async function loadKustomization(
   path: string,
-  { isConfined }: TrySettings,
-  { repository, directory, signal }: RenderContext,
-): Promise<ManifestSet> {
-  if (isConfined === true) await requireValidKustomizations(path);
-  const manifests = await renderWithPositions(path, directory, signal);
-  repository.markRead(listLocalFiles(locationOf(path), repository));
-  return { manifests, errors: [] };
+  entry: Rendering | undefined,
+  settings: TrySettings,
+  context: RenderContext,
+): Promise<Project> {
+  const { repository } = context;
+  // `confineCases` has checked the bases of a project that the user does not trust.
+  const index = new KustomizationIndex(
+    { root: repository.root, trustsBases: true },
+    [],
+    repository.kustomizations.sources,
+  );
+  const tree = index.findTree(await realpath(requireKustomization(path)));
+  if (tree === undefined) throw new UsageError(`${path} leads out of the repository`);
+  const files = listKustomizationFiles(tree, index);
+  if (entry !== undefined) return renderedProject(entry, files);
+  if (files.some(({ content }) => isSet(content, 'helmCharts')))
+    return loadKustomizedCharts(path, files, settings, context);
+  if (settings.isConfined === true) requireConfined(tree, index);
+  const built = await buildTree(tree, { ...context, index, isPlain: true });
+  repository.markRead(tree.roles.keys());
+  return renderedProject(built, files);
 }
+
+/** @throws ManifestError if the paths of a tree cannot be checked, or if it reads `.git`. */
+function requireConfined(tree: Tree, { sources }: KustomizationIndex): void {
+  requireReadable(tree, sources);
+  for (const { directory, name } of tree.references) {
+    const path = resolve(directory, name);
+    // Kustomize itself refuses a file outside the directory.
+    if (isInside(directory, path) && !isInWorkTree(directory, path))
+      throw new ManifestError(`${portableNameOf(path)} leads out of the repository`);
+  }
+}
+
+/** The rules compare these files with what was rendered. An invalid one counts as empty. */
+const listKustomizationFiles = (
+  { layers }: Tree,
+  { sources }: KustomizationIndex,
+): KustomizationFile[] =>
+  [...new Set(layers.map((it) => it.kustomization))]
+    .reverse()
+    .map(({ file, content, references }) => ({
+      source: { file: portableNameOf(file) },
+      content: isJsonObject(content.value) ? content.value : {},
+      resources: references
+        .flatMap(({ role, target }) =>
+          role === 'resource' && target.type === 'file' ? sources.documentsOf(target.file) : [],
+        )
+        .map(({ value }) => value)
+        .filter(isJsonObject),
+    }));
 
 async function loadOldVersion(
   { releaseName }: Project,

@@ -1,6 +1,8 @@
 // Puts the results and the verdict of a run into the public form of its report.
 import { append } from '../../append.js';
+import { addClusterSecrets } from '../../live/cluster-secrets.js';
 import { describeObject, type Source } from '../../report.js';
+import { hideSecrets } from '../../repository/secrets/hide-secrets.js';
 import { defaultPhases } from '../input/option-table.js';
 import type { Plan } from '../installers/plan.js';
 import { judgePhases } from '../phases/run-phases.js';
@@ -12,7 +14,6 @@ import type { Trial } from '../trial/trial.js';
 import type { TryVerdict } from '../trial/verdict.js';
 import type { TryFinding, TryReport, TryWorkload } from '../types.js';
 import { describeCoverage } from './coverage.js';
-import { redactReport } from './redact.js';
 
 const simulationNotice = 'No container ran: the Pods were simulated.';
 
@@ -58,7 +59,9 @@ export function buildReport(
     lowestRelease:
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
   };
-  return redactReport(report, [trial, ...sideTrials]);
+  for (const { cluster } of [trial, ...sideTrials])
+    addClusterSecrets(settings.secrets, cluster.recorder);
+  return hideSecrets(report, settings.secrets);
 }
 
 /** The source of a problem in a pulled chart is only its declaration, so the message must say more. */

@@ -78,8 +78,6 @@ export class Trial {
   readonly pulledDependencies = new Set<string>();
   /** The device resources, such as GPUs, that the run has given to its Nodes. */
   readonly providedDevices = new Set<string>();
-  /** The manifests of the project's Secrets, which the server may never have stored. */
-  readonly sentSecrets: KubeObject[] = [];
 
   /**
    * When the installation of the project began, or 0 before that. Older objects, such as those of
@@ -172,11 +170,6 @@ export class Trial {
   /** Adds a problem that a step has met to the current phase. */
   report<Facts>(rule: Rule<Facts>, problem: Problem<Facts>): void {
     this.#stepLog.problems.push(problemOf(rule, problem));
-  }
-
-  /** Remembers the Secrets among the objects, so that the report does not show their values. */
-  addSecrets(objects: readonly KubeObject[]): void {
-    this.sentSecrets.push(...objects.filter(({ kind }) => kind === 'Secret'));
   }
 
   /**

@@ -12,7 +12,7 @@ import {
 import { findMisspelled } from '../../../client/diagnostics/wording.js';
 import { uniqueBy } from '../../append.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { parseScalar, parseValuePath, withValueAt } from '../../repository/helm/set-values.js';
+import { parseSetFlag, parseSetFlags, withValueAt } from '../../repository/helm/set-values.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/project-format.js';
 import { isInside } from '../../repository/root.js';
@@ -99,10 +99,6 @@ export class CaseValues {
   /** The documents of the values files. */
   get files(): SourceField[] {
     return this.#sources.filter(({ isInline }) => !isInline).map(({ content }) => content);
-  }
-
-  get contents(): Json[] {
-    return this.#sources.map(({ content }) => content.value ?? null);
   }
 
   /** Returns the value at a path from the source with the highest precedence. */
@@ -199,14 +195,3 @@ function listScopes(chart: string, prefix: FieldPath): Scope[] {
 }
 
 const maxSubchartDepth = 4;
-
-function parseSetFlag(flag: string): { path: FieldPath; value: Json } | undefined {
-  const [, isString, key, text = ''] = /^--set(-string)?=([^=]+)=(.*)/s.exec(flag) ?? [];
-  if (key === undefined) return undefined;
-  return { path: parseValuePath(key), value: isString === undefined ? parseScalar(text) : text };
-}
-
-const parseSetFlags = (args: readonly string[]): Json =>
-  args
-    .flatMap((flag) => parseSetFlag(flag) ?? [])
-    .reduce<Json>((values, { path, value }) => withValueAt(values, path, value), {});

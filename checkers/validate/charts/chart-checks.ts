@@ -3,11 +3,7 @@
 import { dirname, join } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import {
-  stringOrEmpty,
-  type JsonObject,
-  type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -39,7 +35,6 @@ import type { SelectedTree } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
-import { redactDiagnostic } from '../redact.js';
 import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
@@ -55,7 +50,7 @@ export interface ChartChecksDeps {
 }
 
 /** The fields of a case that are available before Helm runs. */
-type ChartRequest = Pick<ChartCase, 'isRequested' | 'owner'>;
+type ChartRequest = Pick<ChartCase, 'isRequested'>;
 
 /** One object of a case. */
 interface ChartObject {
@@ -224,7 +219,7 @@ export class ChartChecks {
       found.code === 'repeated-key' ? { ...found, severity: 'warning' } : found;
     const trace = given && object.trace?.(given.path);
     if (given !== undefined && trace !== undefined && trace.at.document !== written.document)
-      return this.#redact(atValue(diagnostic, given, trace.at, document, nameOf), chartCase);
+      return atValue(diagnostic, given, trace.at, document, nameOf);
     const problem =
       given && trace
         ? { ...given, path: [...trace.at.path, ...given.path.slice(trace.depth)] }
@@ -236,14 +231,11 @@ export class ChartChecks {
     const file = realPathOf(written.file);
     // Only a failing case pays for further renderings.
     if (!isError(diagnostic))
-      return this.#redact(
-        atTemplate(
-          diagnostic,
-          file,
-          findLiteralLine(file, text.split('\n')[line - firstLine]),
-          nameOf,
-        ),
-        chartCase,
+      return atTemplate(
+        diagnostic,
+        file,
+        findLiteralLine(file, text.split('\n')[line - firstLine]),
+        nameOf,
       );
 
     const cause = await this.placementOf(chartCase).findCause({
@@ -256,11 +248,9 @@ export class ChartChecks {
       return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
-    const placed =
-      at === undefined
-        ? atTemplate(diagnostic, file, cause.line, nameOf)
-        : { ...atValue(diagnostic, problem, at, document, nameOf), through };
-    return this.#redact(placed, chartCase);
+    return at === undefined
+      ? atTemplate(diagnostic, file, cause.line, nameOf)
+      : { ...atValue(diagnostic, problem, at, document, nameOf), through };
   }
 
   /** Resolves to the first mistake that keeps Helm from reading the output of a template. */
@@ -319,14 +309,6 @@ export class ChartChecks {
       .find(({ value }) => value !== undefined);
   }
 
-  #redact(diagnostic: Diagnostic, request: ChartRequest): Diagnostic {
-    return redactDiagnostic(diagnostic, this.#listSecrets(request));
-  }
-
-  #listSecrets({ owner }: ChartRequest): readonly JsonObject[] {
-    return owner === undefined ? [] : this.#deps.provenance.listSecrets(owner);
-  }
-
   addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
     const warning = this.#recordGap(chart, reason, request);
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
@@ -338,9 +320,9 @@ export class ChartChecks {
   #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic | undefined {
     const name = portableNameOf(chart) || '.';
     const file = join(chart, 'Chart.yaml');
-    this.#deps.results.addNotRendered('chart', name, file, reason, this.#listSecrets(request));
+    this.#deps.results.addNotRendered('chart', name, file, reason);
     if (!request.isRequested) return undefined;
-    const warning: Diagnostic = {
+    return {
       file: this.#deps.selected.nameOf(file),
       range: { line: 1, column: 1, endColumn: 2 },
       severity: 'warning',
@@ -349,7 +331,6 @@ export class ChartChecks {
       hint:
         reason instanceof NeedsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
     };
-    return this.#redact(warning, request);
   }
 }
 

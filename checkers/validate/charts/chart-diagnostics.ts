@@ -7,8 +7,8 @@ import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
 import { isArchive } from '../../repository/project-format.js';
+import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
 import { fieldNameOf, readText, type SourceField } from '../../repository/source-files.js';
-import { isCredentialKey } from '../redact.js';
 import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
 type Namer = (file: string) => string;

@@ -17,7 +17,6 @@ import type { HelmRun, RenderError } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/project-format.js';
 import { resultOf, type Input } from '../input.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
-import { credentialsOf, redactDiagnostic } from '../redact.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
 import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
 import { atTemplate, atValue } from './chart-diagnostics.js';
@@ -51,11 +50,7 @@ export class ChartFailures {
       this.#deps.context.repository.kustomizations.sources,
     );
     const add = (diagnostic: Diagnostic, place?: Input['place']): void => {
-      this.#addFinding(
-        chartCase,
-        redactDiagnostic(diagnostic, [credentialsOf(values.contents)]),
-        place,
-      );
+      this.#addFinding(chartCase, diagnostic, place);
     };
     switch (explanation.type) {
       case 'not-rendered':
@@ -136,8 +131,7 @@ export class ChartFailures {
   }
 
   #addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
-    const secrets = chartCase.owner ? this.#deps.provenance.listSecrets(chartCase.owner) : [];
-    const input = findingInput(redactDiagnostic(diagnostic, secrets), undefined);
+    const input = findingInput(diagnostic, undefined);
     this.#deps.results.addInput({ ...input, chartCase: chartCase.name, ...(place && { place }) }, [
       chartCase.run.chart,
     ]);

@@ -6,19 +6,15 @@ import { describeObject } from '../../report.js';
 import { isPartOfSync } from '../../repository/argo/argo-sync.js';
 import { postRender } from '../../repository/flux/post-render.js';
 import { listWithDependencies, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
-import {
-  deliberateFailure,
-  parseTemplateOutput,
-  type TemplateOutput,
-} from '../../repository/helm/helm-output.js';
-import { requireHelm, runHelmTemplate } from '../../repository/helm/helm-template.js';
+import type { TemplateOutput } from '../../repository/helm/helm-output.js';
+import { requireHelm } from '../../repository/helm/helm-template.js';
+import { renderChart, type ChartInput, type Deployer } from '../../repository/helm/render-chart.js';
 import { expandPathPattern } from '../../repository/path-pattern.js';
-import { isInlineValues, prepareChart } from '../../repository/helm/prepare-release.js';
-import { TemplateFiles } from '../../repository/helm/template-files.js';
-import type { Capabilities, PreparedChart } from '../../repository/model/chart.js';
+import { prepareChart, readValuesCopies } from '../../repository/helm/prepare-release.js';
+import type { Capabilities } from '../../repository/model/chart.js';
 import type { FluxRelease, Release, RenderContext } from '../../repository/model/delivery.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
-import type { HelmRun, RenderedManifest, Rendering } from '../../repository/model/rendering.js';
+import type { RenderedManifest, Rendering } from '../../repository/model/rendering.js';
 import { isFile } from '../../repository/project-format.js';
 import { isInside, isInWorkTree } from '../../repository/root.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
@@ -32,7 +28,7 @@ import { realPathOf } from '../survey.js';
 import type { ChartCase } from './chart-case.js';
 import type { ChartChecks } from './chart-checks.js';
 import type { ChartFailures } from './chart-failures.js';
-import { ClusterApis } from './cluster-apis.js';
+import { findCapabilities } from './cluster-apis.js';
 
 export interface ChartRendererDeps {
   readonly context: RenderContext;
@@ -55,8 +51,8 @@ type Output = Pick<TemplateOutput, 'manifests' | 'directoryCrds' | 'documents'>;
 const noOutput: Output = { manifests: [], directoryCrds: [], documents: [] };
 
 export class ChartRenderer {
+  readonly capabilities: Capabilities;
   readonly #deps: ChartRendererDeps;
-  readonly #apis: ClusterApis;
   /** The charts for which the repository declares a case, so that their defaults are not rendered. */
   readonly #declared = new Set<string>();
   /** The charts whose own cases have been rendered. */
@@ -64,11 +60,7 @@ export class ChartRenderer {
 
   constructor(deps: ChartRendererDeps) {
     this.#deps = deps;
-    this.#apis = new ClusterApis(deps.run.catalog, deps.survey.files, deps.context.directory);
-  }
-
-  get capabilities(): Capabilities {
-    return this.#apis.builtIn;
+    this.capabilities = findCapabilities(deps.run.catalog, deps.survey.files);
   }
 
   markDeclared(chart: string): void {
@@ -82,8 +74,7 @@ export class ChartRenderer {
 
   async renderFluxRelease(release: FluxRelease): Promise<readonly RenderedManifest[]> {
     const { checks, failures, context } = this.#deps;
-    const flags = release.install.flags.filter((flag) => renderingFlags.includes(flag));
-    const { chartCase, output } = await this.#renderRelease(release, flags);
+    const { chartCase, output } = await this.#renderRelease(release, 'flux', release.install.flags);
     if (release.postRender === undefined || output.manifests.length === 0) {
       if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
       return output.manifests;
@@ -96,10 +87,7 @@ export class ChartRenderer {
   }
 
   async renderArgoRelease(release: Release, flags: readonly string[]): Promise<Rendering> {
-    const { chartCase, output } = await this.#renderRelease(
-      release,
-      flags.filter((flag) => renderingFlags.includes(flag)),
-    );
+    const { chartCase, output } = await this.#renderRelease(release, 'argo-cd', flags);
     const unsynced = new Set(
       output.manifests
         .filter(({ object }) => !isPartOfSync(object))
@@ -113,49 +101,43 @@ export class ChartRenderer {
   /** The result has no case if the release is rendered only for the deliveries in it, or not at all. */
   async #renderRelease(
     release: Release,
+    deployer: Deployer,
     flags: readonly string[],
   ): Promise<{ chartCase?: ChartCase; output: Output }> {
     const { selected, provenance, survey } = this.#deps;
     const { name, namespace, owner, values, workspace } = release;
     const chart = resolve(release.displayPath);
     this.markDeclared(chart);
-    const files = values.files.map((shownName) => {
-      const copy = workspace.valuesCopies.get(shownName) ?? shownName;
-      return { copy, file: isInlineValues(shownName) ? undefined : resolve(shownName) };
-    });
+    const files = readValuesCopies(values, workspace);
     const isAffected =
       this.isSelected(chart) ||
       files.some(({ file }) => file !== undefined && selected.has(file)) ||
       provenance.isAffected(owner);
     const hasDeliveries = [...survey.gitOps.deliveries].some((file) => isInside(chart, file));
     if (!isAffected && !hasDeliveries) return { output: noOutput };
-    const run: HelmRun = {
+    const input: ChartInput = {
       chart,
-      path: release.chart,
-      args: [
-        name,
-        `--namespace=${namespace}`,
-        '--skip-tests',
-        ...flags,
-        ...values.set.map((it) => `--set=${it}`),
-        ...values.setString.map((it) => `--set-string=${it}`),
-      ],
-      values: files
-        .filter(({ copy }) => existsSync(copy))
-        .map(({ copy, file }) => ({ content: readFileSync(copy), file })),
+      prepared: { ...release, path: release.chart },
+      name,
+      namespace,
+      values: files,
+      assignments: values,
+      flags: flags.filter((flag) => renderingFlags.includes(flag)),
+      digest: release.chartDigest,
     };
     const label = describeObject({
       ...owner,
       namespace: owner.metadata.namespace,
       name: owner.metadata.name ?? '',
     });
-    const chartCase = { run, name: label, owner, isRequested: selected.isNamed(chart) };
-    const missing = files.find(({ copy }) => !existsSync(copy))?.file;
+    const chartCase = { name: label, owner, isRequested: selected.isNamed(chart) };
+    const missing = files.find(({ location }) => location !== undefined)?.file;
     if (missing !== undefined) {
-      if (isAffected) this.#deps.failures.addMissingValues(chartCase, missing);
+      const run = { chart, path: release.chart, args: [], values: [] };
+      if (isAffected) this.#deps.failures.addMissingValues({ ...chartCase, run }, missing);
       return { output: noOutput };
     }
-    return this.#renderCase(chartCase, release, { isChecked: isAffected });
+    return this.#renderCase(chartCase, input, deployer, { isChecked: isAffected });
   }
 
   /** Renders a chart whose templates have Flux or Argo CD objects. Each case is a cluster. */
@@ -198,14 +180,9 @@ export class ChartRenderer {
       );
       const render = async (file: string | undefined): Promise<Output> => {
         const values = file === undefined ? [] : [{ content: readFileSync(file), file }];
-        const run = {
-          chart,
-          path: prepared.path,
-          args: ['release-name', '--namespace=default'],
-          values,
-        };
-        const given = { run, name: file && portableNameOf(file), isRequested, hasUnknownValues };
-        const { chartCase, output } = await this.#renderCase(given, prepared, {
+        const input = { chart, prepared, name: 'release-name', namespace: 'default', values };
+        const given = { name: file && portableNameOf(file), isRequested, hasUnknownValues };
+        const { chartCase, output } = await this.#renderCase(given, input, 'helm', {
           isChecked: isAffected(file),
         });
         if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
@@ -245,31 +222,26 @@ export class ChartRenderer {
     return { files, isRequested: requested.length > 0 || selected.isNamed(chart) };
   }
 
-  /** Gives the case the APIs of the cluster, runs Helm, and reports a failure. */
+  /** Runs Helm, and reports a failure. */
   async #renderCase(
-    given: ChartCase,
-    chart: Pick<PreparedChart, 'askedApis' | 'hasRemoteSchema'>,
+    given: Omit<ChartCase, 'run'>,
+    input: ChartInput,
+    deployer: Deployer,
     { isChecked }: { isChecked: boolean },
   ): Promise<{ chartCase?: ChartCase; output: Output }> {
     const { context, failures } = this.#deps;
-    this.#deps.run.onProgress?.(`rendering ${given.name ?? portableNameOf(given.run.chart)}`);
-    for (const { file } of given.run.values)
+    this.#deps.run.onProgress?.(`rendering ${given.name ?? portableNameOf(input.chart)}`);
+    for (const { file } of input.values)
       if (file) this.#deps.results.usedValues.add(realPathOf(file));
-    let run = await this.#apis.addTo(given.run, chart.askedApis);
-    if (chart.hasRemoteSchema) run = { ...run, args: [...run.args, '--skip-schema-validation'] };
-    let result = await runHelmTemplate(run, context);
-    // A chart may refuse a cluster without some CRD, which the user's cluster then has.
-    if (result.error?.includes(deliberateFailure) === true && chart.askedApis.names.length > 0) {
-      run = { ...run, args: [...run.args, `--api-versions=${chart.askedApis.names.join()}`] };
-      result = await runHelmTemplate(run, context);
-    }
-    const chartCase = { ...given, run };
+    const result = await renderChart(input, deployer, {
+      ...context,
+      capabilities: this.capabilities,
+    });
+    const chartCase = { ...given, run: result.run };
     if (result.error !== undefined) {
       if (isChecked) failures.addFailedCase(chartCase, { ...result, error: result.error });
       return { output: noOutput };
     }
-    const parsed = parseTemplateOutput(result.stdout, new TemplateFiles(run.chart), run.chart);
-    const manifests = parsed.manifests.map((it) => ({ ...it, helmRun: run }));
-    return { ...(isChecked && { chartCase }), output: { ...parsed, manifests } };
+    return { ...(isChecked && { chartCase }), output: result };
   }
 }

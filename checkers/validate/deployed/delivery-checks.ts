@@ -8,7 +8,7 @@ import { isVariableName } from '../../repository/flux/flux-variables.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
-import type { Build, Delivery, DeliveryContent } from '../../repository/model/delivery.js';
+import type { Delivery, DeliveryContent } from '../../repository/model/delivery.js';
 import {
   findPaths,
   hasPlaceholder,
@@ -16,18 +16,14 @@ import {
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
 import { RemoteSource } from '../../repository/model/not-rendered.js';
-import type { RenderedManifest, RenderError } from '../../repository/model/rendering.js';
+import type { RenderedManifest, RenderError, Rendering } from '../../repository/model/rendering.js';
 import { describeRemoteBase } from '../../repository/overlay/build-inputs.js';
-import {
-  fieldNameOf,
-  listDescendants,
-  toDocument,
-  type SourceField,
-} from '../../repository/source-files.js';
+import { fieldNameOf, listDescendants, type SourceField } from '../../repository/source-files.js';
 import { portableNameOf } from '../../repository/working-directory.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
 import type { ChartFailures } from '../charts/chart-failures.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
+import { toBuiltObject } from '../kustomize/built-object.js';
 import { placeFinding, withPatchesOf } from '../kustomize/placement.js';
 import type { SelectedTree, TreeDelivery } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
@@ -67,9 +63,8 @@ export class DeliveryChecks {
     const remote = (remoteBases?.urls ?? []).map(
       (url) => new RemoteSource(describeRemoteBase(url)),
     );
-    const secrets = provenance.listSecrets(owner);
     for (const reason of [...omissions, ...remote]) {
-      results.addNotRendered('delivery', key, provenance.fileOf(owner), reason, secrets);
+      results.addNotRendered('delivery', key, provenance.fileOf(owner), reason);
       const { type, message, advice = '', isCertain = false } = reason.mistake ?? {};
       // `try` reports the other mistakes, which are references to objects.
       if (type !== 'missing-path' || message === undefined || hasPlaceholder(message)) continue;
@@ -85,7 +80,7 @@ export class DeliveryChecks {
   }
 
   /** @param owner The Flux or Argo CD object. A root with `helmCharts` has none. */
-  addBuild(build: Build & Partial<DeliveryContent>, owner: KubeObject | undefined): void {
+  addBuild(build: Rendering & Partial<DeliveryContent>, owner: KubeObject | undefined): void {
     const { index, provenance, results } = this.#deps;
     const { trees = [], errors, manifests, mistakes = [] } = build;
     // Only a Kustomization that a delivery has applied is known not to get variables from a patch.
@@ -112,26 +107,19 @@ export class DeliveryChecks {
     for (const error of errors) this.#addError(error, trees, delivery, owner);
     for (const { severity, use, message, advice = '' } of mistakes) {
       // Before Flux 2.9, an undefined variable is empty, and the check of the object judges that.
-      if (severity !== 'error' || use?.manifest.written === undefined) continue;
-      const at = findUse(use.manifest.written, `\${${use.name}`);
+      if (severity !== 'error' || use?.written === undefined) continue;
+      const at = findUse(use.written, `\${${use.name}`);
       const hint = advice.replace(/^; /, '');
-      this.#add({ at, code: 'build-failed', message, hint }, trees[0], delivery);
+      this.#add({ at, code: 'build-failed', message, hint }, trees[0]);
     }
   }
 
   /** Reports the parts of a tree that its build has left out. */
-  #addGaps(
-    { tree, index, delivery = noDelivery }: SelectedTree,
-    { omittedCharts = [] }: Build,
-  ): void {
+  #addGaps({ tree, index }: SelectedTree, { omittedCharts = [] }: Rendering): void {
     for (const { at, reason } of tree.obstacles) {
       if (fieldNameOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
       const message = `built only in part, because ${reason}`;
-      this.#add(
-        { at, isAtKey: true, severity: 'warning', code: 'not-built', message },
-        tree,
-        delivery,
-      );
+      this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
     }
     // The build has succeeded, so it was that of Flux, which drops such a field.
     for (const mistake of index.read(tree.top.file).mistakes)
@@ -139,7 +127,6 @@ export class DeliveryChecks {
         this.#add(
           { ...mistake, severity: 'warning', message: `Flux ignores the ${mistake.message}` },
           tree,
-          delivery,
         );
   }
 
@@ -159,12 +146,12 @@ export class DeliveryChecks {
     } else if (manifest?.written !== undefined) {
       const reason = `${manifest.object.kind} ${manifest.object.metadata.name ?? ''}${message.slice(manifest.source.length)}`;
       const at = findUse(manifest.written, '${');
-      this.#add({ at, code: 'build-failed', message: reason }, tree, delivery);
+      this.#add({ at, code: 'build-failed', message: reason }, tree);
     } else if (tree !== undefined && buildFailure !== undefined) {
       const explain = (): Finding =>
         explainBuildFailure(buildFailure, withPatchesOf(delivery, tree), this.#deps.index.sources);
       for (const finding of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
-        this.#addFailure(finding, tree, delivery, owner);
+        this.#addFailure(finding, tree, owner);
     } else if (error.source !== undefined) {
       // The files of a plain Argo CD directory are checked as they are.
       if (tree !== undefined) this.#addUnreadable(message, error.source, tree);
@@ -174,19 +161,14 @@ export class DeliveryChecks {
   }
 
   /** A failure about a field that only the delivery sets, such as a component, is placed there. */
-  #addFailure(
-    finding: Finding,
-    tree: Tree,
-    delivery: TreeDelivery,
-    owner: KubeObject | undefined,
-  ): void {
+  #addFailure(finding: Finding, tree: Tree, owner: KubeObject | undefined): void {
     const { at, ...mistake } = finding;
     const { content } = tree.top;
     const isInTop = at.document === content.document;
     const isWritten =
       content.document.value !== null && memberAt(content.value, at.path) !== undefined;
     if (owner === undefined || !isInTop || isWritten) {
-      this.#add(finding, tree, delivery, tree.mistakes.length === 0);
+      this.#add(finding, tree, tree.mistakes.length === 0);
       return;
     }
     const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (value) => value === at.value);
@@ -212,13 +194,8 @@ export class DeliveryChecks {
     results.addFinding(provenance.place(owner, path, mistake), undefined);
   }
 
-  #add(
-    finding: Finding,
-    tree: Tree | undefined,
-    delivery: TreeDelivery,
-    mayBeExplained = false,
-  ): void {
-    const diagnostic = delivery.redact(placeFinding(finding, this.#deps.selected.nameOf));
+  #add(finding: Finding, tree: Tree | undefined, mayBeExplained = false): void {
+    const diagnostic = placeFinding(finding, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained });
   }
 }
@@ -227,7 +204,6 @@ const noDelivery: TreeDelivery = {
   isLiteral: false,
   listPatches: () => [],
   findCause: () => undefined,
-  redact: (diagnostic) => diagnostic,
 };
 
 /** Returns the first string of an object that has the text, or else the object. */
@@ -254,11 +230,5 @@ function toOutcome(tree: Tree, all: readonly RenderedManifest[]): TreeOutcome {
   const isAsWritten = ({ object, written }: RenderedManifest): boolean =>
     equalJson(object, written?.value) && !hasPlaceholder(written?.document.text);
   if (plain.length > 0 && manifests.every(isAsWritten)) return { type: 'listed' };
-  const objects = manifests.map(({ object, written }) => ({
-    document: toDocument(object),
-    object,
-    origin: written ?? tree.top.content,
-    isExternal: false,
-  }));
-  return { type: 'built', objects };
+  return { type: 'built', objects: manifests.map((it) => toBuiltObject(it, tree)) };
 }

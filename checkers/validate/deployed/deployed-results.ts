@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { append } from '../../append.js';
@@ -15,7 +14,6 @@ import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
-import { createRedactor } from '../redact.js';
 import { realPathOf } from '../survey.js';
 import type { NotRenderedSource } from '../types.js';
 import type { Deployed } from './deployed.js';
@@ -78,21 +76,18 @@ export class DeployedResults implements Deployed {
     ]);
   }
 
-  /** @param secrets The Secrets whose values can be in the name or in the reason. */
   addNotRendered(
     type: NotRenderedSource['type'],
     name: string,
     file: string,
     error: NotRendered,
-    secrets: readonly JsonObject[] = [],
   ): void {
-    const redact = createRedactor(secrets);
     const source = {
       type,
-      name: redact(name),
+      name,
       file: this.#selected.nameOf(file),
       cause: causeOf(error),
-      reason: redact(error.message),
+      reason: error.message,
     };
     this.#notRendered.set(`${name}\n${file}`, source);
   }

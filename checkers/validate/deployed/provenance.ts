@@ -30,7 +30,6 @@ import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
-import { redactDiagnostic } from '../redact.js';
 import { realPathOf } from '../survey.js';
 import type { SelectedFiles } from './selected-files.js';
 
@@ -143,11 +142,9 @@ export class Provenance {
     const { nameOf } = this.#selected;
     const at = this.find(owner, path);
     const { code, message, hint, severity = 'error' } = mistake;
-    const diagnostic: Diagnostic =
-      at === undefined
-        ? { file: nameOf(this.fileOf(owner)), severity, code, message, hint }
-        : placeFinding({ ...mistake, at }, nameOf);
-    return redactDiagnostic(diagnostic, this.listSecrets(owner));
+    return at === undefined
+      ? { file: nameOf(this.fileOf(owner)), severity, code, message, hint }
+      : placeFinding({ ...mistake, at }, nameOf);
   }
 
   #trace(object: KubeObject, path: FieldPath): Trace | undefined {
@@ -247,20 +244,12 @@ export class Provenance {
       findCause: (problem, object, trace) =>
         this.#findGuiltyVariable(owner, problem, trace) ??
         this.#findSetting(owner, problem, object, trace),
-      redact: (diagnostic) => redactDiagnostic(diagnostic, this.listSecrets(owner)),
     };
   }
 
   /** Whether no unknown object can have patched this one, because a delivery has applied it. */
   isDelivered(object: KubeObject): boolean {
     return this.#entries.get(object)?.owner !== undefined;
-  }
-
-  /** Returns the Secrets whose values can be in what an object delivers. */
-  listSecrets(owner: KubeObject): KubeObject[] {
-    const parent = this.#entries.get(owner)?.owner;
-    const own = this.#listData(owner).filter(({ kind }) => kind === 'Secret');
-    return [...own, ...(parent === undefined ? [] : this.listSecrets(parent))];
   }
 
   #findGuiltyVariable(owner: KubeObject, problem: Problem, { at }: Trace): SourceField | undefined {

@@ -2,7 +2,7 @@
 // that have `helmCharts`, and the local charts. A run on a few files renders only what they affect,
 // and what is needed to find that out.
 import { existsSync } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -13,9 +13,8 @@ import {
   gitOpsKindOf,
 } from '../../repository/collect-deliveries.js';
 import { isIgnoredByGit } from '../../repository/find-files.js';
-import { withInlineVariables } from '../../repository/flux/entry-directory.js';
+import { renderEntrypoint } from '../../repository/flux/entry-directory.js';
 import { findFluxInstallation } from '../../repository/flux/flux-installation.js';
-import { fluxKustomization, renderDirectory } from '../../repository/flux/flux-kustomization.js';
 import { listHelmCharts, type HelmChartEntry } from '../../repository/helm/helm-charts.js';
 import { ChartUnavailable, describeChart } from '../../repository/helm/remote-chart.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
@@ -26,10 +25,8 @@ import type {
   Release,
   RenderContext,
 } from '../../repository/model/delivery.js';
-import { withoutEncryption } from '../../repository/model/encryption.js';
 import { KnownManifests } from '../../repository/model/known-manifests.js';
 import { NotRendered, RemoteSource } from '../../repository/model/not-rendered.js';
-import { RenderCache } from '../../repository/model/render-cache.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import { SourceResolver } from '../../repository/model/source-resolver.js';
 import { renderOverlay } from '../../repository/overlay/render-overlay.js';
@@ -39,6 +36,7 @@ import { ChartChecks } from '../charts/chart-checks.js';
 import { ChartFailures } from '../charts/chart-failures.js';
 import { ChartRenderer } from '../charts/chart-renderer.js';
 import type { Host } from '../host.js';
+import type { RunContext } from '../kustomize/tree-outcome.js';
 import type { Run } from '../prepare-run.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
 import { DeliveryChecks } from './delivery-checks.js';
@@ -55,13 +53,12 @@ import {
 import { Provenance } from './provenance.js';
 import { SelectedFiles } from './selected-files.js';
 
-interface Options {
+interface Options extends RunContext {
   readonly paths: readonly string[];
   /** The paths with which the user has asked for a chart. Default: `paths`. */
   readonly namedPaths?: readonly string[];
   readonly run: Run;
   readonly host: Host;
-  readonly signal: AbortSignal | undefined;
 }
 
 export async function renderDeployed(
@@ -107,7 +104,7 @@ class RepositoryRenderer {
     results: DeployedResults,
     options: Options,
   ) {
-    const { host, run, signal } = options;
+    const { host, run, cache, secrets, signal } = options;
     const { root } = survey.repository;
     const repository = new SourceResolver(root, { workTree: root, sources: host.sources });
     const index = repository.kustomizations;
@@ -120,7 +117,8 @@ class RepositoryRenderer {
       repository,
       directory: results.directory,
       charts: noRemoteCharts,
-      cache: new RenderCache(),
+      cache,
+      secrets,
       isOffline: true,
       // The search has found each ignored file that git tracks.
       isLocalOnly: (file) => !found.has(file) && isIgnoredByGit(file),
@@ -181,14 +179,7 @@ class RepositoryRenderer {
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);
     try {
       const context = { ...this.#context, requireBuildable: requireOnlyLocalWork };
-      const built = await renderDirectory(path, context, '');
-      const own = built.manifests.find(({ object }) => this.#syncsDirectory(object, path));
-      return [
-        {
-          ...built,
-          manifests: withInlineVariables(built.manifests.map(withoutEncryption), own?.object),
-        },
-      ];
+      return [await renderEntrypoint(path, context)];
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
       for (const { manifests } of asWritten(tree.resources))
@@ -198,11 +189,6 @@ class RepositoryRenderer {
         }
       return [];
     }
-  }
-
-  #syncsDirectory(object: KubeObject, directory: string): boolean {
-    const path = join(this.#survey.repository.root, getString(object, 'spec', 'path'));
-    return gitOpsKindOf(object) === fluxKustomization && relative(directory, path) === '';
   }
 
   /** Renders the deliveries of one cluster. */

@@ -5,17 +5,11 @@ import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/j
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt } from '../../../client/diagnostics/problem.js';
 import { BuildFailure } from '../../repository/kustomize/program.js';
-import { buildCopy } from '../../repository/overlay/build-copy.js';
+import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.js';
 import { isInside } from '../../repository/root.js';
 import { fieldNameOf, type SourceField } from '../../repository/source-files.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { Selector } from './selectors.js';
-
-export interface BuildContext {
-  /** A temporary directory. */
-  readonly directory: string;
-  readonly signal: AbortSignal | undefined;
-}
 
 /** Removing an edit could leave a list empty, which kustomize rejects. */
 const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
@@ -28,7 +22,7 @@ const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
 export async function buildWithout(
   disabled: readonly Selector[],
   { tree, index }: SelectedTree,
-  context: BuildContext,
+  context: Omit<BuildContext, 'index'>,
 ): Promise<string | undefined> {
   const { repository, sources } = index;
   if (![...tree.roles.keys()].every((file) => isInside(repository.root, file))) return undefined;
@@ -50,7 +44,8 @@ export async function buildWithout(
   }
   const copy = { contents, links, readsAnyFile: tree.restricted.length > 0 };
   try {
-    return stringifyJson(await buildCopy(tree.top.directory, copy, { ...context, repository }));
+    const { manifests } = await buildTree(tree, { ...context, index }, copy);
+    return stringifyJson(manifests.map(({ object }) => object));
   } catch (error) {
     if (error instanceof BuildFailure) return undefined;
     throw error;

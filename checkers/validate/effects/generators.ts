@@ -9,20 +9,9 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import { quote } from '../../../client/diagnostics/wording.js';
-import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
-import type { Layer } from '../../repository/kustomize/tree.js';
 import { readText } from '../../repository/source-files.js';
-
-export const listEnvFiles = (
-  { references }: Layer,
-  generator: 'configMapGenerator' | 'secretGenerator',
-): string[] =>
-  references.flatMap(({ at: { path }, target }) =>
-    path[0] === generator && (path[2] === 'envs' || path[2] === 'env') && target.type === 'file'
-      ? target.file
-      : [],
-  );
+import type { BuiltObject } from '../kustomize/built-object.js';
 
 /** A shell and Docker Compose remove each of these from a value. */
 const keptParts = [

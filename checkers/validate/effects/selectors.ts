@@ -14,7 +14,6 @@ import {
   listImages,
   matchesName,
 } from '../../repository/kustomize/image-entries.js';
-import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   fieldNameOf,
@@ -24,6 +23,7 @@ import {
   type SourceFiles,
 } from '../../repository/source-files.js';
 import { findSimilarName } from '../../suggest-name.js';
+import type { BuiltObject } from '../kustomize/built-object.js';
 import { listPatchEntries, readReplacements } from '../kustomize/edits.js';
 import { isSelected, listChangedKeys, toCandidate, type Candidate } from '../kustomize/target.js';
 

@@ -8,12 +8,13 @@ import { setTo } from '../../../client/diagnostics/problem.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { append, uniqueBy } from '../../append.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { BuildContext } from '../../repository/overlay/build-tree.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import { fieldNameOf } from '../../repository/source-files.js';
 import { correctTypo, suggest } from '../../suggest-name.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
-import type { TreeOutcome } from '../kustomize/tree-outcome.js';
-import { buildWithout, type BuildContext } from './build-without.js';
+import type { RunContext, TreeOutcome } from '../kustomize/tree-outcome.js';
+import { buildWithout } from './build-without.js';
 import { listSelectors, listUses, type Selector, type SelectorUse } from './selectors.js';
 
 /** Identifies a selector in all trees. */
@@ -29,7 +30,7 @@ interface Scope {
 export async function findUnmatchedEdits(
   outcomes: ReadonlyMap<SelectedTree, TreeOutcome>,
   { isNamed, hasAllUsers }: Scope,
-  signal: AbortSignal | undefined,
+  context: RunContext,
 ): Promise<Finding[]> {
   /** The selectors that match in some tree, or that a tree without a whole build uses. */
   const cleared = new Set<string>();
@@ -59,7 +60,7 @@ export async function findUnmatchedEdits(
 
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
   const ask = async ([selected, uses]: [SelectedTree, SelectorUse[]]): Promise<void> => {
-    const effective = await findEffective(listOpen(uses), selected, { directory, signal });
+    const effective = await findEffective(listOpen(uses), selected, { ...context, directory });
     for (const use of effective) cleared.add(idOf(use));
   };
   try {
@@ -74,7 +75,7 @@ export async function findUnmatchedEdits(
 async function findEffective(
   selectors: readonly Selector[],
   selected: SelectedTree,
-  context: BuildContext,
+  context: Omit<BuildContext, 'index'>,
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
   const whole = await buildWithout([], selected, context);

@@ -2,12 +2,7 @@
 // position and no code, so this searches its text. That chooses only the words and the place.
 import { sep } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import {
-  isJsonObject,
-  jsonKind,
-  stringOrEmpty,
-  type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
 import { abbreviate } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
@@ -17,13 +12,9 @@ import {
   fieldNameOf,
   listDescendants,
   membersOf,
-  readText,
-  selectFields,
   type SourceField,
   type SourceFiles,
 } from '../../repository/source-files.js';
-import { listEnvFiles } from '../effects/generators.js';
-import { createRedactor } from '../redact.js';
 import { listPatchEntries, readPatches, readReplacements } from './edits.js';
 
 const maxReasonLength = 300;
@@ -81,32 +72,16 @@ export function explainBuildFailure(error: string, tree: Tree, sources: SourceFi
     .reduce((rest, pattern) => rest.replace(pattern, ''), text)
     .replaceAll(directory + sep, '')
     .replaceAll(/\s+/g, ' ');
-  const redact = createRedactor(listSecrets(tree, sources));
+  // The start of a Secret's value could be too short to be recognized, so no word is cut.
+  const shown = abbreviate(hideUrlSecrets(reword(reason)), maxReasonLength).replace(
+    /\S+(?=\.{3}$)/,
+    '',
+  );
   return {
     at: (layer && findPlace(text, layer, sources)) ?? (layer?.kustomization ?? tree.top).content,
     code: 'build-failed',
-    message: `kustomize fails: ${abbreviate(redact(hideUrlSecrets(reword(reason))), maxReasonLength)}`,
+    message: `kustomize fails: ${shown}`,
   };
-}
-
-/** Returns each Secret that a tree has or patches, in case an unknown message repeats a value. */
-function listSecrets({ layers, roles }: Tree, sources: SourceFiles): JsonObject[] {
-  const written = [...roles.keys()].flatMap((file) => sources.objectsOf(file));
-  const patches = layers.flatMap((layer) =>
-    listPatchEntries(layer).flatMap((entry) => readPatches(entry, layer, sources)),
-  );
-  const generated = layers.flatMap((layer) => [
-    ...selectFields(layer.kustomization.content, 'secretGenerator.literals').map(({ value }) =>
-      stringOrEmpty(value),
-    ),
-    ...listEnvFiles(layer, 'secretGenerator').flatMap((file) => readText(file).split(/\r?\n/)),
-  ]);
-  const values = generated.map((entry, index) => [index, entry.replace(/^[^=]*=/, '')] as const);
-  return [...written, ...patches]
-    .map(({ value }) => value)
-    .filter(isJsonObject)
-    .filter((object) => object['kind'] === 'Secret' || 'stringData' in object)
-    .concat({ stringData: Object.fromEntries(values) });
 }
 
 /** Kustomize quotes the error of a Component, and some builds of kubectl quote the whole error. */

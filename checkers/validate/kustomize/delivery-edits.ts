@@ -7,8 +7,7 @@ import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
 import { completingField, variable } from '../../repository/gitops-files.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
-import { findBase } from '../../repository/kustomize/kustomization.js';
-import { readTree, type Tree } from '../../repository/kustomize/tree.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
 import { hasNamedSegment, SourceResolver } from '../../repository/model/source-resolver.js';
 import { isInside } from '../../repository/root.js';
 import {
@@ -200,11 +199,10 @@ class EditFinder {
   #readComponents(owner: SourceField): (Tree | 'unknown')[] {
     const { index, repository } = this.#survey;
     const directory = join(repository.root, listPaths(owner)[0] ?? '');
-    return findSettings(owner, 'components').map(({ value }) => {
-      const base = findBase(realPathOf(resolve(directory, stringOrEmpty(value))), repository);
-      if (index === undefined || base.type !== 'kustomization') return 'unknown';
-      return readTree(index.read(base.file), index);
-    });
+    return findSettings(owner, 'components').map(
+      ({ value }) =>
+        index?.findTree(realPathOf(resolve(directory, stringOrEmpty(value)))) ?? 'unknown',
+    );
   }
 }
 

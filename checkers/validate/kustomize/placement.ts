@@ -13,7 +13,6 @@ import {
   needsQuotes,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
-import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
@@ -23,6 +22,7 @@ import {
   type SourceFiles,
 } from '../../repository/source-files.js';
 import type { ObjectName } from '../input.js';
+import type { BuiltObject } from './built-object.js';
 import { listDeliveredNames, type DeliveryEdits } from './delivery-edits.js';
 import { hasOpaquePlugin, listEdits, setsSelectors, type Edit, type ScopedEdit } from './edits.js';
 import type { SelectedTree, TreeDelivery } from './select-trees.js';

@@ -4,12 +4,10 @@ import { dirname, relative } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { describeFailure } from '../../../client/describe-failure.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { findBase } from '../../repository/kustomize/kustomization.js';
 import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
-import { readTree, type Tree } from '../../repository/kustomize/tree.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
 import { readText, type SourceField } from '../../repository/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import { findDeliveryEdits, mayDeliveryComplete, type DeliveryEdits } from './delivery-edits.js';
@@ -37,8 +35,6 @@ export interface TreeDelivery {
   listPatches(): SourceField[];
   /** Returns the setting or the variable that is responsible for a problem in place of `trace`. */
   findCause(problem: Problem, object: JsonObject, trace: Trace): SourceField | undefined;
-  /** Removes the values that it has taken from Secrets. */
-  redact(diagnostic: Diagnostic): Diagnostic;
 }
 
 export interface Selection {
@@ -108,10 +104,10 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
     const directory = realpathSync.native(requireKustomization(path));
     const root = findGitRoot(requireKustomization(path));
     const repository = { root: root ?? directory, trustsBases: root === undefined };
-    const base = findBase(directory, repository);
-    if (base.type !== 'kustomization') return { error: `${path} leads out of the repository` };
     const index = new KustomizationIndex(repository, []);
-    return { tree: readTree(index.read(base.file), index), index, requestedAs: path };
+    const tree = index.findTree(directory);
+    if (tree === undefined) return { error: `${path} leads out of the repository` };
+    return { tree, index, requestedAs: path };
   } catch (error) {
     return { error: describeFailure(error).line };
   }

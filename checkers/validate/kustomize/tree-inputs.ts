@@ -19,13 +19,17 @@ import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { append } from '../../append.js';
-import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
-import type { Layer, Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
+import {
+  listEnvFiles,
+  type Layer,
+  type Obstacle,
+  type TreeRole,
+} from '../../repository/kustomize/tree.js';
 import { selectString } from '../../repository/source-files.js';
 import { portableNameOf } from '../../repository/working-directory.js';
-import { checkEnvFile, findStaleReferences, listEnvFiles } from '../effects/generators.js';
+import { checkEnvFile, findStaleReferences } from '../effects/generators.js';
 import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
 import {
   fileInput,
@@ -36,6 +40,7 @@ import {
 } from '../input.js';
 import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
+import type { BuiltObject } from './built-object.js';
 import { placeFinding, Placement } from './placement.js';
 import type { SelectedTree } from './select-trees.js';
 import { toCandidate } from './target.js';
@@ -145,8 +150,7 @@ export class TreeInputs {
     for (const object of objects) this.#add(this.#builtInput(object, checked), [checked]);
     for (const [object, problem] of findStaleReferences(objects)) {
       const diagnostic = placement.atBuiltField(problem, [], object);
-      const redacted = checked.delivery?.redact(diagnostic) ?? diagnostic;
-      this.#add(findingInput(redacted, name), [checked]);
+      this.#add(findingInput(diagnostic, name), [checked]);
     }
     for (const layer of tree.layers.filter((it) => this.#isFirstVisit('patches', it)))
       for (const patch of listMergePatches(layer, index.sources))
@@ -187,10 +191,8 @@ export class TreeInputs {
     const { placement, delivery, tree } = checked;
     const mayBeCompleted =
       checked.mayBeCompleted?.(toCandidate(built.object, origin, tree)) === true;
-    const locate: FileOptions['locate'] = (problem, { fixes = [] }) => {
-      const diagnostic = placement.atBuiltField(problem, fixes, built);
-      return delivery?.redact(diagnostic) ?? diagnostic;
-    };
+    const locate: FileOptions['locate'] = (problem, { fixes = [] }) =>
+      placement.atBuiltField(problem, fixes, built);
     const name = this.#nameOf(origin.file, checked);
     return {
       name,
@@ -269,13 +271,7 @@ export class TreeInputs {
       this.#add({ ...input, incompleteReason, listBuiltNames }, trees);
     };
     const asResource = treesWith('resource');
-    const asComplete = asResource.filter(
-      (it) =>
-        hasCompleteFiles(it) &&
-        it.index.sources
-          .objectsOf(file)
-          .every(({ value }) => !isJsonObject(value) || isCompleteIn(it, value, file)),
-    );
+    const asComplete = asResource.filter((it) => isCompleteFile(it, file));
     const asPatch = treesWith('patch');
     if (asComplete.length > 0) checkAlone('complete', asComplete);
     else if (asResource.length > 0) checkAlone('partial', asResource);
@@ -294,6 +290,12 @@ export class TreeInputs {
       );
   }
 }
+
+const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
+  hasCompleteFiles(checked) &&
+  checked.index.sources
+    .objectsOf(file)
+    .every(({ value }) => !isJsonObject(value) || isCompleteIn(checked, value, file));
 
 const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
   hasCompleteFiles(checked) &&
@@ -375,8 +377,7 @@ function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[
   if (outcome.type === 'untrusted')
     return [notBuilt({ at: tree.top.content, reason: 'the workspace is not trusted' })];
   if (outcome.type === 'failed') {
-    const { reason, command, version } = outcome;
-    const hint = version && `the program is "${command}", with kustomize ${version}`;
+    const { reason, hint } = outcome.failure;
     return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
   }
   const obstacles = outcome.type === 'unbuildable' ? tree.obstacles : [];

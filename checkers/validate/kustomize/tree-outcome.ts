@@ -6,9 +6,10 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
-import { buildTree, type Build } from '../../repository/kustomize/build-tree.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
+import { BuildFailure, MissingProgram } from '../../repository/kustomize/program.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
+import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import {
   selectFields,
@@ -18,10 +19,13 @@ import {
 } from '../../repository/source-files.js';
 import { portableNameOf } from '../../repository/working-directory.js';
 import { findNonStringKeys } from './build-failure.js';
+import { toBuiltObject, type BuiltObject } from './built-object.js';
 import type { SelectedTree } from './select-trees.js';
 
 export type TreeOutcome =
-  | Build
+  | { readonly type: 'built'; readonly objects: readonly BuiltObject[] }
+  | { readonly type: 'failed'; readonly failure: BuildFailure }
+  | { readonly type: 'no-program' }
   /** The build would return the files as they are. */
   | { readonly type: 'listed' }
   /** The tree has a mistake or an obstacle, or a kustomization that does not parse. */
@@ -35,44 +39,53 @@ export type TreeOutcome =
   /** The editor allows no program to run. */
   | { readonly type: 'untrusted' };
 
+/** What the builds of one run share. */
+export interface RunContext extends Pick<BuildContext, 'signal' | 'cache' | 'secrets'> {
+  readonly onProgress?: ((activity: string) => void) | undefined;
+  /** Lets an editor leave a tree unbuilt. */
+  readonly postpone?: ((tree: Tree) => TreeOutcome | undefined) | undefined;
+}
+
 export async function findOutcomes(
   selected: readonly SelectedTree[],
-  signal: AbortSignal | undefined,
-  onProgress?: (activity: string) => void,
+  context: RunContext,
 ): Promise<Map<SelectedTree, TreeOutcome>> {
   const outcomes = new Map<SelectedTree, TreeOutcome>();
   for (const each of selected) {
-    const outcome = findOutcomeWithoutBuild(each);
+    const outcome = findOutcomeWithoutBuild(each) ?? context.postpone?.(each.tree);
     if (outcome !== undefined) outcomes.set(each, outcome);
   }
   const pending = selected.filter((each) => !outcomes.has(each));
   if (pending.length === 0) return outcomes;
-  const temporaryDirectory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
   const build = async (each: SelectedTree): Promise<void> => {
-    const { sources } = each.index;
-    onProgress?.(`building ${portableNameOf(each.tree.top.directory)}`);
-    outcomes.set(
-      each,
-      await buildTree(each.tree, {
-        sources,
-        temporaryDirectory,
-        signal,
-      }),
-    );
+    context.onProgress?.(`building ${portableNameOf(each.tree.top.directory)}`);
+    outcomes.set(each, await buildRoot(each.tree, { ...context, directory, index: each.index }));
   };
   // The largest trees start first, so that none of them runs alone at the end.
   pending.sort((a, b) => b.tree.roles.size - a.tree.roles.size);
   try {
     await inParallel(pending, build, maxParallelRenderers);
   } finally {
-    await rm(temporaryDirectory, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
   // The first root words a mistake that several share, so the order must not be that of the builds.
   return new Map([...outcomes].sort(([a], [b]) => selected.indexOf(a) - selected.indexOf(b)));
 }
 
+async function buildRoot(tree: Tree, context: BuildContext): Promise<TreeOutcome> {
+  try {
+    const { manifests } = await buildTree(tree, context);
+    return { type: 'built', objects: manifests.map((it) => toBuiltObject(it, tree)) };
+  } catch (error) {
+    if (error instanceof BuildFailure) return { type: 'failed', failure: error };
+    if (error instanceof MissingProgram) return { type: 'no-program' };
+    throw error;
+  }
+}
+
 /** Returns undefined if only a build can tell. */
-export function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefined {
+function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefined {
   const { tree, index, requestedAs } = selected;
   if (tree.top.isComponent && requestedAs === undefined) return { type: 'unused-component' };
   // Kustomize reads some files that are not valid YAML. Their paths have not been checked.

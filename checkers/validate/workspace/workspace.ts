@@ -5,6 +5,8 @@ import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import { BuildCache } from '../../repository/model/render-cache.js';
 import { findRepositoryRoot, isInside } from '../../repository/root.js';
 import { SettingsError } from '../../repository/settings-file.js';
 import { readText, SourceFiles } from '../../repository/source-files.js';
@@ -12,12 +14,12 @@ import { runInDirectory } from '../../repository/working-directory.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
 import { createDiskHost, type Host } from '../host.js';
+import type { TreeOutcome } from '../kustomize/tree-outcome.js';
 import { prepareRun, type Run } from '../prepare-run.js';
 import { reportOn } from '../run.js';
 import { applySettingsOf, findNearestFile } from '../settings.js';
 import type { Diagnostic, ValidateReport } from '../types.js';
 import { BackgroundDownloads } from './background-downloads.js';
-import { Builds } from './builds.js';
 import { findSources, PathSet, SearchFilter, type DiskChange } from './changes.js';
 import { toFileReport, type FileReport } from './file-report.js';
 import { FolderSchemas } from './folder-schemas.js';
@@ -47,7 +49,7 @@ interface Folder {
 /** Checks must not overlap, because they share catalogs. */
 export class Workspace {
   readonly #isTrusted: boolean;
-  readonly #builds: Builds;
+  readonly #builds = new BuildCache();
   readonly #downloads: BackgroundDownloads;
   readonly #texts = new Map<string, string>();
   readonly #unsavedTexts = new Map<string, string>();
@@ -63,7 +65,6 @@ export class Workspace {
   /** @param onDownloadEnded Must call `refresh` and check the open files again. */
   constructor({ isTrusted }: WorkspaceOptions, onDownloadEnded: () => void) {
     this.#isTrusted = isTrusted;
-    this.#builds = new Builds(this.#unsavedTexts, isTrusted);
     this.#downloads = new BackgroundDownloads(onDownloadEnded);
   }
 
@@ -156,8 +157,8 @@ export class Workspace {
     const isUnsaved = this.isUnsaved(file);
     const isWithoutPrograms = scope === 'file' || !this.#isTrusted || isUnsaved;
     const inputs = await collect(open, folder, {
-      findOutcomes: (trees) =>
-        scope === 'file' ? this.#builds.postpone(trees) : this.#builds.run(trees, signal),
+      postpone: (tree) => this.#postpone(tree, scope),
+      builds: this.#builds,
       isWithoutPrograms,
       signal,
     });
@@ -180,6 +181,13 @@ export class Workspace {
             isTrusted: this.#isTrusted,
           });
     return toFileReport(isOutdated ? withoutFixes(result) : result, skipped);
+  }
+
+  /** Kustomize reads the disk, so a tree with an unsaved file is not built. */
+  #postpone({ roles }: Tree, scope: 'file' | 'roots'): TreeOutcome | undefined {
+    if (!this.#isTrusted) return { type: 'untrusted' };
+    const mustWait = scope === 'file' || [...this.#unsavedTexts.keys()].some((it) => roles.has(it));
+    return mustWait ? { type: 'postponed' } : undefined;
   }
 
   /** Returns the directory in which the user would run `validate` for a path. */
@@ -239,7 +247,7 @@ function isOnDisk(file: string, text: string): boolean {
 const collect = (
   { file }: OpenFile,
   { run, host }: Folder,
-  options: Pick<InputOptions, 'findOutcomes' | 'isWithoutPrograms' | 'signal'>,
+  options: Pick<InputOptions, 'postpone' | 'builds' | 'isWithoutPrograms' | 'signal'>,
 ): Promise<Inputs> =>
   collectInputs({ ...options, paths: [file], namedPaths: [], kustomize: [], run, host });
 

@@ -7,7 +7,9 @@ import { basename, delimiter, dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { validateManifests } from '../../../checkers/index.js';
-import { buildTree } from '../../../checkers/repository/kustomize/build-tree.js';
+import { RenderCache } from '../../../checkers/repository/model/render-cache.js';
+import { buildTree } from '../../../checkers/repository/overlay/build-tree.js';
+import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.js';
 import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { findProgram } from '../../support/kubectl.js';
@@ -479,9 +481,14 @@ describe('a kustomization', () => {
     process.env.PATH = resolve('bin') + delimiter + originalPath;
     const bounds = { root: resolve(), trustsBases: false };
     const index = new KustomizationIndex(bounds, ['prod/kustomization.yaml']);
-    const options = { sources: index.sources, temporaryDirectory: resolve('bin'), timeoutMs: 50 };
-    expect(await buildTree(index.listTrees()[0], options)).toMatchObject({
-      type: 'failed',
+    const context = {
+      index,
+      directory: resolve('bin'),
+      cache: new RenderCache(),
+      secrets: new KnownSecrets(),
+      timeoutMs: 50,
+    };
+    await expect(buildTree(index.listTrees()[0], context)).rejects.toMatchObject({
       reason: 'the build did not end within 0.05 s',
     });
   });

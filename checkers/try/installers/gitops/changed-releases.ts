@@ -15,13 +15,14 @@ import type { Trial } from '../../trial/trial.js';
 import { digestOf } from '../../../repository/model/render-cache.js';
 import { fluxHelmRelease } from '../../../repository/flux/flux-helm-release.js';
 import { fluxKustomization } from '../../../repository/flux/flux-kustomization.js';
+import { recordPulledCharts } from '../helm.js';
 import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
 import { ancestryOf, type Delivery } from '../../../repository/model/delivery.js';
 import { collectDeliveries, gitOpsKindOf } from '../../../repository/collect-deliveries.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
 import { previewRelease } from './reconcile/releases.js';
 import { isFluxSource } from '../../../repository/flux/flux-sources.js';
-import { recordDelivery, type GitOpsContext } from './trial-context.js';
+import type { GitOpsContext } from './trial-context.js';
 
 /** One version of a project, with its deliveries, of which none has been applied. */
 export interface Survey {
@@ -37,7 +38,7 @@ export async function survey(version: ProjectVersion, trial: Trial): Promise<Sur
   const deliveries = await collectDeliveries(context, {
     firstIndex,
     onDelivery: (it) => {
-      recordDelivery(it, trial);
+      recordPulledCharts(trial, it.pulledCharts ?? []);
     },
   });
   return { context, projectObjects, deliveries };

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.
 import { append } from '../../../append.js';
 import { groupKindOf } from '../../../group-kind.js';
 import { describeObject } from '../../../report.js';
-import type { LikelyMistake } from '../../../repository/model/rendering.js';
+import type { LikelyMistake } from '../../../repository/model/not-rendered.js';
 import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
 import { misspelledFieldRule } from '../../rules/installation/deliveries.js';
 import { missingPathRule } from '../../rules/installation/inputs.js';

@@ -11,6 +11,7 @@ import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-chec
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import { splitComplaints, withoutValues } from '../../rules/shared/complaints.js';
 import type { Trial } from '../../trial/trial.js';
+import { recordPulledCharts } from '../helm.js';
 import { deleteObjects, resultOf } from '../manifests.js';
 import {
   toolTextOf,
@@ -28,7 +29,7 @@ import type { Attempted } from './reconcile/delivery-state.js';
 import { Inventories } from './reconcile/inventories.js';
 import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
 import { errorsOf, previewRelease, uninstallReleases } from './reconcile/releases.js';
-import { createGitOpsContext, recordDelivery, type GitOpsContext } from './trial-context.js';
+import { createGitOpsContext, type GitOpsContext } from './trial-context.js';
 import {
   hasSameDigest,
   isUntouched,
@@ -193,7 +194,7 @@ async function deliver(entrypoint: Entrypoint, { old, current }: History): Promi
     },
     previewRelease: (release) => previewRelease(release, context),
     onDelivery: (delivery) => {
-      recordDelivery(delivery, trial);
+      recordPulledCharts(trial, delivery.pulledCharts ?? []);
     },
   });
   const inventories = installed?.inventories ?? new Inventories(trial);

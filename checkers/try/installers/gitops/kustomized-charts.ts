@@ -3,31 +3,30 @@
 import { realpathSync } from 'node:fs';
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { ManifestError } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { inApplyOrder } from '../../../../client/apply/apply-order.js';
 import { UsageError } from '../../../../runtime/flag-parser.js';
 import { hideUrlSecrets } from '../../../../runtime/sanitize.js';
 import { describeObject } from '../../../report.js';
 import { capabilitiesOf } from '../../../repository/helm/api-versions.js';
-import { toSource } from '../../../repository/model/rendering.js';
-import { readKustomizationFiles } from '../../input/kustomization-files.js';
+import { toSource, type Rendering } from '../../../repository/model/rendering.js';
 import type { TrySettings } from '../../input/options.js';
 import { locationOf } from '../../../repository/project-inputs.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
+import type { KustomizationFile } from '../../rules/moments.js';
 import type { OmittedPart } from '../../trial/gitops-state.js';
 import type { Trial } from '../../trial/trial.js';
 import { isPartOfSync } from '../../../repository/argo/argo-sync.js';
-import type { Build, RenderContext } from '../../../repository/model/delivery.js';
+import type { RenderContext } from '../../../repository/model/delivery.js';
 import { NotRendered } from '../../../repository/model/not-rendered.js';
 import { describeRemoteBase } from '../../../repository/overlay/build-inputs.js';
 import { renderOverlay } from '../../../repository/overlay/render-overlay.js';
 import { recordPulledCharts } from '../helm.js';
-import { manifestProject } from '../manifests.js';
+import { renderedProject } from '../manifests.js';
 import type { Project, ProjectStep } from '../step.js';
 
 /** @throws UsageError if nothing of the kustomization can be built. */
 export async function loadKustomizedCharts(
   project: string,
+  files: readonly KustomizationFile[],
   settings: TrySettings,
   context: RenderContext,
 ): Promise<Project> {
@@ -41,18 +40,11 @@ export async function loadKustomizedCharts(
     if (!(error instanceof NotRendered)) throw error;
     throw new UsageError(`${project} was not rendered, because ${error.message}`);
   });
-  const manifests = inApplyOrder(rendering.manifests.filter(({ object }) => isPartOfSync(object)));
+  const manifests = rendering.manifests.filter(({ object }) => isPartOfSync(object));
   const omitted = listOmittedParts(rendering, settings);
   // An entry of `images` or `patches` may be meant for an object that is missing.
   const isComplete = omitted.length === 0 && rendering.errors.length === 0;
-  const base = manifestProject({
-    manifests,
-    errors: rendering.errors.map(({ message }) => new ManifestError(message)),
-    kustomization: {
-      files: isComplete ? readKustomizationFiles(project) : [],
-      rendered: rendering.manifests.map(({ object }) => object),
-    },
-  });
+  const base = renderedProject(rendering, isComplete ? files : [], isPartOfSync);
   const apply: ProjectStep = async (trial) => {
     recordPulledCharts(trial, rendering.pulledCharts ?? []);
     for (const { object } of manifests) await deleteEarlierHook(object, trial);
@@ -79,7 +71,7 @@ async function deleteEarlierHook(object: KubeObject, trial: Trial): Promise<void
 const apiVersion = 'kustomize.config.k8s.io/v1beta1';
 
 function listOmittedParts(
-  { omittedCharts = [], remoteBases }: Build,
+  { omittedCharts = [], remoteBases }: Rendering,
   { base }: TrySettings,
 ): OmittedPart[] {
   const charts = omittedCharts.map(({ name, namespace, position, reason, digest }) => ({

@@ -1,14 +1,15 @@
 // Connects the renderer of deliveries to a trial: its cluster, its settings and its rules.
 import { defaultRelease } from '../../../../apiserver/releases/release.js';
+import { isCrd } from '../../../../client/apply/apply-order.js';
 import { findFluxInstallation } from '../../../repository/flux/flux-installation.js';
+import { capabilitiesOfCrd } from '../../../repository/helm/api-versions.js';
 import type {
-  Delivery,
   DeliveryContext,
   ProjectContext,
   Release,
 } from '../../../repository/model/delivery.js';
 import type { Trial } from '../../trial/trial.js';
-import { HelmRelease, listCapabilities, recordPulledCharts } from '../helm.js';
+import { HelmRelease, listCapabilities } from '../helm.js';
 
 export interface GitOpsContext extends DeliveryContext {
   /** The current run of `frontdesk try`, with its cluster. */
@@ -29,12 +30,15 @@ export function createGitOpsContext(project: ProjectContext, trial: Trial): GitO
     hasOneCluster: true,
     listCapabilities: () => ({
       kubeVersion: kubernetesVersion ?? defaultRelease.name,
-      // CRDs are left out, so that a chart has the same output in both versions.
+      // The cluster's stand-in CRDs are left out, so that a chart has the same output in both versions.
       apiVersions: [...listCapabilities(trial, { includesCrds: false })],
+      hasCrd: (api) =>
+        trial.origins.listCurrentManifests().filter(isCrd).flatMap(capabilitiesOfCrd).includes(api),
     }),
     templateRelease: (release, flags) =>
       helmOf(release, trial).template(trial, {
         verb: 'install',
+        deployer: 'argo-cd',
         chart: release.chart,
         values: release.values,
         // Without a digest, the output is not reused. Argo CD too gets new random values for each
@@ -43,12 +47,6 @@ export function createGitOpsContext(project: ProjectContext, trial: Trial): GitO
         flags,
       }),
   };
-}
-
-/** Lets the report hide the Secrets of a delivery, and name the charts that were pulled for it. */
-export function recordDelivery({ objects, pulledCharts = [] }: Delivery, trial: Trial): void {
-  trial.addSecrets(objects);
-  recordPulledCharts(trial, pulledCharts);
 }
 
 /** A `HelmRelease` remembers what its last deployment has found, so each release keeps its own. */

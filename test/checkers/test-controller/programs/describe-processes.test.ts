@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { KnownSecrets } from '../../../../checkers/live/known-secrets.js';
+import { KnownSecrets } from '../../../../checkers/repository/secrets/known-secrets.js';
 import { ContainerProcess } from '../../../../checkers/test-controller/programs/container-process.js';
 import {
   excerptLogs,

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { KnownSecrets } from '../../../../checkers/live/known-secrets.js';
+import { KnownSecrets } from '../../../../checkers/repository/secrets/known-secrets.js';
 import { shortenValues } from '../../../../checkers/test-controller/compare/shown-values.js';
 import { redactReport } from '../../../../checkers/test-controller/report/redact.js';
 
@@ -8,7 +8,7 @@ const label = '[Secret db/password]';
 
 function redacted(report, stringData: object = { password }) {
   const secrets = new KnownSecrets();
-  secrets.addSecret({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'db' }, stringData });
+  secrets.addObjects([{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'db' }, stringData }]);
   return redactReport(report, secrets);
 }
 

@@ -126,6 +126,20 @@ describe('a Flux Kustomization', () => {
     expect(await check()).toEqual(['a/shop.yaml:7 invalid-value']);
   });
 
+  it.each(['a', 'b'])(
+    'does not share its build with one that has other edits, if %s is wrong',
+    async (wrong) => {
+      const withNamespace = (name: string): string =>
+        kustomization(name, './shop', `  targetNamespace: ${name === wrong ? 'Shop' : 'shop'}`);
+      useFiles({
+        'shop/map.yaml': flux[settings],
+        'cluster/a.yaml': withNamespace('a'),
+        'cluster/b.yaml': withNamespace('b'),
+      });
+      expect(await check()).toEqual([`cluster/${wrong}.yaml:7 invalid-value`]);
+    },
+  );
+
   it('leaves a variable unknown if its source is not in the repository', async () => {
     useFiles({ ...flux, [settings]: '' });
     expect(await validate()).toMatchObject({ diagnostics: [], counts: { unknownValues: 1 } });
@@ -389,6 +403,20 @@ ${source}
     const source = `    path: web\n    helm:\n      ${helm}`;
     useFiles({ ...chart, 'prod.yaml': 'type: Wrong', 'argo/a.yaml': application(source) });
     expect(await check({ paths: expected.replace(/:.*/, '') })).toEqual([expected]);
+  });
+
+  it.each([
+    [true, []],
+    [false, ['wrong-type']],
+  ])('with forceString %s for a number has the errors %j', async (forceString, codes) => {
+    const helm = `{parameters: [{name: build, value: "7", forceString: ${forceString}}]}`;
+    useFiles({
+      ...chart,
+      'web/templates/map.yaml':
+        'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  build: {{ toJson .Values.build }}',
+      'argo/a.yaml': application(`    path: web\n    helm: ${helm}`),
+    });
+    expect((await validate()).diagnostics.map(({ code }) => code)).toEqual(codes);
   });
 
   it('has an error in the last of the values files that set the value', async () => {

@@ -36,7 +36,7 @@ export async function deployPostRendered(
   const all = postRendered.manifests;
   for (const { object, position } of all) trial.origins.add(object, position, namespace);
   const objects = withoutUnservedApis(all, trial).map(({ object }) => object);
-  trial.addSecrets(objects);
+  context.secrets.addObjects(objects);
   await provideStandIns(trial, objects);
   await provideDeclaredApis(trial, objects);
   const chart = await writeChart(objects, directoryCrds, context);

@@ -27,6 +27,7 @@ export const errorsOf = (result: StepResult): readonly StepError[] =>
 
 const operationOf = (release: FluxRelease, verb: Verb): HelmOperation => ({
   verb,
+  deployer: 'flux',
   chart: release.chart,
   values: release.values,
   digest: release.digest,

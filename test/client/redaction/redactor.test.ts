@@ -1,6 +1,6 @@
 // Tests the removal of Secret values and credentials from text and objects.
 import { expect, it } from '@jest/globals';
-import { Redactor } from '../../../console/report/redactor.js';
+import { Redactor } from '../../../client/redaction/redactor.js';
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 const secret = (data: Record<string, string>) => ({

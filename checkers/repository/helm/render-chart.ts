@@ -1,0 +1,136 @@
+// Renders a chart as its deployer would. Only this file chooses the arguments of `helm template`.
+import { basename, join } from 'node:path';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { Capabilities, ChartValues, PreparedChart } from '../model/chart.js';
+import type { RenderContext } from '../model/delivery.js';
+import { digestOf } from '../model/render-cache.js';
+import type { HelmRun } from '../model/rendering.js';
+import { parseFields, readText, type SourceField } from '../source-files.js';
+import { deliberateFailure, parseTemplateOutput, type TemplateOutput } from './helm-output.js';
+import { runHelmTemplate, type HelmContext, type HelmResult } from './helm-template.js';
+import { listChartFiles } from './prepare-release.js';
+import { copyWithOnlyServedApis, startOfServedApis } from './served-apis.js';
+import { parseSetFlags } from './set-values.js';
+import { TemplateFiles } from './template-files.js';
+
+const deployers = {
+  helm: { asksCluster: true, flags: [] },
+  flux: { asksCluster: true, flags: ['--skip-tests'] },
+  // These two apply the output of `helm template`, which claims APIs that the cluster may lack:
+  // https://github.com/argoproj/argo-cd/issues/7291
+  'argo-cd': { asksCluster: false, flags: ['--skip-tests'] },
+  kustomize: { asksCluster: false, flags: [] },
+} as const;
+
+/** The tool that turns a chart into objects of a cluster. */
+export type Deployer = keyof typeof deployers;
+
+/** One chart with one set of values. */
+export interface ChartInput extends Pick<HelmRun, 'chart' | 'values'> {
+  readonly prepared: Pick<PreparedChart, 'path' | 'askedApis' | 'hasRemoteSchema'>;
+  /** The name of the release. */
+  readonly name: string;
+  readonly namespace: string;
+  readonly assignments?: Pick<ChartValues, 'set' | 'setString'>;
+  /** The options of the release, such as --no-hooks. */
+  readonly flags?: readonly string[];
+  /** The object that has had the chart pulled, where its templates are placed. */
+  readonly declaration?: FilePosition | undefined;
+  /** The digest of the chart's files. With it, an equal input gets the same random values. */
+  readonly digest?: string | undefined;
+}
+
+export interface ChartRendering extends TemplateOutput, Omit<HelmResult, 'stdout'> {
+  readonly run: HelmRun;
+}
+
+interface ChartContext extends HelmContext, Pick<RenderContext, 'cache' | 'secrets' | 'isOffline'> {
+  readonly capabilities: Capabilities;
+}
+
+/** If Helm fails, the result has its error and no objects. @throws NotRendered if Helm cannot start. */
+export async function renderChart(
+  input: ChartInput,
+  deployer: Deployer,
+  context: ChartContext,
+): Promise<ChartRendering> {
+  const { capabilities, secrets } = context;
+  const { names } = input.prepared.askedApis;
+  const provided = names.filter((api) => capabilities.hasCrd?.(api) === true);
+  let result = await runWithApis(provided, input, deployer, context);
+  // A chart may refuse a cluster without some CRD, which the user's cluster then has.
+  const isRefused = result.error?.includes(deliberateFailure) === true;
+  if (isRefused && capabilities.mayHaveOtherCrds === true && provided.length < names.length)
+    result = await runWithApis(names, input, deployer, context);
+
+  const { run, error, stdout } = result;
+  const templates = new TemplateFiles(input.chart, input.declaration);
+  const output = parseTemplateOutput(error === undefined ? stdout : '', templates, input.chart);
+  if (error !== undefined) secrets.addQuotedCredentials(listValues(run), error);
+  secrets.addObjects(output.documents.map(({ value }) => value).filter(isJsonObject));
+  return {
+    ...result,
+    ...output,
+    manifests: output.manifests.map((it) => ({ ...it, helmRun: run })),
+  };
+}
+
+async function runWithApis(
+  customApis: readonly string[],
+  input: ChartInput,
+  deployer: Deployer,
+  context: ChartContext,
+): Promise<HelmResult & { readonly run: HelmRun }> {
+  const { chart, prepared, values, digest } = input;
+  const { readsCapabilities, builtInNames } = prepared.askedApis;
+  const served = [...context.capabilities.apiVersions, ...customApis].sort();
+  const hidesApis =
+    deployers[deployer].asksCluster && builtInNames.some((it) => !served.includes(it));
+  const path = hidesApis ? await copyWithOnlyServedApis(prepared.path, context) : prepared.path;
+  const apis = hidesApis ? [startOfServedApis, ...served] : served;
+  const apiFlags = apis.length === 0 ? [] : [`--api-versions=${apis.join()}`];
+  const args = listArguments(input, deployer, context);
+  const run = { chart, path, args: [...args, ...apiFlags], values };
+  if (digest === undefined) return { run, ...(await runHelmTemplate(run, context)) };
+  const key = digestOf(
+    digest,
+    ...(readsCapabilities ? run.args : args),
+    ...values.map((it) => it.location ?? it.content),
+  );
+  const result = await context.cache.templates.get(
+    key,
+    () => runHelmTemplate(run, context),
+    ({ error }) => error === undefined,
+  );
+  return { run, ...result };
+}
+
+/** Each value is joined to its flag, so that none can become a flag itself. */
+function listArguments(
+  { name, namespace, prepared, assignments, flags = [] }: ChartInput,
+  deployer: Deployer,
+  { capabilities: { kubeVersion = '' }, isOffline = false }: ChartContext,
+): string[] {
+  return [
+    name,
+    `--namespace=${namespace || 'default'}`,
+    ...deployers[deployer].flags,
+    ...flags,
+    ...(assignments?.set ?? []).map((it) => `--set=${it}`),
+    ...(assignments?.setString ?? []).map((it) => `--set-string=${it}`),
+    ...(isOffline && prepared.hasRemoteSchema ? ['--skip-schema-validation'] : []),
+    ...(kubeVersion === '' ? [] : [`--kube-version=${kubeVersion}`]),
+  ];
+}
+
+function listValues({ path, args, values }: HelmRun): SourceField[] {
+  const defaults = listChartFiles(path).filter((file) => basename(file) === 'values.yaml');
+  const texts = [
+    ...defaults.map((file) => readText(join(path, file))),
+    ...values.map(({ content }) => decodeText(content)),
+    stringifyJson(parseSetFlags(args)),
+  ];
+  return texts.flatMap((text) => parseFields('', text));
+}

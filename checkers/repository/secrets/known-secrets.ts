@@ -1,0 +1,179 @@
+// Collects the Secrets of one run, so that their values can be removed from its output. A message
+// may quote any field of any object, and the errors of kustomize and Helm quote their input.
+import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { Redactor } from '../../../client/redaction/redactor.js';
+import { partsOf } from '../../../client/redaction/secret-forms.js';
+import { listEnvFiles, type Tree } from '../kustomize/tree.js';
+import {
+  fieldNameOf,
+  listDescendants,
+  parseFields,
+  readText,
+  selectFields,
+  selectString,
+  type SourceField,
+  type SourceFiles,
+} from '../source-files.js';
+
+/** A shorter value would be a part of many ordinary words. */
+const minFoldedLength = 6;
+
+export const isCredentialKey = (key: string): boolean =>
+  /pass|secret$|token|key$|credential/i.test(key);
+
+export class KnownSecrets {
+  readonly #replacement: string | undefined;
+  /** The name and data of each version of each Secret, by its JSON, since clusters share many. */
+  readonly #secrets = new Map<string, JsonObject>();
+  /** The folded values that a delivery can put into any field, even into a name. */
+  readonly #inputValues = new Set<string>();
+  /** Each value, with its folded form. */
+  readonly #foldedValues = new Map<string, string>();
+  readonly #objectNames = new Set<string>();
+  readonly #publicWords = new Set<string>();
+  #redactor: Redactor | undefined;
+
+  /** @param replacement Stands for each value. The default is a label such as `[Secret db/password]`. */
+  constructor(replacement?: string) {
+    this.#replacement = replacement;
+  }
+
+  /** Adds the Secrets among rendered or applied objects. */
+  addObjects(objects: readonly JsonObject[]): void {
+    for (const object of objects) {
+      this.#objectNames.add(getString(object, 'metadata', 'name'));
+      if (object['kind'] === 'Secret') this.#add(object);
+    }
+    this.#redactor = undefined;
+  }
+
+  /**
+   * These words are never hidden. Messages must name objects, keys and ports, even if a default
+   * password is the word `password`, or a Secret holds the port of a database.
+   */
+  addPublicWords(words: readonly string[]): void {
+    for (const word of words) this.#publicWords.add(word);
+    this.#redactor = undefined;
+  }
+
+  /** Adds a Secret from which a delivery takes variables or values. */
+  addInput(name: string, texts: Readonly<Record<string, string>>): void {
+    for (const [key, text] of Object.entries(texts)) {
+      // A key may hold a whole values file, whose strings are then secret one by one.
+      const nested = parseFields('', text).flatMap(listDescendants);
+      for (const value of [text, ...nested.map((it) => stringOrEmpty(it.value))]) {
+        this.#inputValues.add(fold(value));
+        this.#add({ metadata: { name }, stringData: { [key]: value } });
+      }
+    }
+  }
+
+  /** Adds the Secrets that a kustomization has, patches or generates, for a build that has failed. */
+  addTree(tree: Tree, sources: SourceFiles): void {
+    for (const secret of listWrittenSecrets(tree, sources)) this.#add(secret);
+  }
+
+  /**
+   * A chart that fails has no Secrets, so a key such as `adminPassword` is the only evidence. Many
+   * such values are ordinary words, so only those that Helm's error quotes are added.
+   */
+  addQuotedCredentials(values: readonly SourceField[], error: string): void {
+    for (const field of values.flatMap(listDescendants)) {
+      const key = fieldNameOf(field);
+      if (typeof field.value !== 'string' || !isCredentialKey(key)) continue;
+      const secret = toStored({ metadata: { name: 'values' }, stringData: { [key]: field.value } });
+      if (new Redactor([secret]).text(error).includes('[Secret ')) this.#add(secret);
+    }
+  }
+
+  #add(secret: JsonObject): void {
+    // No message quotes the Secret in which Helm stores a release, which is large and compressed.
+    if (secret['type'] === 'helm.sh/release.v1') return;
+    const stored = toStored(secret);
+    this.#secrets.set(JSON.stringify(stored), stored);
+    const data = getStringMap(stored, 'data');
+    this.addPublicWords(Object.keys(data));
+    for (const part of Object.values(data).flatMap((it) =>
+      partsOf(Buffer.from(it, 'base64').toString()),
+    ))
+      this.#foldedValues.set(part, fold(part));
+  }
+
+  /** The first call after an addition takes time in proportion to all values so far. */
+  readonly redact = (text: string): string => {
+    this.#redactor ??= new Redactor(this.#secrets.values(), [
+      ...this.#publicWords,
+      ...[...this.#objectNames].filter(
+        (name) => ![...this.#inputValues].some(isFoldedPartOf(name)),
+      ),
+    ]);
+    const redacted = this.#redactor.text(text);
+    if (this.#replacement === undefined) return redacted;
+    return redacted.replaceAll(/\[Secret [^\]]*\]/g, this.#replacement);
+  };
+
+  /** Whether a text has a hidden value in any spelling, such as `db-pass` for `Db_Pass`. */
+  resemblesValue(text: string): boolean {
+    const isPart = isFoldedPartOf(text);
+    return [...this.#foldedValues].some(
+      ([value, folded]) => isPart(folded) && this.redact(value) !== value,
+    );
+  }
+}
+
+function isFoldedPartOf(text: string): (foldedValue: string) => boolean {
+  const folded = fold(text);
+  return (value) => value.length >= minFoldedLength && folded.includes(value);
+}
+
+/** The correction of a name replaces its special characters. */
+const fold = (text: string): string => text.toLowerCase().replaceAll(/[^a-z\d]/g, '');
+
+function toStored(secret: JsonObject): JsonObject {
+  const data = { ...getStringMap(secret, 'data') };
+  for (const [key, text] of Object.entries(getStringMap(secret, 'stringData')))
+    data[key] = Buffer.from(text).toString('base64');
+  return { metadata: { name: getString(secret, 'metadata', 'name') }, data };
+}
+
+function listWrittenSecrets({ layers, roles }: Tree, sources: SourceFiles): JsonObject[] {
+  const holders = layers.flatMap(({ kustomization, plugins }) => [
+    kustomization.content,
+    ...plugins,
+  ]);
+  const inlinePatches = holders
+    .flatMap(listDescendants)
+    .filter(({ path }) => String(path[0]).startsWith('patch'))
+    .flatMap(({ file, value }) => parseFields(file, stringOrEmpty(value)));
+  const written = [
+    ...[...roles.keys()].flatMap((file) => sources.objectsOf(file)),
+    ...inlinePatches,
+  ]
+    .map(({ value }) => value)
+    .filter(isJsonObject)
+    .filter((object) => object['kind'] === 'Secret' || 'stringData' in object);
+  const literals = holders.flatMap((it) =>
+    selectFields(
+      it,
+      selectString(it, 'kind') === 'SecretGenerator' ? 'literals' : 'secretGenerator.literals',
+    ),
+  );
+  const entries = [
+    ...literals.map(({ value }) => stringOrEmpty(value)),
+    ...layers
+      .flatMap((layer) => listEnvFiles(layer, 'secretGenerator'))
+      .flatMap((file) => readText(file).split(/\r?\n/)),
+  ];
+  return [...written, ...entries.map(toGeneratedSecret)];
+}
+
+/** An entry without `=` may be a value whose key was forgotten. */
+function toGeneratedSecret(entry: string): JsonObject {
+  const [, key = 'value', value = ''] = /^(?:([^=]*)=)?(.*)/s.exec(entry) ?? [];
+  return { metadata: { name: 'generator' }, stringData: { [key]: value } };
+}

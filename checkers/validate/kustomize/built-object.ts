@@ -1,0 +1,24 @@
+// An object of a build, in the form that its check needs.
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import type { RenderedManifest } from '../../repository/model/rendering.js';
+import { toDocument, type SourceField } from '../../repository/source-files.js';
+
+export interface BuiltObject {
+  readonly document: ParsedDocument;
+  readonly object: JsonObject;
+  /** The object in its own file, the entry that generates or includes it, or the top kustomization. */
+  readonly origin: SourceField;
+  readonly isExternal: boolean;
+}
+
+export const toBuiltObject = (
+  { object, document, written, isExternal = false }: RenderedManifest,
+  { top }: Tree,
+): BuiltObject => ({
+  document: document?.value === object ? document : toDocument(object),
+  object,
+  origin: written ?? top.content,
+  isExternal,
+});
