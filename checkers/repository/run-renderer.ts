@@ -13,6 +13,9 @@ const defaultTimeoutMs = 120_000;
 
 const limiter = new ConcurrencyLimiter({ maxActive: maxParallelRenderers, maxQueued: 1_000_000 });
 
+/** By default, these brief Go programs spend a third of their CPU time on garbage and idle threads. */
+const goSettings = { GOGC: '400', GOMAXPROCS: '1' };
+
 export interface RendererOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly signal: AbortSignal | undefined;
@@ -34,7 +37,12 @@ export function runRenderer(
     const end = await withAnySignal(
       [timeout, signal ?? timeout],
       (either) =>
-        new Command(command, { env, cwd, signal: either, output: { type: 'capture' } }).ended,
+        new Command(command, {
+          env: { ...goSettings, ...env },
+          cwd,
+          signal: either,
+          output: { type: 'capture' },
+        }).ended,
     );
     signal?.throwIfAborted();
     if (!timeout.aborted) return end;

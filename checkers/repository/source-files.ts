@@ -1,7 +1,10 @@
 // Reads the YAML files of a repository once, as values that remember where they are written.
 import { readFileSync, statSync } from 'node:fs';
+import { LRUCache } from 'lru-cache';
 import {
+  parseDocument,
   parseDocuments,
+  type DocumentText,
   type ParsedDocument,
 } from '../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
@@ -74,9 +77,31 @@ export function selectString(parent: SourceField, path: string): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Returns the documents that are not empty. One that does not parse has the value null. */
+/** Clusters share most documents, and so do the checks before and after an editor's change. */
+const recentDocuments = new LRUCache<string, ParsedDocument>({
+  maxSize: 8 << 20,
+  sizeCalculation: ({ text }) => text.length + 1,
+});
+
+function parseOnce(source: DocumentText): ParsedDocument {
+  const known = recentDocuments.get(source.text);
+  if (known?.format === source.format) return { ...known, ...source };
+  const parsed = parseDocument(source, maxDocumentLength);
+  // An error has the line in its own file.
+  if (parsed.error === undefined) recentDocuments.set(source.text, parsed);
+  return parsed;
+}
+
+/**
+ * Returns the documents that are not empty. One that does not parse has the value null. Equal
+ * documents share their value, which must therefore not be changed.
+ */
 export const parseFields = (file: string, text: string, cache?: DocumentCache): SourceField[] =>
-  (cache?.parseDocuments(text, maxDocumentLength) ?? [...parseDocuments(text, maxDocumentLength)])
+  (
+    cache?.parseDocuments(text, maxDocumentLength) ?? [
+      ...parseDocuments(text, maxDocumentLength, parseOnce),
+    ]
+  )
     .filter(({ value, error }) => value !== null || error !== undefined)
     .map((document) => ({ file, document, path: [], value: document.value }));
 

@@ -487,6 +487,7 @@ export const packageImporters = {
     'apiserver/admission/plugins/optional/token-bucket',
     'checkers/validate/workspace/',
     'checkers/repository/model/render-cache',
+    'checkers/repository/source-files',
   ],
   msgpackr: ['store/consensus/msgpack'],
   'msgpackr/pack': ['store/consensus/msgpack'],

@@ -11,7 +11,11 @@ import {
   getString,
   getStringMap,
 } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { correctTypo, suggest } from '../../suggest-name.js';
@@ -114,12 +118,23 @@ const mayBeInAbsentSource = (name: string, { absentSources, values }: Variables)
     ({ isOptional }) => !isOptional || correctTypo(name, [...values.keys()]) === undefined,
   );
 
+/** Most objects have no expression, and need not be written and parsed again. */
+function hasExpression(value: Json | undefined): boolean {
+  if (typeof value === 'string') return value.includes('${') || value.includes('$$');
+  if (Array.isArray(value)) return value.some(hasExpression);
+  return (
+    isJsonObject(value) &&
+    Object.keys(value).some((key) => hasExpression(key) || hasExpression(value[key]))
+  );
+}
+
 function substituteIn(
   manifest: RenderedManifest,
   variables: Variables,
   onUse: (use: VariableUse) => void,
 ): Substituted {
-  if (isDisabledFor(manifest)) return { manifests: [manifest], errors: [], mistakes: [] };
+  if (isDisabledFor(manifest) || !hasExpression(manifest.object))
+    return { manifests: [manifest], errors: [], mistakes: [] };
   const undefinedNames = new Set<string>();
   const lookup = (name: string, isNeeded: boolean): string => {
     const objectLabel = labelOf(manifest);

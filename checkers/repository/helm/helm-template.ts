@@ -49,8 +49,6 @@ export async function runHelmTemplate(
       return { copy, name: file === undefined ? 'the inline values' : portableNameOf(file) };
     });
     const env = givenEnv ?? {
-      // Helm runs only briefly, and by default spends a fifth of its time collecting garbage.
-      GOGC: '400',
       ...isolatedEnvironment(devNull),
       HELM_CACHE_HOME: directory,
       HELM_PLUGINS: join(directory, 'plugins'),

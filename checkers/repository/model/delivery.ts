@@ -265,5 +265,5 @@ export function withCommonMetadata(manifest: RenderedManifest, spec: JsonObject)
     const merged = { ...manifest.object.metadata[field], ...added };
     return Object.keys(added).length === 0 ? [] : [[field, merged] as const];
   });
-  return withMetadata(manifest, Object.fromEntries(fields));
+  return fields.length === 0 ? manifest : withMetadata(manifest, Object.fromEntries(fields));
 }

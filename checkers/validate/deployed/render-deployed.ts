@@ -39,6 +39,7 @@ import type { Host } from '../host.js';
 import type { RunContext } from '../kustomize/tree-outcome.js';
 import type { Run } from '../prepare-run.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
+import { ClusterReach } from './cluster-reach.js';
 import { DeliveryChecks } from './delivery-checks.js';
 import { DeployedResults } from './deployed-results.js';
 import type { Deployed } from './deployed.js';
@@ -140,12 +141,15 @@ class RepositoryRenderer {
   }
 
   async render(): Promise<void> {
+    const index = this.#survey.index ?? this.#context.repository.kustomizations;
+    const reach = new ClusterReach(this.#survey, this.#selected, index);
     let candidates = listCandidates(this.#survey, this.#dataFiles);
     const sharedSources = listSharedSources(this.#survey, this.#options.host.sources);
     while (candidates.length > 0) {
       const entrypoints = new Set(chooseTopmost(candidates, this.#survey.gitOps));
       const clusters = new Map([...entrypoints].map((it): [Entrypoint, Delivery[]] => [it, []]));
       const follow = async ([entrypoint, deliveries]: [Entrypoint, Delivery[]]): Promise<void> => {
+        if (!reach.mayReachSelection(entrypoint)) return;
         for (const entry of await this.#renderEntrypoint(entrypoint))
           deliveries.push(...(await this.#collect(entry, sharedSources)));
       };

@@ -1,0 +1,185 @@
+// Decides without a build whether a cluster can deliver a selected file. It follows every path that
+// the cluster's deliveries and patches name, with every value that the cluster gives its variables.
+// In doubt, a cluster counts as reaching the file.
+import { basename, dirname, join, posix, sep } from 'node:path';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type Json,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { withValueAt } from '../../repository/helm/set-values.js';
+import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
+import { findKustomizationFile, isKustomizationFile } from '../../repository/kustomize/program.js';
+import { parseFields, readText } from '../../repository/source-files.js';
+import type { HelmRelease } from '../../try/installers/helm.js';
+import { realPathOf, type SurveyedRepository } from '../survey.js';
+import type { Entrypoint } from './entrypoints.js';
+import type { SelectedFiles } from './selected-files.js';
+
+/** What the deliveries and the patches of some files say about the directories to deliver. */
+interface Mentions {
+  readonly paths: string[];
+  /** A patch may change a path, so each of these may be relative to any of `paths`. */
+  readonly components: string[];
+  readonly variables: (readonly [name: string, value: string])[];
+  /** Whether a variable may have a value that is not among `variables`. */
+  hasOtherVariables: boolean;
+  /** Whether only a rendering can tell a path. */
+  hasOtherPaths: boolean;
+}
+
+/** More combinations of variables than this stand for any directory. */
+const maxExpansions = 100;
+
+export class ClusterReach {
+  readonly #survey: SurveyedRepository;
+  readonly #selected: SelectedFiles;
+  readonly #index: KustomizationIndex;
+  readonly #mentionsByFile = new Map<string, Mentions>();
+  readonly #filesByPath = new Map<string, readonly string[]>();
+  #allFiles: readonly string[] | undefined;
+
+  constructor(survey: SurveyedRepository, selected: SelectedFiles, index: KustomizationIndex) {
+    this.#survey = survey;
+    this.#selected = selected;
+    this.#index = index;
+  }
+
+  mayReachSelection(entrypoint: Entrypoint): boolean {
+    if (this.#selected.hasAll || entrypoint.type === 'chart') return true;
+    const files = new Set(entrypoint.files);
+    // A new file can give an earlier path a new variable, so all paths are expanded again.
+    for (let count = 0; count < files.size;) {
+      count = files.size;
+      if ([...files].some((file) => this.#selected.has(file))) return true;
+      const mentions = [...files].map((file) => this.#mentionsOf(file));
+      if (mentions.some((it) => it.hasOtherPaths)) return true;
+      for (const path of listDirectories(mentions))
+        for (const file of this.#listFiles(path)) files.add(file);
+    }
+    return false;
+  }
+
+  /** Returns the files below a path of the repository, and all that its kustomizations include. */
+  #listFiles(path: string): readonly string[] {
+    let files = this.#filesByPath.get(path);
+    if (files === undefined) {
+      const directory = realPathOf(join(this.#survey.repository.root, path));
+      this.#allFiles ??= [...this.#survey.files, ...this.#survey.selectedFiles].map((it) =>
+        join(realPathOf(dirname(it)), basename(it)),
+      );
+      const own = this.#allFiles
+        .filter((file) => (file + sep).startsWith(directory + sep))
+        // The search may have excluded the kustomization, but not all that it includes.
+        .concat(findKustomizationFile(directory) ?? []);
+      files = [...new Set(own)].map(realPathOf).flatMap((file) => {
+        const tree = isKustomizationFile(file) ? this.#index.findTree(dirname(file)) : undefined;
+        return [file, ...(tree?.roles.keys() ?? [])];
+      });
+      this.#filesByPath.set(path, files);
+    }
+    return files;
+  }
+
+  #mentionsOf(file: string): Mentions {
+    let mentions = this.#mentionsByFile.get(file);
+    if (mentions === undefined) {
+      const { charts, gitOps, index } = this.#survey;
+      const roles = (index?.treesByFile.get(file) ?? []).map((tree) => tree.roles.get(file));
+      const isPatch = roles.length > 0 && !roles.includes('resource');
+      const isRelevant =
+        roles.some((it) => it !== 'resource') ||
+        [gitOps.deliveries, gitOps.releases, gitOps.sources].some((it) => it.has(file));
+      // The CRDs of Flux are large, and have the names of all its fields.
+      const text = (isRelevant ? readText(file) : '')
+        .split(/^(?=---)/m)
+        .filter((it) => !/^kind: CustomResourceDefinition$/m.test(it))
+        .join('');
+      mentions = {
+        paths: [],
+        components: [],
+        variables: [],
+        hasOtherVariables: /substituteFrom|spec\.postBuild/.test(text),
+        hasOtherPaths: computedPath.test(text) || (charts.length > 0 && chartUser.test(text)),
+      };
+      for (const { value, document } of pathSetting.test(text) ? parseFields(file, text) : []) {
+        mentions.hasOtherPaths ||= document.error !== undefined;
+        addMentions(value, mentions, { isPatch });
+      }
+      this.#mentionsByFile.set(file, mentions);
+    }
+    return mentions;
+  }
+}
+
+const pathSetting = /spec\b/;
+/** Matches the target of a replacement, and a source whose root is not that of the repository. */
+const computedPath = /\bspec\.(?:path|components|sources?)\b|\bExternalArtifact\b/;
+/** A local chart can read values anywhere, and can yield further deliveries. */
+const chartUser = /\b(?:HelmRelease|Application|helmCharts)\b/;
+
+function addMentions(
+  value: Json | undefined,
+  mentions: Mentions,
+  { isPatch }: { isPatch: boolean },
+): void {
+  if (typeof value === 'string' && pathSetting.test(value))
+    for (const inline of parseFields('', value))
+      if (typeof inline.value === 'object') addMentions(inline.value, mentions, { isPatch: true });
+  if (Array.isArray(value)) for (const item of value) addMentions(item, mentions, { isPatch });
+  if (!isJsonObject(value)) return;
+  if (isSet(value, 'op')) {
+    const keys = getString(value, 'path').split('/').slice(1);
+    const path = keys.map((key) => (/^(?:-|\d+)$/.test(key) ? 0 : key));
+    // The result of `copy`, `move` and `remove` is not written anywhere.
+    mentions.hasOtherPaths ||= !('value' in value) && computedPath.test(keys.join('.'));
+    mentions.hasOtherVariables ||= !('value' in value) && keys.includes('postBuild');
+    addMentions(withValueAt({}, path, value['value'] ?? null), mentions, { isPatch: true });
+    return;
+  }
+  const spec = getObject(value, 'spec');
+  const isWhole = !isPatch && spec !== undefined && value['kind'] === 'Kustomization';
+  for (const source of [spec, getObject(spec, 'source'), ...getObjects(spec, 'sources')]) {
+    // A delivery without a path has the root of its repository.
+    const hasRoot = isWhole ? source === spec : isSet(source, 'repoURL') && !isSet(source, 'chart');
+    if (source?.['path'] !== undefined || hasRoot) mentions.paths.push(getString(source, 'path'));
+    mentions.components.push(
+      ...getStrings(source, 'components'),
+      ...getStrings(source, 'kustomize', 'components'),
+    );
+  }
+  for (const [name, text] of Object.entries(getObject(spec, 'postBuild', 'substitute') ?? {}))
+    mentions.variables.push([name, stringOrEmpty(text).replaceAll(/["']/g, '')]);
+  for (const member of Object.values(value)) addMentions(member, mentions, { isPatch });
+}
+
+/** A path with an unknown variable is cut to the directory before that variable. */
+function listDirectories(mentions: readonly Mentions[]): string[] {
+  const variables = mentions.some((it) => it.hasOtherVariables)
+    ? []
+    : mentions.flatMap((it) => it.variables);
+  const expand = (written: string): string[] => {
+    let paths = [written];
+    for (const [use, name] of written.matchAll(/\$\{(\w+)\}/g)) {
+      // A delivery often passes a variable on, as in `ENV: ${ENV}`.
+      const values = new Set(
+        variables.flatMap(([key, it]) => (key === name && it !== use ? it : [])),
+      );
+      if (values.size === 0 || paths.length * values.size > maxExpansions) break;
+      paths = paths.flatMap((path) => [...values].map((it) => path.replace(use, () => it)));
+    }
+    return paths;
+  };
+  const paths = [...new Set(mentions.flatMap((it) => it.paths))].flatMap(expand);
+  const components = [...new Set(mentions.flatMap((it) => it.components))].flatMap(expand);
+  return [...paths, ...paths.flatMap((path) => components.map((it) => posix.join(path, it)))].map(
+    (path) => path.replace(/[^/]*[${].*/s, ''),
+  );
+}
