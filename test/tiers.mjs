@@ -105,7 +105,7 @@ export const tierTable = [
     patterns: [
       '{apiserver,client,cluster,contracts,runtime,store,store-simulation}/**',
       'checkers/{live,test-controller}/**',
-      'checkers/repository/secrets',
+      'checkers/repository/{model/reader,secrets}',
       'checkers/validate/*',
       'controllers/{garbage-collector/*,unknown-objects}',
       'docs/{configuration-files,facts,links}',

@@ -1,12 +1,12 @@
 // Finds the files with Flux and Argo CD objects, and the directories that those objects name, from
 // their text alone. Only a rendering shows what is delivered, so this decides where to start, and
 // what a run on a few files can leave out.
-import { closeSync, openSync, readSync, realpathSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
 import { append } from '../append.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { listGeneratedPaths } from './generated-paths.js';
-import { isInWorkTree, portablePath } from './root.js';
+import { portablePath, resolveInside } from './root.js';
 import { parseFields, readText } from './source-files.js';
 
 const kindPattern = (names: string): RegExp =>
@@ -79,8 +79,8 @@ export class GitOpsFiles {
     this.#root = root;
     for (const name of files) {
       if (!fallBackOnError(false, () => mayHaveGitOpsObject(name))) continue;
-      const file = realpathSync.native(name);
-      if (isInWorkTree(root, file)) this.#add(file, unsavedTexts.get(file) ?? readText(file));
+      const file = resolveInside(root, name);
+      if (file !== undefined) this.#add(file, unsavedTexts.get(file) ?? readText(file));
     }
   }
 

@@ -1,6 +1,7 @@
 // Finds the bounds of the user's repository, without running git.
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { fallBackOnError } from '../fall-back-on-error.js';
 
 /** Returns the nearest directory at or above `path` that has `.git`, which may also be a file. */
 export function findRepositoryRoot(path: string): string | undefined {
@@ -19,6 +20,15 @@ export function isInside(directory: string, path: string): boolean {
 /** Like `isInside`, but false for git's own files, in which a CI job may keep its token. */
 export const isInWorkTree = (root: string, path: string): boolean =>
   isInside(root, path) && !relative(root, path).toLowerCase().split(sep).includes('.git');
+
+/** Resolves the links of a path, which need not exist. Returns nothing if it leaves the work tree. */
+export function resolveInside(root: string, path: string): string | undefined {
+  const realPath = fallBackOnError(resolve(path), () => realpathSync.native(path));
+  return isInWorkTree(root, realPath) ? realPath : undefined;
+}
+
+export const leadsOut = (root: string, path: string): boolean =>
+  resolveInside(root, path) === undefined;
 
 /** Returns a path and the directories above it, without the root of the file system. */
 export const withParents = (path: string): string[] =>

@@ -18,7 +18,7 @@ import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
-import { findRepositoryRoot, isInside, isInWorkTree } from './root.js';
+import { findRepositoryRoot, isInside, leadsOut } from './root.js';
 import { pathNameOf } from './working-directory.js';
 
 export const settingsFileName = '.frontdesk.yaml';
@@ -46,7 +46,7 @@ export class SettingsFile {
     this.file = file;
     this.repositoryRoot = realpathSync.native(findRepositoryRoot(dirname(file)) ?? dirname(file));
     // An error could otherwise quote a file that a pull request has linked to.
-    if (!isInWorkTree(this.repositoryRoot, realpathSync.native(file)))
+    if (leadsOut(this.repositoryRoot, file))
       throw new UsageError(`${file} is a link that leaves the repository`);
     const { bytes, documents } = readYamlFile(file);
     const [document, second] = documents;

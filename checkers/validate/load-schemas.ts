@@ -1,5 +1,5 @@
 // Adds the CRDs of --crds and the schemas of --schema-location to the catalog.
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { parseJson } from '../../apiserver/apimachinery/json/json.js';
@@ -24,7 +24,7 @@ import { inParallel } from '../../runtime/in-parallel.js';
 import { download, isHttpUrl } from '../../runtime/net/download.js';
 import { hideUrlSecrets } from '../../runtime/sanitize.js';
 import { splitPathPattern } from '../repository/path-pattern.js';
-import { isInWorkTree } from '../repository/root.js';
+import { leadsOut } from '../repository/root.js';
 import {
   DownloadCache,
   DownloadPendingError,
@@ -155,8 +155,7 @@ async function readCrds(
 
 /** A glob, a template or a link in the settings may lead anywhere, so each file is checked. */
 function readInside(root: string | undefined, file: string): string {
-  if (root !== undefined && !isInWorkTree(root, realpathSync.native(file)))
-    throw new Error('it leaves the repository');
+  if (root !== undefined && leadsOut(root, file)) throw new Error('it leaves the repository');
   return decodeText(readFileSync(file));
 }
 

@@ -1,10 +1,10 @@
 // Combines the options of a run with those under `validate:` in .frontdesk.yaml.
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { findMisspelled } from '../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import type { Option } from '../option-table.js';
-import { findRepositoryRoot, isInside, isInWorkTree } from '../repository/root.js';
+import { findRepositoryRoot, isInside, leadsOut } from '../repository/root.js';
 import { SettingsFile, settingsFileName } from '../repository/settings-file.js';
 import { readText } from '../repository/source-files.js';
 import { pathNameOf, workingDirectory } from '../repository/working-directory.js';
@@ -119,7 +119,7 @@ async function readSettings(file: SettingsFile): Promise<Settings> {
   const toPath = (pattern: string): string => {
     file.requirePath(pattern);
     const path = file.resolvePath(pattern);
-    if (existsSync(path) && !isInWorkTree(file.repositoryRoot, realpathSync.native(path)))
+    if (existsSync(path) && leadsOut(file.repositoryRoot, path))
       throw new Error('it leaves the repository');
     return path;
   };

@@ -272,7 +272,7 @@ async function readDirectory(
     .filter((file) => isSelected(portablePath(path, file)));
   if (files.some((file) => file.endsWith('.jsonnet'))) throw new NotRendered('it uses Jsonnet');
   const rendering = await readFiles(
-    files.map((file) => repository.confine(file)).filter(hasManifests),
+    files.filter((file) => hasManifests(file, repository)),
     repository,
   );
   if (rendering.errors.length === 0) repository.markRead(files);

@@ -1,6 +1,6 @@
 // Builds a project's own directory as Flux does, if it is the one from which Flux starts a cluster.
 // Flux reads subdirectories, and lets a kustomization name any file of the repository.
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import {
@@ -36,7 +36,10 @@ function syncedPathOf(object: KubeObject): string | undefined {
 /** Reads the files with Flux objects as they are. The build reports one that is invalid. */
 const readFluxObjects = (directory: string, repository: SourceResolver): KubeObject[] =>
   fallBackOnError([], () => listLocalFiles(directory, repository))
-    .map((file) => ({ file, content: fallBackOnError(Buffer.alloc(0), () => readFileSync(file)) }))
+    .map((file) => ({
+      file,
+      content: fallBackOnError(Buffer.alloc(0), () => repository.read(file)),
+    }))
     .filter(({ content }) => content.includes('fluxcd.'))
     .flatMap(({ file, content }) => fallBackOnError([], () => readManifests(content, file)))
     .map(({ object }) => object);

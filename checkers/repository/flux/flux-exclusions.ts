@@ -1,9 +1,10 @@
 // Decides which files of a repository Flux never reads. A `.sourceignore` file in any directory and
 // the GitRepository's `spec.ignore` list them, in the format of `.gitignore`.
 // https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
-import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { isInside, isInWorkTree, portablePath } from '../root.js';
+import { RepositoryReader } from '../model/reader.js';
+import { isInside, leadsOut, portablePath, resolveInside } from '../root.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import ignore from 'ignore';
@@ -33,9 +34,9 @@ function readRules(directory: string, root: string): Rule[] {
   const hasParent = parent !== directory && isInside(root, parent);
   const inherited = hasParent ? readRules(parent, root) : [];
   const file = join(directory, '.sourceignore');
-  // A symbolic link could lead out of the repository.
-  const isRegular = existsSync(file) && lstatSync(file).isFile();
-  const text = isRegular ? readFileSync(file, 'utf8') : '';
+  // Flux's artifacts have no symbolic links.
+  const isRegular = existsSync(file) && lstatSync(file).isFile() && !leadsOut(root, file);
+  const text = isRegular ? new RepositoryReader(root).read(file).toString() : '';
   return [...inherited, ...parseRules(text, directory)];
 }
 
@@ -52,9 +53,7 @@ export const isExcludedByDefault = (file: string, root: string): boolean =>
 
 /** Flux's artifacts have no symbolic links. One that leaves the repository is refused elsewhere. */
 export function isBehindLink(path: string, root: string): boolean {
-  if (!existsSync(path)) return false;
-  const realPath = realpathSync.native(path);
-  return relative(path, realPath) !== '' && isInWorkTree(root, realPath);
+  return relative(path, resolveInside(root, path) ?? path) !== '';
 }
 
 /**

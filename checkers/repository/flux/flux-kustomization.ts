@@ -67,7 +67,7 @@ export async function renderDirectory(
   const isToolsFile = (file: string): boolean =>
     isExcludedByDefault(file, repository.root) ||
     context.isLocalOnly?.(file) === true ||
-    (/(^|\/)\./.test(portablePath(path, file)) && !hasManifests(repository.confine(file)));
+    (/(^|\/)\./.test(portablePath(path, file)) && !hasManifests(file, repository));
   const candidates = listEntries(path, isKustomization).filter(
     (it) => isKustomization(it) || (/\.ya?ml$/.test(it) && !isToolsFile(it)),
   );

@@ -1,16 +1,14 @@
 // Finds the APIs that a chart's templates ask for, as in `.Capabilities.APIVersions.Has "…"`. Helm does
 // not report these checks, so they are read from the text of the chart and of its subcharts.
 import { existsSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { append } from '../../append.js';
 import type { AskedApis } from '../model/chart.js';
 import { isArchive } from '../project-format.js';
+import { readText } from '../source-files.js';
 import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.js';
 import { unpackChart } from './chart-files.js';
-
-/** Resolves to `''` for a directory, and for an unreadable file, which Helm itself reports. */
-const readText = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
 
 const listPaths = async (directory: string, { recursive = false } = {}): Promise<string[]> =>
   (await readdir(directory, { recursive }).catch(() => [])).map((name) => join(directory, name));
@@ -32,12 +30,12 @@ const findActions = (text: string): string[] =>
 
 /** Returns the texts of the chart and of its subcharts. */
 async function readChartTexts(chart: string, unpackDirectory: string): Promise<ChartText[]> {
-  const values = (await readText(join(chart, 'values.yaml'))).replace(yamlCommentLine, '');
+  const values = readText(join(chart, 'values.yaml')).replace(yamlCommentLine, '');
   // Templates often pass a value, or a file of `files/`, to `tpl`, so those can have actions too.
   const fileContents = [values];
   for (const name of ['templates', 'files'])
     for (const file of await listPaths(join(chart, name), { recursive: true }))
-      fileContents.push(await readText(file));
+      fileContents.push(readText(file));
   const texts: ChartText[] = [{ files: fileContents.map(findActions), values }];
   for (const path of await listPaths(join(chart, 'charts'))) {
     const subchart = isArchive(path)

@@ -5,13 +5,13 @@ import { dirname, join, resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
-  decodeText,
   readDocuments,
   type FilePosition,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isArchive } from '../project-format.js';
+import { readText } from '../source-files.js';
 
 /** A missing or invalid file counts as empty, because the run of the project reports it later. */
 export function readYamlOrEmpty(file: string): JsonObject {
@@ -70,8 +70,7 @@ export const hasLockFile = ({ file }: ChartDependency): boolean =>
   existsSync(file.replace(/\.yaml$/, '.lock'));
 
 export function positionOfDependency({ file, index }: ChartDependency): FilePosition {
-  const text = fallBackOnError('', () => decodeText(readFileSync(file)));
-  const normalized = `${text.replace(/\r{0,2}\n|\r/g, '\n')}\n`;
+  const normalized = `${readText(file).replace(/\r{0,2}\n|\r/g, '\n')}\n`;
   return { file, line: findFieldLine(normalized, 1, ['dependencies', index, 'name']) };
 }
 

@@ -9,6 +9,7 @@ import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/k
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
 import { isInside } from '../root.js';
+import { getText } from './chart-dependencies.js';
 
 /** Helm has the same limit. */
 const maxUnpackedBytes = 100 * 2 ** 20;
@@ -81,10 +82,6 @@ export interface ChartMetadata {
 
 export async function readChartMetadata(chart: string): Promise<ChartMetadata> {
   const metadata = await readYamlObject(join(chart, 'Chart.yaml'));
-  // An unquoted version such as 1.2 is a number in YAML.
-  const field = (name: string): string => {
-    const value = metadata[name];
-    return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
-  };
+  const field = (name: string): string => getText(metadata, name);
   return { name: field('name'), version: field('version'), appVersion: field('appVersion') };
 }

@@ -273,7 +273,7 @@ async function writeValuesFiles(
     const file = isPacked ? path : repository.confine(path);
     const shownName = isPacked ? portablePath(pulled.directory, file) : portableNameOf(file);
     const copy = join(directory, `${index}.yaml`);
-    const exists = existsSync(file) && statSync(file).isFile();
+    const exists = isFile(file);
     if (exists) await copyFile(file, copy);
     repository.markRead([path]);
     // A required file is listed even if it is missing, so that Helm reports it.

@@ -5,7 +5,7 @@ import { parseDocument } from '../../../apiserver/apimachinery/document-stream.j
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { append, uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isInWorkTree, type Repository } from '../root.js';
+import { resolveInside, type Repository } from '../root.js';
 import { readText, SourceFiles, type SourceField } from '../source-files.js';
 import { findBase, toKustomization, type Kustomization } from './kustomization.js';
 import { findKustomizationFile } from './program.js';
@@ -184,9 +184,8 @@ const mentionsFlux = (file: string): boolean => readText(file).includes(fluxGrou
 /** Flux applies all YAML files below its `spec.path`, except in directories with a kustomization. */
 function listImplicitResources(path: string, repository: Repository): string[] {
   return fallBackOnError([], () => {
-    const directory = realpathSync.native(path);
-    if (!isInWorkTree(repository.root, directory)) return [];
-    if (findKustomizationFile(directory) !== undefined) return [];
+    const directory = resolveInside(repository.root, path);
+    if (directory === undefined || findKustomizationFile(directory) !== undefined) return [];
     return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
       const child = join(directory, entry.name);
       if (entry.isDirectory()) return listImplicitResources(child, repository);

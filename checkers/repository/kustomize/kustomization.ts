@@ -6,7 +6,7 @@ import type { Problem } from '../../../client/diagnostics/problem.js';
 import { describeType, findMisspelled, quote } from '../../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isIgnoredByGit } from '../find-files.js';
-import { isInside, isInWorkTree, mayRead, type Repository } from '../root.js';
+import { isInside, leadsOut, mayRead, type Repository } from '../root.js';
 import {
   fieldNameOf,
   membersOf,
@@ -136,8 +136,8 @@ function explainAbsence(path: string, repository: Repository): Target {
 export function findIntendedPath(name: string, context: PathContext): string | undefined {
   if (!name.startsWith('../')) return undefined;
   const shorter = name.slice('../'.length);
-  const path = fallBackOnError('', () => realpathSync.native(resolve(context.directory, shorter)));
-  const isInRepository = path !== '' && isInWorkTree(context.repository.root, path);
+  const path = resolve(context.directory, shorter);
+  const isInRepository = existsSync(path) && !leadsOut(context.repository.root, path);
   return isInRepository && shorter !== '' ? shorter : findIntendedPath(shorter, context);
 }
 

@@ -8,12 +8,13 @@ import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isIgnoredByGit } from '../find-files.js';
 import { KustomizationIndex } from '../kustomize/kustomization-index.js';
-import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from '../root.js';
+import { findRepositoryRoot, isInside } from '../root.js';
 import { reportReading, type Reading } from '../readings.js';
 import { correctTypo } from '../../suggest-name.js';
 import type { SourceFiles } from '../source-files.js';
 import type { PulledChart } from './chart.js';
 import { NotRendered, RemoteSource } from './not-rendered.js';
+import { RepositoryReader } from './reader.js';
 
 /** A Git repository, as a GitOps object names it. */
 export interface GitSource {
@@ -110,16 +111,15 @@ interface ResolverOptions {
   readonly sources?: SourceFiles;
 }
 
-export class SourceResolver {
+export class SourceResolver extends RepositoryReader {
   readonly #options: ResolverOptions;
-  readonly root: string;
   readonly kustomizations: KustomizationIndex;
   readonly #remotes: readonly string[];
   readonly #defaultBranches: readonly string[];
 
   /** `root` is a real path. */
   constructor(root: string, options: ResolverOptions) {
-    this.root = root;
+    super(root);
     this.kustomizations = new KustomizationIndex({ root, trustsBases: false }, [], options.sources);
     this.#options = options;
     this.#remotes = readRemotes(options.workTree);
@@ -161,35 +161,6 @@ export class SourceResolver {
   /** An empty name stands for the default branch. */
   isDefaultBranch(branch: string): boolean {
     return branch === '' || this.#defaultBranches.includes(branch);
-  }
-
-  /** Names a path in a message. */
-  describe(path: string): string {
-    return portablePath(this.root, path) || '.';
-  }
-
-  /**
-   * Resolves the symbolic links in a path, which need not exist.
-   * @throws NotRendered if the result is outside the repository.
-   */
-  confine(path: string): string {
-    const realPath = fallBackOnError(resolve(path), () => realpathSync.native(path));
-    if (isInWorkTree(this.root, realPath)) return realPath;
-    throw new NotRendered(`${this.describe(path)} leads out of the repository`);
-  }
-
-  /**
-   * Checks every symbolic link below a chart's directory, because Helm follows them.
-   * @throws NotRendered if one leads out of the repository.
-   */
-  confineTree(directory: string, visited = new Set<string>()): void {
-    const path = this.confine(directory);
-    if (visited.has(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
-      return;
-    visited.add(path);
-    for (const entry of readdirSync(path, { withFileTypes: true }))
-      if (!entry.isFile() && entry.name !== '.git')
-        this.confineTree(join(path, entry.name), visited);
   }
 
   /** @throws NotRendered if the source is another repository, or does not have the path. */

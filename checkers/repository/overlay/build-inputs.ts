@@ -1,5 +1,5 @@
 // Lists the files to copy for the build of a tree, and checks that all are in the repository.
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
   getObject,
@@ -41,8 +41,11 @@ export function listEntries(path: string, isLeaf: (directory: string) => boolean
     .sort();
 }
 
+/** The content of each file that the reader has permitted, by the path that names it. */
+export type Contents = ReadonlyMap<string, Buffer>;
+
 export interface BuildInputs {
-  readonly files: ReadonlySet<string>;
+  readonly files: Contents;
   /** The real path of each base that is reached through a symbolic link. */
   readonly links: ReadonlyMap<string, string>;
   /** Whether a kustomization has `transformers` or the like. `files` then has its whole directory. */
@@ -99,7 +102,9 @@ export function listBuildInputs(
   // The tree has more files than its references if a patch changes the configuration of a plugin.
   const ofPlugins = withPlugins.length > 0 ? [...tree.roles.keys()].filter(isFile) : [];
   return {
-    files: new Set([...namedFiles, ...besidePlugins, ...ofPlugins]),
+    files: new Map(
+      [...namedFiles, ...besidePlugins, ...ofPlugins].map((it) => [it, repository.read(it)]),
+    ),
     links,
     namedFiles,
     kustomizations: byDirectory(parts),
@@ -167,7 +172,7 @@ export function listLocalFiles(path: string, repository: SourceResolver): string
 export function digestOfFiles(path: string, repository: SourceResolver): string {
   const files = listLocalFiles(path, repository);
   repository.markRead(files);
-  return digestOf(...files.flatMap((it) => [repository.describe(it), readFileSync(it)]));
+  return digestOf(...files.flatMap((it) => [repository.describe(it), repository.read(it)]));
 }
 
 const withoutVersion = (image: string): string => image.replace(/(:[^/:@]*)?(@.*)?$/, '');
@@ -183,7 +188,7 @@ function listImageNames(value: Json | undefined): string[] {
 
 /** Returns a digest of the patches and images that name no local object, and so may be meant for a missing one. */
 export function digestOfRemoteEdits(
-  { kustomizations }: BuildInputs,
+  { kustomizations, files }: BuildInputs,
   objects: readonly KubeObject[],
 ): string {
   const localImages = new Set(objects.flatMap(listImageNames));
@@ -201,10 +206,9 @@ export function digestOfRemoteEdits(
     const images = getObjects(content, 'images').filter(
       (it) => !localImages.has(withoutVersion(getString(it, 'newName') || getString(it, 'name'))),
     );
-    const files = patches.map((it) => resolve(directory, getString(it, 'path'))).filter(isFile);
     return [
       ...[...patches, ...images].map((it) => stringifyJson(it)),
-      ...files.map((it) => readFileSync(it)),
+      ...patches.flatMap((it) => files.get(resolve(directory, getString(it, 'path'))) ?? []),
     ];
   });
   return digestOf(...edits);

@@ -1,13 +1,5 @@
 // Builds a tree, in place or from a changed copy, and finds where each object is written.
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -27,6 +19,7 @@ import {
 import { BuildFailure, runKustomize, type RunOptions } from '../kustomize/program.js';
 import type { Tree } from '../kustomize/tree.js';
 import { withMetadata, type RenderContext } from '../model/delivery.js';
+import { RepositoryReader } from '../model/reader.js';
 import { digestOf, type BuildOutput } from '../model/render-cache.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
 import { isInside, portablePath } from '../root.js';
@@ -103,14 +96,15 @@ export function digestOfCopy(
   );
 }
 
-/** A build that may read more than the files of its tree has no digest. */
+/** A build that may read more than the files of its tree in the repository has no digest. */
 function digestOfTree(
   { roles, obstacles }: Tree,
-  { isPlain = false }: BuildContext,
+  { index, isPlain = false }: BuildContext,
 ): string | undefined {
   if (isPlain || obstacles.length > 0) return undefined;
+  const reader = new RepositoryReader(index.repository.root);
   return fallBackOnError(undefined, () =>
-    digestOf(...[...roles.keys()].flatMap((file) => [file, readFileSync(file)])),
+    digestOf(...[...roles.keys()].flatMap((file) => [file, reader.read(file)])),
   );
 }
 

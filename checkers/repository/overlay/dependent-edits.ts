@@ -1,6 +1,5 @@
 // Some edits of a kustomization fail the build unless the object that they name exists. If a chart of
 // `helmCharts` is missing, this file finds the edits that need its objects, and builds without them.
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -16,7 +15,7 @@ import { emptyContent } from '../kustomize/kustomization-index.js';
 import { listPaths } from '../kustomize/kustomization.js';
 import { digestOf } from '../model/render-cache.js';
 import type { RenderedManifest } from '../model/rendering.js';
-import { isFile } from '../project-format.js';
+import type { Contents } from './build-inputs.js';
 
 /** The kustomizations of one build, by their directory. The top one comes first. */
 export type Kustomizations = ReadonlyMap<string, JsonObject>;
@@ -51,11 +50,12 @@ export interface PartialBuild {
  */
 export async function buildWithoutDependentEdits(
   kustomizations: Kustomizations,
+  files: Contents,
   build: (edited: Kustomizations) => Promise<readonly RenderedManifest[]>,
 ): Promise<PartialBuild> {
   const applied: Edit[] = [];
   const skipped: Edit[] = [];
-  for (const edit of listEdits(kustomizations)) {
+  for (const edit of listEdits(kustomizations, files)) {
     const isUnmatched =
       needsObject(edit) &&
       (await build(withEdits(kustomizations, [...applied, edit])).then(
@@ -81,7 +81,10 @@ export async function buildWithoutDependentEdits(
   return {
     manifests: own.filter(({ object }) => !incomplete.includes(object)),
     incomplete,
-    digest: digestOf(stringifyJson(incomplete), ...skipped.flatMap(listContents)),
+    digest: digestOf(
+      stringifyJson(incomplete),
+      ...skipped.flatMap((it) => listContents(it, files)),
+    ),
   };
 }
 
@@ -89,21 +92,21 @@ const needsObject = ({ field, entry }: Edit): boolean =>
   !field.endsWith('Generator') || ['merge', 'replace'].includes(getString(entry, 'behavior'));
 
 /** The edits of a base come before those of its overlay. */
-const listEdits = (kustomizations: Kustomizations): Edit[] =>
+const listEdits = (kustomizations: Kustomizations, files: Contents): Edit[] =>
   [...kustomizations].reverse().flatMap(([directory, kustomization]) =>
     editFields.flatMap((field) =>
       getObjects(kustomization, field)
         .flatMap((entry) =>
-          field === 'replacements' ? readReplacements(directory, entry) : [entry],
+          field === 'replacements' ? readReplacements(directory, entry, files) : [entry],
         )
         .map((entry) => ({ directory, field, entry })),
     ),
   );
 
-/** An entry may name a file with one replacement or a list. The caller must have confined the path. */
-function readReplacements(directory: string, entry: JsonObject): JsonObject[] {
-  const file = resolve(directory, getString(entry, 'path'));
-  const documents = fallBackOnError([], () => readDocuments(readFileSync(file)));
+/** An entry may name a file with one replacement or a list. */
+function readReplacements(directory: string, entry: JsonObject, files: Contents): JsonObject[] {
+  const content = files.get(resolve(directory, getString(entry, 'path'))) ?? Buffer.alloc(0);
+  const documents = fallBackOnError([], () => readDocuments(content));
   const value = documents[0]?.value ?? null;
   const replacements = (Array.isArray(value) ? value : [value]).filter(isJsonObject);
   // Kustomize reports a file that cannot be read.
@@ -142,9 +145,10 @@ function markTargets({ directory, field, entry }: Edit, index: number): Edit[] {
   ];
 }
 
-function listContents({ directory, field, entry }: Edit): (string | Buffer)[] {
-  const files = listPaths({ ...emptyContent(directory), value: { [field]: [entry] } })
-    .map(({ name }) => resolve(directory, name))
-    .filter(isFile);
-  return [stringifyJson(entry), ...files.map((it) => readFileSync(it))];
+function listContents({ directory, field, entry }: Edit, files: Contents): (string | Buffer)[] {
+  const paths = listPaths({ ...emptyContent(directory), value: { [field]: [entry] } });
+  return [
+    stringifyJson(entry),
+    ...paths.flatMap(({ name }) => files.get(resolve(directory, name)) ?? []),
+  ];
 }

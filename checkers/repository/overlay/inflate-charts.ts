@@ -1,7 +1,7 @@
 // Renders the `helmCharts` of a kustomization with `helm template`, and gives kustomize their objects
 // as ordinary resources. Its own --enable-helm would pull from any URL, and would pass a field such
 // as `releaseName` to Helm even if it is a flag. This follows kustomize's HelmChartInflationGenerator.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
   getBool,
@@ -21,6 +21,7 @@ import { HelmFailure, requireHelm } from '../helm/helm-template.js';
 import { renderChart } from '../helm/render-chart.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import type { Capabilities, PulledChart } from '../model/chart.js';
+import { RepositoryReader } from '../model/reader.js';
 import type { HelmRun, OmittedChart, RenderedManifest } from '../model/rendering.js';
 import { isFile, isUrl } from '../project-format.js';
 import { isInside } from '../root.js';
@@ -110,7 +111,7 @@ function listDeclarations(
 ): Declaration[] {
   const file = findKustomizationFile(directory) ?? directory;
   return listHelmCharts(directory, kustomization).map((entry, index) => {
-    const line = findFieldLine(`${decodeText(readFileSync(file))}\n`, 1, ['helmCharts', index]);
+    const line = findFieldLine(`${decodeText(repository.read(file))}\n`, 1, ['helmCharts', index]);
     const namespace =
       getString(entry.fields, 'namespace') || getString(kustomization, 'namespace') || topNamespace;
     const name = getString(entry.fields, 'name');
@@ -157,7 +158,7 @@ function describeOmission(
   reason: NotRendered,
   { repository }: RenderContext,
 ): OmittedChart {
-  const values = valuesFiles.filter(isFile).map((it) => readFileSync(repository.confine(it)));
+  const values = valuesFiles.filter(isFile).map((it) => repository.read(it));
   const digest = digestOf(stringifyJson(fields), namespace, ...values);
   return { name: getString(fields, 'releaseName') || name, namespace, position, reason, digest };
 }
@@ -180,12 +181,13 @@ async function render(
   const chart = await cache.charts.get(path, () =>
     prepareChart({ path, pulled, files: [] }, context),
   );
+  const reader = pulled ? new RepositoryReader(realpathSync.native(pulled.directory)) : repository;
   const input = {
     chart: path,
     prepared: chart,
     name: releaseNameOf(declaration),
     namespace: declaration.namespace,
-    values: listValues(declaration, ownValues, pulled?.directory ?? path),
+    values: listValues(declaration, ownValues, pulled?.directory ?? path, reader),
     flags: listFlags(declaration),
     declaration: pulled && declaration.position,
     // An unchanged chart keeps its random values, which must not count as an effect of the change.
@@ -252,7 +254,7 @@ function readValuesFiles(
   if (isUrl(url)) throw new NotRendered(`its values file ${hideUrlSecrets(url)} is remote`);
   return valuesFiles.map((file) => {
     const path = repository.confine(file);
-    if (isFile(path)) return { content: readFileSync(path), file: path };
+    if (isFile(path)) return { content: repository.read(path), file: path };
     throw failureOf(declaration, `${repository.describe(file)} does not exist`);
   });
 }
@@ -262,6 +264,7 @@ function listValues(
   { fields }: Declaration,
   own: HelmRun['values'],
   chart: string,
+  reader: RepositoryReader,
 ): HelmRun['values'] {
   const inline = getObject(fields, 'valuesInline') ?? {};
   if (Object.keys(inline).length === 0) return [...own];
@@ -274,7 +277,7 @@ function listValues(
     case 'merge': {
       const defaults = [join(chart, 'values.yaml')]
         .filter(isFile)
-        .map((file) => ({ content: readFileSync(file), file }));
+        .map((file) => ({ content: reader.read(file), file }));
       return [inlineFile, ...(main.length > 0 ? main : defaults), ...additional];
     }
     default:

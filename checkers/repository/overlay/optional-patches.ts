@@ -17,29 +17,31 @@ import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.j
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInside } from '../root.js';
 import { digestOf } from '../model/render-cache.js';
-import { readObjects } from '../source-files.js';
-import { digestOfRemoteEdits, type BuildInputs } from './build-inputs.js';
+import { digestOfRemoteEdits, type BuildInputs, type Contents } from './build-inputs.js';
 
-const parseObjects = (text: string): JsonObject[] =>
+const parseObjects = (text: string | Buffer = ''): JsonObject[] =>
   fallBackOnError([], () => readDocuments(Buffer.from(text)))
     .map(({ value }) => value)
     .filter(isJsonObject);
 
 /**
  * A patch without a `target` fails the build unless it matches, so this gives each of them the target
- * that it names. The caller must have confined the paths.
+ * that it names.
  */
-export function withOptionalPatches(directory: string, kustomization: JsonObject): JsonObject {
+export function withOptionalPatches(
+  directory: string,
+  kustomization: JsonObject,
+  files: Contents,
+): JsonObject {
   const legacy = getStrings(kustomization, 'patchesStrategicMerge').map((it) =>
     /[\n{]/.test(it) ? { patch: it } : { path: it },
   );
   const patches = [...legacy, ...getObjects(kustomization, 'patches')].flatMap(
     (entry): JsonObject[] => {
       const path = getString(entry, 'path');
-      const objects =
-        path === ''
-          ? parseObjects(getString(entry, 'patch'))
-          : readObjects(resolve(directory, path));
+      const objects = parseObjects(
+        path === '' ? getString(entry, 'patch') : files.get(resolve(directory, path)),
+      );
       // Kustomize reports a patch that cannot be read.
       if (isSet(entry, 'target') || objects.length === 0) return [entry];
       return objects.map((object): JsonObject => {
@@ -70,7 +72,10 @@ const generalFields = [
 /** Returns a digest of the edits that may apply to an object which is not among `objects`. */
 export function digestOfChartEdits(inputs: BuildInputs, objects: readonly KubeObject[]): string {
   const kustomizations = new Map(
-    [...inputs.kustomizations].map(([base, it]) => [base, withOptionalPatches(base, it)]),
+    [...inputs.kustomizations].map(([base, it]) => [
+      base,
+      withOptionalPatches(base, it, inputs.files),
+    ]),
   );
   const general = [...kustomizations.values()].flatMap((content) =>
     generalFields.filter((it) => isSet(content, it)).map((it) => ({ [it]: content[it] })),
@@ -79,8 +84,8 @@ export function digestOfChartEdits(inputs: BuildInputs, objects: readonly KubeOb
     getStrings(content, 'transformers').map((path) => resolve(base, path)),
   );
   const transformers = [...inputs.files]
-    .filter((file) => transformerPaths.some((path) => isInside(path, file)))
-    .flatMap((file) => readObjects(file));
+    .filter(([file]) => transformerPaths.some((path) => isInside(path, file)))
+    .flatMap(([, content]) => parseObjects(content));
   return digestOf(
     digestOfRemoteEdits({ ...inputs, kustomizations }, objects),
     stringifyJson(general),

@@ -1,9 +1,5 @@
 // Renders a directory that a Flux or Argo CD object points to. The object's `Overlay` changes the
 // directory's own kustomization, so a temporary copy is built.
-//
-// Only files of the repository are rendered. `repository.confine(path)` returns the real path, and
-// throws `NotRendered` if it leads outside. The report then lists the directory as not checked.
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -29,6 +25,7 @@ import { groupKindOf } from '../../group-kind.js';
 import { HelmFailure } from '../helm/helm-template.js';
 import { BuildFailure, findKustomizationFile, findUnsafeFlags } from '../kustomize/program.js';
 import type { Tree } from '../kustomize/tree.js';
+import type { RepositoryReader } from '../model/reader.js';
 import {
   toSource,
   type OmittedChart,
@@ -59,14 +56,14 @@ import { digestOfChartEdits, withOptionalPatches } from './optional-patches.js';
 import { readOverlay, type Overlay } from './overlay.js';
 
 /** Whether a file has manifests. An invalid file counts, so that its error is reported. */
-export const hasManifests = (file: string): boolean =>
+export const hasManifests = (file: string, reader: RepositoryReader): boolean =>
   fallBackOnError(true, () =>
-    readDocuments(readFileSync(file)).some(({ value }) => isJsonObject(value) && 'kind' in value),
+    readDocuments(reader.read(file)).some(({ value }) => isJsonObject(value) && 'kind' in value),
   );
 
 /** Whether a file has only comments or empty lists. The reader would reject it. */
-const hasNoObjects = (file: string): boolean =>
-  fallBackOnError(false, () => readManifests(readFileSync(file), file).length === 0);
+const hasNoObjects = (file: string, reader: RepositoryReader): boolean =>
+  fallBackOnError(false, () => readManifests(reader.read(file), file).length === 0);
 
 export async function readFiles(
   files: readonly string[],
@@ -83,7 +80,7 @@ export async function readFiles(
   for (const file of files.map((it) => repository.confine(it))) {
     const set = await readManifestSet({ filename: portableNameOf(file) }, inputs).catch(
       (error: unknown) => {
-        if (!hasNoObjects(file)) throw error;
+        if (!hasNoObjects(file, repository)) throw error;
       },
     );
     if (set !== undefined) sets.push(set);
@@ -162,9 +159,7 @@ async function build(
   const { directory, file: ownFile } = tree.top;
   if (overlay.entries.includes(directory)) overlay.onNeededFile?.(ownFile);
   const inputs = listBuildInputs(tree, kustomization, repository, overlay.onNeededFile);
-  const contents = new Map<string, Buffer>(
-    [...inputs.files].map((file) => [file, readFileSync(file)]),
-  );
+  const contents = new Map(inputs.files);
   contents.set(ownFile, Buffer.from(stringifyJson(kustomization)));
   const { helm: capabilities, isProject = false } = overlay;
   const charts =
@@ -194,7 +189,7 @@ async function build(
       (all): PartialBuild => ({ manifests: all, incomplete: [], digest: '' }),
       (error: unknown) => {
         if (omittedCharts.length === 0 || !isUnmatchedEdit(error)) throw error;
-        return buildWithoutDependentEdits(kustomizations, buildWith);
+        return buildWithoutDependentEdits(kustomizations, inputs.files, buildWith);
       },
     )
     .catch((error: unknown) => {
@@ -257,7 +252,7 @@ function listEditedKustomizations(
   return new Map(
     [...inputs.kustomizations].map(([base, content]) => [
       base,
-      withOptionalPatches(base, edited.get(base) ?? content),
+      withOptionalPatches(base, edited.get(base) ?? content, inputs.files),
     ]),
   );
 }

@@ -1,6 +1,6 @@
 // Accounts for every changed file: a manifest, a kustomization or a part of a chart that no case has
 // read gets the warning `upgrade-not-checked`. This covers generators and tools that `try` does not know.
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -10,7 +10,7 @@ import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import { toSource } from '../../repository/model/rendering.js';
 import { isFile } from '../../repository/project-format.js';
 import type { Reading } from '../../repository/readings.js';
-import { isInside, isInWorkTree, portablePath } from '../../repository/root.js';
+import { isInside, leadsOut, portablePath } from '../../repository/root.js';
 import { emptyReport } from '../report/build-report.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
@@ -70,8 +70,7 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
   const oldManifests = new Set(
     [...oldContents].filter(([, content]) => isManifest(content)).map(([{ path }]) => path),
   );
-  const isReadable = (path: string): boolean =>
-    isFile(path) && isInWorkTree(git.root, realpathSync.native(path));
+  const isReadable = (path: string): boolean => isFile(path) && !leadsOut(git.root, path);
   const isNewManifest = (path: string): boolean =>
     mayBeManifest(path) && isReadable(path) && isManifest(readFileSync(path));
   const findChart = (path: string): string | undefined => {

@@ -1,7 +1,7 @@
 // Decides whether a changed file of a chart has contributed to a rendering. Helm names the template
 // of each object. It does not say which helpers and data files it has read, so those count if a
 // rendered template mentions them. The branches within a template are not tracked.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isFile } from '../../repository/project-format.js';
@@ -9,6 +9,7 @@ import { isInside, portablePath } from '../../repository/root.js';
 import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
 import type { Reading } from '../../repository/readings.js';
 import { listEntries } from '../../repository/overlay/build-inputs.js';
+import { readText } from '../../repository/source-files.js';
 
 /** Why a file is unchecked. `reason` completes "has changed, but". */
 export interface Gap {
@@ -103,8 +104,6 @@ function listEnablingValues(text: string): string[] {
     ) ?? [];
   return [...condition.matchAll(/\.Values\.([\w.]+)/g)].map(([, name = '']) => name);
 }
-
-const readText = (path: string): string => fallBackOnError('', () => readFileSync(path, 'utf8'));
 
 /** Lists the templates and the default values of the charts in a directory, at any depth. */
 function listSources(directory: string): ChartFile[] {

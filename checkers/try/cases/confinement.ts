@@ -5,7 +5,7 @@ import { relative } from 'node:path';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { append } from '../../append.js';
 import { hasFileUrlBase, listInputs, locationOf } from '../../repository/project-inputs.js';
-import { findRepositoryRoot, isInside, isInWorkTree } from '../../repository/root.js';
+import { findRepositoryRoot, isInside, leadsOut } from '../../repository/root.js';
 import { expandFilename } from '../input/sources.js';
 import { valuesFilesOf } from '../input/values-files.js';
 import { listIgnoredPaths } from '../../repository/git.js';
@@ -33,7 +33,7 @@ export class Confinement {
       const inputs = await listInputs([path, locationOf(path)], this.#root, { ignored });
       const outside = inputs
         .filter((input) => existsSync(input))
-        .find((input) => !isInWorkTree(this.#root, realpathSync.native(input)));
+        .find((input) => leadsOut(this.#root, input));
       if (outside !== undefined)
         throw new UsageError(`${relative('.', outside)} leads out of the repository`);
       const withFileUrl = inputs.find(hasFileUrlBase);

@@ -16,7 +16,7 @@ import type { FluxRelease, Release, RenderContext } from '../../repository/model
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { RenderedManifest, Rendering } from '../../repository/model/rendering.js';
 import { isFile } from '../../repository/project-format.js';
-import { isInside, isInWorkTree } from '../../repository/root.js';
+import { isInside, leadsOut } from '../../repository/root.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import { portableNameOf } from '../../repository/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
@@ -202,8 +202,7 @@ export class ChartRenderer {
       (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(
         isFile,
       );
-    const isInRepository = (file: string): boolean =>
-      isInWorkTree(survey.repository.root, realPathOf(file));
+    const isInRepository = (file: string): boolean => !leadsOut(survey.repository.root, file);
     // A pull request can change the settings, but not a flag.
     const isFromFlag = run.bounds?.eachValues === undefined;
     const requested: string[] = [];

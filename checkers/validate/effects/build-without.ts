@@ -1,12 +1,12 @@
 // Builds a copy of a tree in which some edits are disabled.
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt } from '../../../client/diagnostics/problem.js';
 import { BuildFailure } from '../../repository/kustomize/program.js';
+import { RepositoryReader } from '../../repository/model/reader.js';
 import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.js';
-import { isInside } from '../../repository/root.js';
+import { isInside, leadsOut } from '../../repository/root.js';
 import { fieldNameOf, type SourceField } from '../../repository/source-files.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { Selector } from './selectors.js';
@@ -25,12 +25,12 @@ export async function buildWithout(
   context: Omit<BuildContext, 'index'>,
 ): Promise<string | undefined> {
   const { repository, sources } = index;
-  if (![...tree.roles.keys()].every((file) => isInside(repository.root, file))) return undefined;
+  if ([...tree.roles.keys()].some((file) => leadsOut(repository.root, file))) return undefined;
   // Flux generates the kustomization of a directory that has none, so the top one may have no file.
   const read = (file: string): Buffer => {
     const documents = file === tree.top.file ? [tree.top.content] : sources.documentsOf(file);
     const isRewritten = file === tree.top.file || disabled.some(({ at }) => at.file === file);
-    if (!isRewritten) return readFileSync(file);
+    if (!isRewritten) return new RepositoryReader(repository.root).read(file);
     return Buffer.from(documents.map((it) => rewrite(it, disabled)).join('\n---\n'));
   };
   const contents = new Map([...tree.roles.keys()].map((file) => [file, read(file)]));

@@ -1,0 +1,48 @@
+// Reads the files that a repository's own content names, which may come from an untrusted pull request.
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { portablePath, resolveInside } from '../root.js';
+import { NotRendered } from './not-rendered.js';
+
+export class RepositoryReader {
+  /** A real path. */
+  readonly root: string;
+
+  constructor(root: string) {
+    this.root = root;
+  }
+
+  /** @throws NotRendered if the file is outside the repository. */
+  read(file: string): Buffer {
+    return readFileSync(this.confine(file));
+  }
+
+  /** Names a path in a message. */
+  describe(path: string): string {
+    return portablePath(this.root, path) || '.';
+  }
+
+  /**
+   * Resolves the symbolic links in a path, which need not exist.
+   * @throws NotRendered if the result is outside the repository.
+   */
+  confine(path: string): string {
+    const realPath = resolveInside(this.root, path);
+    if (realPath !== undefined) return realPath;
+    throw new NotRendered(`${this.describe(path)} leads out of the repository`);
+  }
+
+  /**
+   * Checks every symbolic link below a chart's directory, because Helm follows them.
+   * @throws NotRendered if one leads out of the repository.
+   */
+  confineTree(directory: string, visited = new Set<string>()): void {
+    const path = this.confine(directory);
+    if (visited.has(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+      return;
+    visited.add(path);
+    for (const entry of readdirSync(path, { withFileTypes: true }))
+      if (!entry.isFile() && entry.name !== '.git')
+        this.confineTree(join(path, entry.name), visited);
+  }
+}
