@@ -47,6 +47,8 @@ export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
 export interface CollectOptions {
   /** The index in `context.manifests` of the project's first manifest. */
   readonly firstIndex: number;
+  /** The digests of a delivery take time, and serve only to compare two versions. */
+  readonly omitsDigests?: boolean;
   /** Whether an object is not rendered, and gets an empty delivery. */
   readonly isLeftOut?: (found: Found) => boolean;
   /** Is called with each tree of an object before it is built. @throws NotRendered to prevent that. */
@@ -110,7 +112,8 @@ export async function collectDeliveries(
     // An earlier batch may have delivered Flux itself.
     const flux = findFluxInstallation(known.listCurrentManifests());
     for (const [item, delivery] of await renderAll(batch, { ...context, flux }, options)) {
-      const outcome = toOutcome(item, delivery, context);
+      const plain = toOutcome(item, delivery, context);
+      const outcome = options.omitsDigests === true ? plain : withDigests(plain, context);
       outcomes.set(item.key, outcome);
       options.onDelivery?.(
         outcome,
@@ -232,18 +235,22 @@ function toOutcome(item: Found, rendered: Rendered, context: DeliveryContext): D
     manifests.add(it.object, it.position, namespace);
   const objects = manifests.listManifests(firstIndex);
   context.secrets.addObjects(objects);
-  const content = delivery.release?.digest ?? stringifyJson(objects);
+  const policy = kind.policyOf(manifest);
+  return { ...delivery, key, object, declared, manifest, kind, policy, parent, objects };
+}
+
+function withDigests(delivery: Delivery, context: DeliveryContext): Delivery {
+  const { kind, manifest, objects } = delivery;
+  const content = delivery.release?.digest ?? stringifyJson([...objects]);
   const isComplete = (delivery.omissions ?? []).length === 0;
   const inputs = isComplete ? content : kind.describeRemoteInputs?.(manifest, context);
   const digest =
     inputs === undefined
       ? undefined
       : digestOf(stringifyJson(getObject(manifest, 'spec') ?? {}), inputs);
-  const policy = kind.policyOf(manifest);
   const chartDigests = delivery.omittedCharts?.map((it) => it.digest).join();
   const omittedInputs = isComplete
     ? undefined
     : (kind.describeKnownInputs?.(manifest, context) ?? chartDigests);
-  const outcome = { key, object, declared, manifest, kind, policy, parent, objects };
-  return { ...delivery, ...outcome, digest, omittedInputs };
+  return { ...delivery, digest, omittedInputs };
 }

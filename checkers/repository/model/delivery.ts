@@ -241,9 +241,9 @@ export interface Delivery extends DeliveryContent {
   /** The objects that it delivers, including those of a release's chart, each with a namespace. */
   readonly objects: readonly KubeObject[];
   /** Equal digests mean that nothing has changed. It is undefined if that cannot be known. */
-  readonly digest: string | undefined;
+  readonly digest?: string | undefined;
   /** For one that was not rendered, different texts mean that an input besides `spec` has changed. */
-  readonly omittedInputs: string | undefined;
+  readonly omittedInputs?: string | undefined;
 }
 
 /**

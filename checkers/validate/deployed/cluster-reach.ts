@@ -75,8 +75,9 @@ export class ClusterReach {
       this.#allFiles ??= [...this.#survey.files, ...this.#survey.selectedFiles].map((it) =>
         join(realPathOf(dirname(it)), basename(it)),
       );
+      const prefix = directory + sep;
       const own = this.#allFiles
-        .filter((file) => (file + sep).startsWith(directory + sep))
+        .filter((file) => file === directory || file.startsWith(prefix))
         // The search may have excluded the kustomization, but not all that it includes.
         .concat(findKustomizationFile(directory) ?? []);
       files = [...new Set(own)].map(realPathOf).flatMap((file) => {

@@ -207,6 +207,7 @@ class RepositoryRenderer {
     const deliveries = new Map<string, Delivery>();
     await collectDeliveries(this.#createContext(manifests), {
       firstIndex,
+      omitsDigests: true,
       requireBuildable: (tree, { manifest }) => {
         requireOnlyLocalWork(tree);
         for (const file of tree.roles.keys()) this.#delivered.add(file);
