@@ -18,7 +18,6 @@ import { withValueAt } from '../../repository/helm/set-values.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { findKustomizationFile, isKustomizationFile } from '../../repository/kustomize/program.js';
 import { parseFields, readText } from '../../repository/source-files.js';
-import type { HelmRelease } from '../../try/installers/helm.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
 import type { Entrypoint } from './entrypoints.js';
 import type { SelectedFiles } from './selected-files.js';
