@@ -81,7 +81,7 @@ describe('a list with a selector', () => {
   ])('has the changes made while its index is built, if %s', async (_, interrupt) => {
     const { cache, write } = await openWithPods(3000);
     const filter = filterOf('app=v99');
-    const indexed = list(cache, filter);
+    const indexed = list(cache, { ...filter, version: { type: 'any' } });
     // The build takes several iterations, and has not reached the last objects after this one.
     await setImmediate();
     await write([deletePod(pathOf(2999)), putPod(pathOf(2899)), putPod('a/a', { app: 'v99' })]);
