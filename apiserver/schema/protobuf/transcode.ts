@@ -314,7 +314,7 @@ function insertSorted(segments: Segment[], segment: Segment): void {
   for (; at > 0; at--) {
     const before = segments[at - 1];
     if (before === undefined || before.number < segment.number) break;
-    // Of duplicate properties, only the last may be encoded.
+    // The parser keeps only the last value of a duplicate property.
     if (before.number === segment.number) throw new NeedsParser();
     segments[at] = before;
   }
