@@ -32,7 +32,7 @@ const outputs = {
   '11.5': /Healing(.*color: green){3}/,
   '11.6': /NotFound/,
   '12.2': /password: c3dvcmRmaXNo/,
-  '12.3': /-d\s*swordfish/,
+  '12.3': /base64 -d.*swordfish/,
   '12.5': /"password":"c3dvcmRmaXNo"/,
 };
 
