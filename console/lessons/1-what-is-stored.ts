@@ -13,7 +13,7 @@ export const whatIsStored: Lesson = {
       command: 'kubectl get namespaces',
       completesOn: { type: 'response', verb: 'list', plural: 'namespaces', code: 200 },
       explanation:
-        'Each namespace is one key in the store. Their dots share a column, because frontdesk creates them in one transaction. kube-apiserver writes each separately. A read changes nothing. Commands use the namespace `default`, unless you add `-n NAME`.',
+        'Each namespace is one key in the store. frontdesk creates these four in one write, so they share a number, the revision. kube-apiserver writes each separately. A read changes nothing. Commands use the namespace `default`, unless you add `-n NAME`.',
     },
     {
       instruction: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the key-value store, which has one row per key.`,
