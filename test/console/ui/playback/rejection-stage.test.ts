@@ -34,7 +34,7 @@ async function play(method: string, path: string, { metadata, headers, asAdmin }
   stop();
   const scheduler = new PlaybackScheduler(new EventStore());
   scheduler.handleEvents(events);
-  scheduler.scheduleUpTo(Date.now() + 10_000);
+  scheduler.scheduleUpTo(events.at(-1).at + 10_000);
   const { tracks, cues } = scheduler.schedule;
   return {
     code: events.findLast(({ type }) => type === 'response').code,
