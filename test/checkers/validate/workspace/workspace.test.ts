@@ -1,0 +1,35 @@
+import { chmodSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { Workspace } from '../../../../checkers/validate/workspace/workspace.js';
+import { findProgram } from '../../../support/kubectl.js';
+import { useFiles } from '../../../support/use-files.js';
+
+it('Workspace builds only the delivery of a saved file again, and not its cluster', async () => {
+  useFiles({
+    'bin/kubectl': `#!/bin/sh\necho "$*" >>calls\nexec '${await findProgram('kubectl')}' "$@"`,
+    'bin/kustomize': '#!/bin/sh\nexit 1',
+    'cluster/kustomization.yaml': 'resources: [web.yaml]',
+    'cluster/web.yaml': `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: web}
+spec: {path: web, targetNamespace: shop, sourceRef: {kind: GitRepository, name: flux-system}}`,
+    'web/map.yaml': '',
+  });
+  for (const program of ['bin/kubectl', 'bin/kustomize']) chmodSync(program, 0o755);
+  process.env.PATH = resolve('bin') + delimiter + process.env.PATH;
+  const workspace = new Workspace({ isTrusted: true }, () => undefined);
+  const save = async (name: string): Promise<string[]> => {
+    const open = {
+      file: realpathSync('web/map.yaml'),
+      text: `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}`,
+    };
+    writeFileSync(open.file, open.text);
+    workspace.update(open);
+    const { diagnostics } = await workspace.checkRoots(open, new AbortController().signal);
+    return diagnostics.map(({ code }) => code);
+  };
+  expect(await save('right')).toEqual([]);
+  expect(await save('Wrong')).toEqual(['invalid-value']);
+  expect(readFileSync('calls', 'utf8').match(/\w+$/gm)).toEqual(['cluster', 'web', 'web']);
+});
