@@ -59,7 +59,8 @@ export class Http2Client {
       'content-type': request.contentType ?? 'application/json',
     });
     if (body !== undefined) stream.end(typeof body === 'string' ? body : JSON.stringify(body));
-    const [headers] = await once(stream, 'response');
+    const [headers] = await Promise.race([once(stream, 'response'), once(stream, 'close')]);
+    if (headers === undefined) throw new Error(`${method} ${path} ended without a response`);
     const status: number = headers[':status'];
     if (status < 300) return { stream, isGzipped: headers['content-encoding'] === 'gzip' };
     throw new Error(`${method} ${path} returned ${status}: ${(await stream.toArray()).join('')}`);

@@ -11,7 +11,7 @@ import {
 } from '../cluster-load.js';
 import { Http2Client } from '../http2-client.js';
 import { createWidget, installCrd, pathOf, widgetSchema } from '../objects.js';
-import { sum, type Server } from '../server.js';
+import { retry, sum, type Server } from '../server.js';
 
 /** One row of the report. */
 interface Shape {
@@ -133,10 +133,14 @@ export const reconnect: Case = {
     const watcherCount = scale(5000);
     const clients: Http2Client[] = [];
     const listAndWatch = async (index: number): Promise<void> => {
-      const client = new Http2Client(server.endpoints[index % server.endpoints.length]!);
-      clients.push(client);
       const path = `/api/v1/pods?${byNode(index % load.nodeCount)}`;
-      const list = await client.send({ method: 'GET', path: `${path}&limit=500` });
+      // A kubelet also retries if the server's queue of connections is full.
+      const { client, list } = await retry(async () => {
+        const connection = new Http2Client(server.endpoints[index % server.endpoints.length]!);
+        clients.push(connection);
+        const body = await connection.send({ method: 'GET', path: `${path}&limit=500` });
+        return { client: connection, list: body };
+      });
       const { metadata, items } = JSON.parse(String(list));
       if (items.length !== podsPerNode) throw new Error(`${path} has ${items.length} Pods`);
       const watchPath = `${path}&watch=1&resourceVersion=${metadata.resourceVersion}`;
@@ -157,10 +161,12 @@ export const reconnect: Case = {
         return repeat(watcherCount, watcherCount, listAndWatch);
       });
       const changes = (await countLeaderChanges()) - changesBefore;
+      const retries = clients.length - watcherCount;
       disconnectAll();
       const label = `${formatCount(watcherCount)} watchers reconnect to three members`;
       return [
         { label: `${label}: elapsed time`, value: elapsedMs / 1000, unit: 's' },
+        { label: `${label}: a client retried`, value: retries, unit: 'times' },
         { label: `${label}: a member saw a new leader`, value: changes, unit: 'times' },
       ];
     };
