@@ -70,6 +70,10 @@ async function replace(
     uid: live.metadata.uid,
   });
   warnOfFinalizers(label, deletion, onWarning);
+  if (deletion.finalizers.length > 0)
+    onWarning(
+      `--force has deleted ${label}, and creates it again only if this command keeps running`,
+    );
   await waitUntilGone(client, path, deletion);
   try {
     await createAfterDeletion(context, manifest);

@@ -31,7 +31,7 @@ describeWithEtcd('encryption at rest', () => {
     kubectl delete namespace shop --wait=false
     kubectl wait namespace/shop --for=condition=NamespaceDeletionContentFailure
     has_logged 'Restore the key in --encryption-provider-config'
-    ${sectionCommands(page, 'An encryption key is lost')[0]}
+    ${sectionCommands(page, 'An encryption key is lost').join('\n')}
     kubectl wait namespace/shop --for=delete
     [[ $(kubectl get secrets -o name) == secret/key10 ]]`,
   );
