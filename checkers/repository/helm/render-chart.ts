@@ -11,7 +11,7 @@ import { parseFields, readText, type SourceField } from '../source-files.js';
 import { deliberateFailure, parseTemplateOutput, type TemplateOutput } from './helm-output.js';
 import { runHelmTemplate, type HelmContext, type HelmResult } from './helm-template.js';
 import { listChartFiles } from './prepare-release.js';
-import { copyWithOnlyServedApis, startOfServedApis } from './served-apis.js';
+import { copyWithOnlyServedApis, startOfServedApis, withoutOriginalKey } from './served-apis.js';
 import { parseSetFlags } from './set-values.js';
 import { TemplateFiles } from './template-files.js';
 
@@ -65,7 +65,8 @@ export async function renderChart(
   if (isRefused && capabilities.mayHaveOtherCrds === true && provided.length < names.length)
     result = await runWithApis(names, input, deployer, context);
 
-  const { run, error, stdout } = result;
+  const { run, stdout } = result;
+  const error = result.error && withoutOriginalKey(result.error);
   const templates = new TemplateFiles(input.chart, input.declaration);
   const output = parseTemplateOutput(error === undefined ? stdout : '', templates, input.chart);
   if (error !== undefined) secrets.addQuotedCredentials(listValues(run), error);
@@ -73,6 +74,7 @@ export async function renderChart(
   return {
     ...result,
     ...output,
+    error,
     manifests: output.manifests.map((it) => ({ ...it, helmRun: run })),
   };
 }

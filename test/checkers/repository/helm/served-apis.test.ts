@@ -1,0 +1,52 @@
+import { execFileSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { check, validate } from '../../validate/check.js';
+
+putProgramsOnPath();
+
+describe.each([
+  ['a chart', false],
+  ['a packed subchart', true],
+])('%s that asks for a removed API', (_form, isPacked) => {
+  function useChart(label: string): void {
+    useFiles({
+      'parent/Chart.yaml': 'apiVersion: v2\nname: parent\nversion: 1.0.0',
+      'web/Chart.yaml': 'apiVersion: v2\nname: web\nversion: 1.0.0',
+      'web/values.yaml': 'Capabilities: {KubeVersion: own}',
+      'web/templates/map.yaml': `apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ if .Capabilities.APIVersions.Has "policy/v1beta1" }}Wrong{{ else }}right{{ end }}
+  labels:
+    version: "${label}"`,
+    });
+    if (isPacked) execFileSync('helm', ['package', 'web', '-d', 'parent/charts']);
+    rmSync(isPacked ? 'web' : 'parent', { recursive: true });
+  }
+
+  it('prints a bare KubeVersion as a version', async () => {
+    useChart('{{ .Capabilities.KubeVersion }}-{{ .Values.Capabilities.KubeVersion }}');
+    expect(await validate()).toMatchObject({ diagnostics: [], counts: { objects: 1 } });
+  });
+
+  it('fails for a misspelled member of Capabilities', async () => {
+    useChart('{{ .Capabilities.KubeVersion.Mayor }}');
+    const { diagnostics } = await validate();
+    expect(diagnostics).toMatchObject([
+      { code: 'build-failed', message: expect.stringContaining('Mayor') },
+    ]);
+    expect(JSON.stringify(diagnostics)).not.toContain('FrontdeskOriginal');
+  });
+
+  it("places an invalid value in the user's own file", async () => {
+    useChart('{{ .Capabilities.KubeVersion }}!');
+    expect(await check()).toEqual([
+      expect.stringContaining(
+        isPacked ? 'parent/charts/web-1.0.0.tgz' : 'web/templates/map.yaml:6',
+      ),
+    ]);
+  });
+});
