@@ -1,7 +1,9 @@
 // Follows a kustomization to all that kustomize would read for it, without running kustomize.
+import { statSync } from 'node:fs';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { isInside, type Repository } from '../root.js';
@@ -112,9 +114,11 @@ export const listEnvFiles = (
  */
 export function requireReadable({ roles }: Tree, sources: SourceFiles): void {
   for (const [file, role] of roles) {
-    if (role !== 'kustomization' || sources.documentsOf(file).every((it) => isJsonObject(it.value)))
-      continue;
+    if (role !== 'kustomization') continue;
     const name = portableNameOf(file);
+    if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) > maxDocumentLength)
+      throw new ManifestError(`${name} is larger than ${maxDocumentLength >> 20} MiB`);
+    if (sources.documentsOf(file).every((it) => isJsonObject(it.value))) continue;
     const value = readDocuments(Buffer.from(readText(file)), name)[0]?.value ?? {};
     if (!isJsonObject(value)) throw new ManifestError(`${name} is not a map`);
   }

@@ -2,6 +2,7 @@
 // that the phases will run. For example,
 // `frontdesk try charts/shop -f crds.yaml --upgrade-from old/shop` applies crds.yaml (`prepare`),
 // installs old/shop (`installOld`), and upgrades it to charts/shop (`project`).
+import { existsSync, realpathSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -10,12 +11,13 @@ import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.j
 import { localInputs } from '../../../client/manifests/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../client/manifests/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { mayBeDirectory } from '../../repository/kustomize/fields.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { requireKustomization } from '../../repository/kustomize/program.js';
+import { findKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import { requireReadable, type Tree } from '../../repository/kustomize/tree.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import { buildTree } from '../../repository/overlay/build-tree.js';
-import { formatOf } from '../../repository/project-format.js';
+import { formatOf, isFile } from '../../repository/project-format.js';
 import { isInside, isInWorkTree } from '../../repository/root.js';
 import { portableNameOf } from '../../repository/working-directory.js';
 import { ChartStore } from '../downloads/chart-store.js';
@@ -198,13 +200,24 @@ async function loadKustomization(
 }
 
 /** @throws ManifestError if the paths of a tree cannot be checked, or if it reads `.git`. */
-function requireConfined(tree: Tree, { sources }: KustomizationIndex): void {
-  requireReadable(tree, sources);
-  for (const { directory, name } of tree.references) {
-    const path = resolve(directory, name);
-    // Kustomize itself refuses a file outside the directory.
-    if (isInside(directory, path) && !isInWorkTree(directory, path))
-      throw new ManifestError(`${portableNameOf(path)} leads out of the repository`);
+function requireConfined(top: Tree, index: KustomizationIndex): void {
+  // The loop also visits the trees that it adds.
+  const trees = [top];
+  for (const tree of trees) {
+    requireReadable(tree, index.sources);
+    for (const { directory, name, role } of tree.references) {
+      const path = resolve(directory, name);
+      // Kustomize itself refuses a file outside the directory.
+      if (isInside(directory, path) && !isInWorkTree(directory, path))
+        throw new ManifestError(`${portableNameOf(path)} leads out of the repository`);
+      if (!mayBeDirectory(role) || !existsSync(path) || isFile(path)) continue;
+      // A tree omits some bases that kustomize builds, such as one whose name looks like a URL.
+      const base = realpathSync.native(path);
+      const file = findKustomizationFile(base);
+      if (file === undefined || trees.some(({ roles }) => roles.has(file))) continue;
+      const omitted = index.findTree(base);
+      if (omitted !== undefined) trees.push(omitted);
+    }
   }
 }
 

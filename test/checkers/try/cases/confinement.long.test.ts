@@ -55,6 +55,24 @@ describe('try --confine-to-repository', () => {
     await expectRefusal('web', reason);
   });
 
+  it('refuses an unreadable base whose name looks like a URL', async () => {
+    enterRepository({
+      'web/kustomization.yaml': { resources: ['base@v1'] },
+      'web/base@v1/kustomization.yaml': `resources: [../../../other]${brokenDocument}`,
+      '../other/kustomization.yaml': { resources: ['a.yaml'] },
+      '../other/a.yaml': configMap('canary'),
+    });
+    await expectRefusal('web', 'base@v1/kustomization.yaml');
+  });
+
+  it('refuses a kustomization that is too large to be checked', async () => {
+    enterRepository({ '.git/token': 'canary x=1' });
+    writeFiles({
+      'kustomization.yaml': `configMapGenerator: [{name: a, envs: [.git/token]}]\n#${'a'.repeat(16 << 20)}`,
+    });
+    await expectRefusal('.', 'kustomization.yaml is larger than 16 MiB');
+  });
+
   it("does not build a Flux Kustomization whose base's paths cannot be read", async () => {
     enterRepository({ '../a.yaml': configMap('canary') });
     writeFiles({
