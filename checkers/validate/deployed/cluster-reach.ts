@@ -1,7 +1,7 @@
 // Decides without a build whether a cluster can deliver a selected file. It follows every path that
 // the cluster's deliveries and patches name, with every value that the cluster gives its variables.
 // In doubt, a cluster counts as reaching the file.
-import { basename, dirname, join, posix, sep } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import {
   getObject,
   getObjects,
@@ -14,15 +14,18 @@ import {
   stringOrEmpty,
   type Json,
 } from '../../../apiserver/apimachinery/kube-object.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { withValueAt } from '../../repository/helm/set-values.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { findKustomizationFile, isKustomizationFile } from '../../repository/kustomize/program.js';
+import { isKustomizationFile } from '../../repository/kustomize/program.js';
+import { listEntries } from '../../repository/overlay/build-inputs.js';
+import { leadsOut, resolveInside } from '../../repository/root.js';
 import { parseFields, readText } from '../../repository/source-files.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
 import type { Entrypoint } from './entrypoints.js';
 import type { SelectedFiles } from './selected-files.js';
 
-/** What the deliveries and the patches of some files say about the directories to deliver. */
+/** The paths, components and variables that the deliveries and patches of one file set. */
 interface Mentions {
   readonly paths: string[];
   /** A patch may change a path, so each of these may be relative to any of `paths`. */
@@ -43,7 +46,7 @@ export class ClusterReach {
   readonly #index: KustomizationIndex;
   readonly #mentionsByFile = new Map<string, Mentions>();
   readonly #filesByPath = new Map<string, readonly string[]>();
-  #allFiles: readonly string[] | undefined;
+  #searchedFiles: ReadonlySet<string> | undefined;
 
   constructor(survey: SurveyedRepository, selected: SelectedFiles, index: KustomizationIndex) {
     this.#survey = survey;
@@ -70,22 +73,26 @@ export class ClusterReach {
   #listFiles(path: string): readonly string[] {
     let files = this.#filesByPath.get(path);
     if (files === undefined) {
-      const directory = realPathOf(join(this.#survey.repository.root, path));
-      this.#allFiles ??= [...this.#survey.files, ...this.#survey.selectedFiles].map((it) =>
-        join(realPathOf(dirname(it)), basename(it)),
-      );
-      const prefix = directory + sep;
-      const own = this.#allFiles
-        .filter((file) => file === directory || file.startsWith(prefix))
-        // The search may have excluded the kustomization, but not all that it includes.
-        .concat(findKustomizationFile(directory) ?? []);
-      files = [...new Set(own)].map(realPathOf).flatMap((file) => {
-        const tree = isKustomizationFile(file) ? this.#index.findTree(dirname(file)) : undefined;
-        return [file, ...(tree?.roles.keys() ?? [])];
-      });
+      files = this.#readDirectory(path);
       this.#filesByPath.set(path, files);
     }
     return files;
+  }
+
+  /** This reads the disk, because a delivery also applies the files that the search has excluded. */
+  #readDirectory(path: string): string[] {
+    const { root } = this.#survey.repository;
+    const directory = resolveInside(root, join(root, path));
+    if (directory === undefined) return [];
+    // The directory stands for the selected files in it.
+    if (this.#selected.has(directory)) return [directory];
+    return fallBackOnError([], () => listEntries(directory, () => false))
+      .filter((file) => isKustomizationFile(file) || /\.(?:ya?ml|json)$/.test(file))
+      .flatMap((file) => {
+        if (leadsOut(root, file)) return [];
+        const tree = isKustomizationFile(file) ? this.#index.findTree(dirname(file)) : undefined;
+        return [realPathOf(file), ...(tree?.roles.keys() ?? [])];
+      });
   }
 
   #mentionsOf(file: string): Mentions {
@@ -94,7 +101,9 @@ export class ClusterReach {
       const { charts, gitOps, index } = this.#survey;
       const roles = (index?.treesByFile.get(file) ?? []).map((tree) => tree.roles.get(file));
       const isPatch = roles.length > 0 && !roles.includes('resource');
+      this.#searchedFiles ??= new Set(this.#survey.files.map(realPathOf));
       const isRelevant =
+        !this.#searchedFiles.has(file) ||
         roles.some((it) => it !== 'resource') ||
         [gitOps.deliveries, gitOps.releases, gitOps.sources].some((it) => it.has(file));
       // The CRDs of Flux are large, and have the names of all its fields.
@@ -107,7 +116,10 @@ export class ClusterReach {
         components: [],
         variables: [],
         hasOtherVariables: /substituteFrom|spec\.postBuild/.test(text),
-        hasOtherPaths: computedPath.test(text) || (charts.length > 0 && chartUser.test(text)),
+        hasOtherPaths:
+          computedPath.test(text) ||
+          transformsPath(text) ||
+          (charts.length > 0 && chartUser.test(text)),
       };
       for (const { value, document } of pathSetting.test(text) ? parseFields(file, text) : []) {
         mentions.hasOtherPaths ||= document.error !== undefined;
@@ -122,6 +134,10 @@ export class ClusterReach {
 const pathSetting = /spec\b/;
 /** Matches the target of a replacement, and a source whose root is not that of the repository. */
 const computedPath = /\bspec\.(?:path|components|sources?)\b|\bExternalArtifact\b/;
+/** The field specs of a transformer name a field as a JSON patch does, but have no value for it. */
+const transformsPath = (text: string): boolean =>
+  /\b(?:fieldSpecs|namePrefix|nameSuffix|targets)\b/.test(text) &&
+  /\bspec\/(?:path|components|sources?|postBuild)\b/.test(text);
 /** A local chart can read values anywhere, and can yield further deliveries. */
 const chartUser = /\b(?:HelmRelease|Application|helmCharts)\b/;
 

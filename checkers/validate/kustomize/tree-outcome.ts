@@ -39,7 +39,7 @@ export type TreeOutcome =
   /** The editor allows no program to run. */
   | { readonly type: 'untrusted' };
 
-/** What the builds of one run share. */
+/** The state and callbacks that all builds of one run share. */
 export interface RunContext extends Pick<BuildContext, 'signal' | 'cache' | 'secrets'> {
   readonly onProgress?: ((activity: string) => void) | undefined;
   /** Lets an editor leave a tree unbuilt. */

@@ -79,6 +79,34 @@ describe('a run on one file', () => {
         web: { path: 'apps/${SITE}', postBuild: { substitute: { SITE: 'two' } } },
       },
     ],
+    [
+      'a transformer',
+      {
+        web: { path: 'one' },
+        files: {
+          'teams/kustomization.yaml': 'resources: [web.yaml]\ntransformers: [prefix.yaml]',
+          'teams/prefix.yaml': {
+            apiVersion: 'builtin',
+            kind: 'PrefixTransformer',
+            metadata: { name: 'a' },
+            prefix: 'apps/',
+            fieldSpecs: [{ path: 'spec/path' }],
+          },
+        },
+      },
+    ],
+    [
+      'an excluded patch',
+      {
+        top: { path: 'excluded' },
+        files: {
+          'excluded/site/kustomization.yaml': {
+            resources: ['../../teams/web.yaml'],
+            ...patching(kustomization('web', { path: 'apps/one' })),
+          },
+        },
+      },
+    ],
     ['a base', { files: { 'apps/two/kustomization.yaml': 'resources: [../one/map.yaml]' } }],
     [
       'a component',
@@ -105,6 +133,8 @@ describe('a run on one file', () => {
       [named]: configMap(),
       ...files,
     });
-    expect(await check({ paths: named })).toContain('teams/web.yaml:1 invalid-value');
+    expect(await check({ paths: named, exclude: 'excluded' })).toContain(
+      'teams/web.yaml:1 invalid-value',
+    );
   });
 });
