@@ -28,7 +28,7 @@ const credentialPatterns: readonly RegExp[] = [
   // A known password in the middle has already been replaced with its label.
   /(\bAuthorization\W{1,6}Basic )(?:[\w+/=]|\[Secret [^\]]+\])+/gi,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@[]+(?=@)/g,
-  /((?:password|passwd|token|(?:api|private|secret|access)[-_]?key)(?:=|["']?: ?["']|["'],\s*["']?value["']?: ?["']))[^\s"'&[]+/gi,
+  /((?:password|passwd|token|(?:api|private|secret|access)[-_]?key)(?:=|["']?: ?["']|["'],\s*["']?value["']?: ?["']))(?!(?:true|false)["'])[^\s"'&[]+/gi,
   // The rejection of a patch quotes it, and its values were never stored.
   /(patch: Invalid value: )(?=.*\b(?:stringData|data)\b).*/g,
   /(--[\w-]{0,40}(?:password|token) |^ *(?:token|password): )[^\s[]+/gim,

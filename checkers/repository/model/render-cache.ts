@@ -37,7 +37,7 @@ class Outputs<T> {
     return output;
   }
 
-  protected delete(key: string): void {
+  delete(key: string): void {
     this.#byKey.delete(key);
   }
 }

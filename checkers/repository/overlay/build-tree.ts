@@ -70,6 +70,9 @@ export async function buildTree(
   try {
     const key = copy === undefined ? digestOfTree(tree, context) : digestOfCopy(tree, copy, index);
     const outputs = await (key === undefined ? build() : cache.builds.get(key, build));
+    // Kustomize may have read a file that was saved after the digest was taken.
+    if (key !== undefined && copy === undefined && digestOfTree(tree, context) !== key)
+      cache.builds.delete(key);
     secrets.addObjects(outputs.map(({ object }) => object));
     return {
       manifests: outputs.map((it) => toManifest(it, tree, index.sources, copy)),
@@ -77,7 +80,7 @@ export async function buildTree(
       trees: [tree],
     };
   } catch (error) {
-    secrets.addTree(tree, index.sources);
+    secrets.addTree(tree, index.sources, copy?.contents.get(tree.top.file)?.toString());
     throw error;
   }
 }

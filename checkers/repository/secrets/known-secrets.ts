@@ -22,6 +22,8 @@ import {
 
 /** A shorter value would be a part of many ordinary words. */
 const minFoldedLength = 6;
+/** `Redactor` recognizes no shorter value. */
+const minHiddenLength = 4;
 
 export const isCredentialKey = (key: string): boolean =>
   /pass|secret$|token|key$|credential/i.test(key);
@@ -47,6 +49,7 @@ export class KnownSecrets {
   addObjects(objects: readonly JsonObject[]): void {
     for (const object of objects) {
       this.#objectNames.add(getString(object, 'metadata', 'name'));
+      this.#objectNames.add(getString(object, 'metadata', 'namespace'));
       if (object['kind'] === 'Secret') this.#add(object);
     }
     this.#redactor = undefined;
@@ -63,19 +66,29 @@ export class KnownSecrets {
 
   /** Adds a Secret from which a delivery takes variables or values. */
   addInput(name: string, texts: Readonly<Record<string, string>>): void {
-    for (const [key, text] of Object.entries(texts)) {
-      // A key may hold a whole values file, whose strings are then secret one by one.
-      const nested = parseFields('', text).flatMap(listDescendants);
-      for (const value of [text, ...nested.map((it) => stringOrEmpty(it.value))]) {
-        this.#inputValues.add(fold(value));
-        this.#add({ metadata: { name }, stringData: { [key]: value } });
-      }
+    for (const [key, text] of Object.entries(texts))
+      for (const value of this.#addStrings(name, key, text)) this.#inputValues.add(fold(value));
+  }
+
+  /**
+   * Adds the Secrets that a kustomization has, patches or generates, for a build that has failed.
+   * @param builtTop The text of the top kustomization with a delivery's patches.
+   */
+  addTree(tree: Tree, sources: SourceFiles, builtTop = ''): void {
+    for (const secret of listWrittenSecrets(tree, sources, builtTop).map(toStored)) {
+      this.#add(secret);
+      const name = getString(secret, 'metadata', 'name');
+      for (const [key, base64] of Object.entries(getStringMap(secret, 'data')))
+        this.#addStrings(name, key, Buffer.from(base64, 'base64').toString());
     }
   }
 
-  /** Adds the Secrets that a kustomization has, patches or generates, for a build that has failed. */
-  addTree(tree: Tree, sources: SourceFiles): void {
-    for (const secret of listWrittenSecrets(tree, sources)) this.#add(secret);
+  /** A key may hold a whole values file, whose strings are then secret one by one. Returns them. */
+  #addStrings(name: string, key: string, text: string): string[] {
+    const nested = parseFields('', text).flatMap(listDescendants);
+    const values = [text, ...nested.map((it) => stringOrEmpty(it.value))];
+    for (const value of values) this.#add({ metadata: { name }, stringData: { [key]: value } });
+    return values;
   }
 
   /**
@@ -109,7 +122,7 @@ export class KnownSecrets {
     this.#redactor ??= new Redactor(this.#secrets.values(), [
       ...this.#publicWords,
       ...[...this.#objectNames].filter(
-        (name) => ![...this.#inputValues].some(isFoldedPartOf(name)),
+        (name) => ![...this.#inputValues].some(isFoldedPartOf(name, minHiddenLength)),
       ),
     ]);
     const redacted = this.#redactor.text(text);
@@ -126,9 +139,12 @@ export class KnownSecrets {
   }
 }
 
-function isFoldedPartOf(text: string): (foldedValue: string) => boolean {
+function isFoldedPartOf(
+  text: string,
+  minLength = minFoldedLength,
+): (foldedValue: string) => boolean {
   const folded = fold(text);
-  return (value) => value.length >= minFoldedLength && folded.includes(value);
+  return (value) => value.length >= minLength && folded.includes(value);
 }
 
 /** The correction of a name replaces its special characters. */
@@ -141,12 +157,16 @@ function toStored(secret: JsonObject): JsonObject {
   return { metadata: { name: getString(secret, 'metadata', 'name') }, data };
 }
 
-function listWrittenSecrets({ layers, roles }: Tree, sources: SourceFiles): JsonObject[] {
+function listWrittenSecrets(
+  { layers, roles }: Tree,
+  sources: SourceFiles,
+  builtTop: string,
+): JsonObject[] {
   const holders = layers.flatMap(({ kustomization, plugins }) => [
     kustomization.content,
     ...plugins,
   ]);
-  const inlinePatches = holders
+  const inlinePatches = [...holders, ...parseFields('', builtTop)]
     .flatMap(listDescendants)
     .filter(({ path }) => String(path[0]).startsWith('patch'))
     .flatMap(({ file, value }) => parseFields(file, stringOrEmpty(value)));

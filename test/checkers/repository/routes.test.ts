@@ -175,6 +175,21 @@ describe.each(kustomizationRoutes)('a kustomization $route', ({ path, files }) =
   });
 });
 
+it("a failed build shows no value of a Secret in a delivery's patch", async () => {
+  const patch = `{kind: Secret, stringData: {values.yaml: "dsn: ${mark}"}}`;
+  useFiles({
+    [`${source}/map.yaml`]: configMap('settings'),
+    ...delivery('kustomize.toolkit.fluxcd.io/v1', 'Kustomization', {
+      interval: '1m',
+      prune: true,
+      path: source,
+      sourceRef,
+      patches: [{ patch }],
+    }),
+  });
+  await expectFailure('cluster', 'patch');
+});
+
 it.each(['text', 'json', 'junit', 'sarif', 'github'])(
   "-o %s has no Secret's value",
   async (format) => {

@@ -46,6 +46,20 @@ it('KnownSecrets keeps the name of an object readable, unless an input has suppl
   expect(secrets.redact('postgres tenant-one')).toBe('postgres <hidden>');
 });
 
+it('KnownSecrets hides a short input that has become a name', () => {
+  const secrets = withInput('x7k2');
+  secrets.addObjects([{ kind: 'Pod', metadata: { name: 'x7k2' } }]);
+  expect(secrets.redact('Pod x7k2')).toBe('Pod <hidden>');
+});
+
+it('KnownSecrets keeps a namespace readable that a Secret repeats', () => {
+  const secrets = new KnownSecrets();
+  secrets.addObjects([
+    { kind: 'Secret', metadata: { name: 'db', namespace: 'shop' }, stringData: { user: 'shop' } },
+  ]);
+  expect(secrets.redact('shop/db')).toBe('shop/db');
+});
+
 it('hideSecretsInError hides a value in the message, the stack and the cause', () => {
   const error = new RangeError('Db_Pass', { cause: new Error('Db_Pass') });
   expect(hideSecretsInError(error, withInput('Db_Pass'))).toBe(error);
@@ -85,6 +99,11 @@ describe('hideSecrets', () => {
   it('drops advice that has the value in another form, and keeps other advice', () => {
     expect(redact(advice('use db-pass'))).toEqual({ message: 'invalid' });
     expect(redact(advice('add quotes'))).toEqual({ message: 'invalid', ...advice('add quotes') });
+  });
+
+  it('keeps the excerpt of a boolean whose name ends in Token', () => {
+    const excerpt = [{ line: 1, text: 'automountServiceAccountToken: "false"' }];
+    expect(redact({ excerpt })).toEqual({ message: 'invalid', excerpt });
   });
 
   it('drops all advice if the message quotes the value', () => {

@@ -33,3 +33,26 @@ spec: {path: web, targetNamespace: shop, sourceRef: {kind: GitRepository, name: 
   expect(await save('Wrong')).toEqual(['invalid-value']);
   expect(readFileSync('calls', 'utf8').match(/\w+$/gm)).toEqual(['cluster', 'web', 'web']);
 });
+
+it('Workspace does not keep a build during which a file has changed', async () => {
+  const mapNamed = (name: string): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}`;
+  useFiles({
+    'bin/kubectl': `#!/bin/sh\n[ -f next ] && mv next web/map.yaml\nexec '${await findProgram('kubectl')}' "$@"`,
+    'bin/kustomize': '#!/bin/sh\nexit 1',
+    'web/kustomization.yaml': 'resources: [map.yaml]\nnamePrefix: a-',
+    'web/map.yaml': '',
+    next: mapNamed('right'),
+  });
+  for (const program of ['bin/kubectl', 'bin/kustomize']) chmodSync(program, 0o755);
+  process.env.PATH = resolve('bin') + delimiter + process.env.PATH;
+  const workspace = new Workspace({ isTrusted: true }, () => undefined);
+  const open = { file: realpathSync('web/map.yaml'), text: mapNamed('Wrong') };
+  const save = () => {
+    writeFileSync(open.file, open.text);
+    workspace.update(open);
+    return workspace.checkRoots(open, new AbortController().signal);
+  };
+  await save();
+  expect((await save()).diagnostics).toMatchObject([{ code: 'invalid-value' }]);
+});
