@@ -88,10 +88,13 @@ export class CacheWatcher {
   readonly connection: object | undefined;
   readonly #sink: WatchSink;
   readonly #cache: CacheWatcherSource;
+  /** The cache starts another history when it loads again, in which `#position` has no meaning. */
+  readonly #history: EventHistory;
   readonly #isInScope: (path: string) => boolean;
   readonly #aborter = new AbortController();
   #isLive = false;
   #isQueued = false;
+  #endsWhenCaughtUp = false;
   /** The last change that was sent or filtered out. It is not updated while live. */
   #cursor: WatchCursor = { revision: 0 };
   /** The history position of the next change to process. It is not updated while live. */
@@ -101,6 +104,7 @@ export class CacheWatcher {
 
   constructor(cache: CacheWatcherSource, options: CacheWatcherOptions, sink: WatchSink) {
     this.#cache = cache;
+    this.#history = cache.history;
     this.options = options;
     this.connection = sink.connection;
     this.#sink = sink;
@@ -122,7 +126,7 @@ export class CacheWatcher {
 
   /** Starts sending the changes after a revision. */
   startAfter(revision: number): void {
-    const { history } = this.#cache;
+    const history = this.#history;
     this.#cursor = { revision };
     // A position before the first one makes the loop replay from the store.
     this.#position =
@@ -138,9 +142,9 @@ export class CacheWatcher {
 
   /** Sends `state`, which must be current, followed by later changes. */
   startWithState(state: Iterable<Change>, endBookmark: boolean): void {
-    const { revision, history } = this.#cache;
+    const { revision } = this.#cache;
     this.#cursor = { revision };
-    this.#position = history.end;
+    this.#position = this.#history.end;
     this.#scheduleBookmarks();
     this.#run(async () => {
       await this.#sendChanges(state, endBookmark ? [this.#cache.bookmark(revision, true)] : []);
@@ -178,7 +182,7 @@ export class CacheWatcher {
   /** Sends nothing, from the newest change on, until `sendPostponed` is called. */
   postponeNewest(): void {
     if (!this.#isLive) return;
-    const { history } = this.#cache;
+    const history = this.#history;
     this.#leaveLive(history.beforeNewest, history.end - 1);
     this.#isQueued = true;
   }
@@ -187,7 +191,7 @@ export class CacheWatcher {
   sendPostponed(): number {
     if (!this.#isQueued) return 0;
     this.#isQueued = false;
-    const { history } = this.#cache;
+    const history = this.#history;
     const events: WatchFrameEvent[] = [];
     let readBytes = 0;
     try {
@@ -198,7 +202,7 @@ export class CacheWatcher {
         if (readBytes >= maxPostponedReadBytes) break;
       }
       if (events.length > 0 && !this.#sink.send(events)) this.#catchUpOnceDrained();
-      else if (this.#position === history.end) this.#isLive = !this.isStopped;
+      else if (this.#position === history.end) this.#onCaughtUp();
       else this.#run(() => this.#catchUp());
     } catch (error) {
       this.#fail(error);
@@ -211,6 +215,12 @@ export class CacheWatcher {
     if (this.isStopped) return;
     this.stop();
     this.#sink.end();
+  }
+
+  /** Like `end`, but first sends the rest of the history. */
+  endWhenCaughtUp(): void {
+    if (this.#isLive) this.end();
+    else this.#endsWhenCaughtUp = true;
   }
 
   /** Ends the watch without notifying the client. */
@@ -260,12 +270,17 @@ export class CacheWatcher {
 
   #sendLive(event: WatchFrameEvent, cursor: WatchCursor): void {
     if (this.#sink.send([event])) return;
-    this.#leaveLive(cursor, this.#cache.history.end);
+    this.#leaveLive(cursor, this.#history.end);
     this.#catchUpOnceDrained();
   }
 
   #eventFor(change: Change): WatchFrameEvent | undefined {
     return this.#isInScope(change.path) ? change.eventFor(this.options.selects) : undefined;
+  }
+
+  #onCaughtUp(): void {
+    if (this.#endsWhenCaughtUp) this.end();
+    else this.#isLive = !this.isStopped;
   }
 
   #leaveLive({ revision, path }: WatchCursor, position: number): void {
@@ -276,7 +291,7 @@ export class CacheWatcher {
 
   /** Leaves the newest change to the loop, because the event loop's work budget is spent. */
   #catchUpFromNewest(): void {
-    const { history } = this.#cache;
+    const history = this.#history;
     this.#leaveLive(history.beforeNewest, history.end - 1);
     this.#run(() => this.#catchUp());
   }
@@ -290,12 +305,12 @@ export class CacheWatcher {
 
   /** Catches up until the watcher is live. */
   async #catchUp(): Promise<void> {
-    const { history } = this.#cache;
+    const history = this.#history;
     while (!this.isStopped) {
       await this.#sendChanges(this.#unprocessed(history));
       if (this.#position < history.first) await this.#replay(history);
       else if (this.#position === history.end) {
-        this.#isLive = !this.isStopped;
+        this.#onCaughtUp();
         return;
       }
     }

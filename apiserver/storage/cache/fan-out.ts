@@ -87,7 +87,7 @@ export class FanOut {
   }
 
   /** Serves queued watchers until the cost of `maxSends` is reached. */
-  flush(maxSends = Infinity): void {
+  #flush(maxSends: number): void {
     let sends = 0;
     for (const watcher of this.#queue) {
       sends += 1 + this.#serve(watcher) / readBytesPerSend;
@@ -113,7 +113,7 @@ export class FanOut {
     do {
       await nextIteration();
       const sends = Math.max(this.#queue.size / iterationsPerPass, minSendsPerIteration);
-      this.flush(Math.min(sends, maxSendsPerIteration));
+      this.#flush(Math.min(sends, maxSendsPerIteration));
     } while (this.#queue.size > 0);
     this.#isRunning = false;
   }

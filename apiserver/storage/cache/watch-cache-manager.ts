@@ -126,7 +126,7 @@ export class WatchCacheManager implements CacheSource {
   remove(resource: CachedResource): void {
     this.#retired.add(resource);
     const id = idOf(resource);
-    if (this.#byResource.get(id)?.resource === resource) this.#unregister(id)?.reset();
+    if (this.#byResource.get(id)?.resource === resource) this.#unregister(id)?.retire();
   }
 
   /** Evicts the events up to `revision`, so that a watch from an older one reads the store. */

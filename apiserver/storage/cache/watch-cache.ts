@@ -285,6 +285,12 @@ export class WatchCache {
     this.#watchers.history.dropThrough(revision);
   }
 
+  /** Like `reset`, but watches get their remaining events, because a deleted CRD's cannot resume. */
+  retire(): void {
+    this.#watchers.drainAll();
+    this.reset();
+  }
+
   /** Clears the cache after the store watch failed. Watches end, so their clients relist. */
   reset(): void {
     this.#watchers.endAll();

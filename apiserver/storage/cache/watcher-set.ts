@@ -133,9 +133,15 @@ export class WatcherSet implements CacheWatcherSource {
   }
 
   endAll(): void {
-    // The watch of a deleted CRD cannot resume, so it would never get its last DELETED events.
-    this.fanOut.flush();
     for (const watcher of this.#watchers.allWatchers()) watcher.end();
+  }
+
+  /** Detaches all watchers. Each ends once it has sent the changes up to now. */
+  drainAll(): void {
+    for (const watcher of this.#watchers.allWatchers()) {
+      this.detach(watcher);
+      watcher.endWhenCaughtUp();
+    }
   }
 
   /** Starts a new history after the kind was loaded at `revision`. */

@@ -105,6 +105,8 @@ export interface CachedPods {
   readonly otherCache: WatchCache;
   /** Resolves with the transaction's revision, once `cache` has reached it. */
   readonly write: (ops: readonly Op[]) => Promise<number>;
+  /** Removes the kind from the member of `cache`, as the deletion of a CRD does. */
+  readonly removeKind: () => void;
 }
 
 export async function openCachedPods(maxHistoryCount = 1000): Promise<CachedPods> {
@@ -133,5 +135,8 @@ export async function openCachedPods(maxHistoryCount = 1000): Promise<CachedPods
     cache: member.for(resource),
     otherCache: otherMember.for(resource),
     write,
+    removeKind: () => {
+      member.remove(resource);
+    },
   };
 }

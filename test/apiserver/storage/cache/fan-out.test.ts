@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import type { CacheEntry } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import { until } from '../../../support/until.js';
-import { filterOf, openCachedPods, putPod, watch } from './cached-pods.js';
+import { filterOf, list, openCachedPods, putPod, watch } from './cached-pods.js';
 
 async function openWatched(count: number, labelSelector = '') {
   const pods = await openCachedPods();
@@ -81,11 +81,27 @@ describe('FanOut', () => {
     await until(() => countServed() >= 49);
     expect(clients[0]!.lines).toEqual([]);
   });
+});
 
-  it('sends the queued events before a reset ends the watches', async () => {
-    const { cache, write, countServed } = await openWatched(200);
-    await write([putPod('a/p')]);
-    cache.reset();
-    expect(countServed()).toBe(200);
+describe('the watches of a removed kind', () => {
+  it.each([10, 50_000])('get all queued events of %i bytes, and then end', async (size) => {
+    const { write, removeKind, clients, countServed } = await openWatched(50);
+    await write(Array.from({ length: 20 }, (_, i) => putPod(`a/p${i}`, {}, 'n'.repeat(size))));
+    removeKind();
+    await until(() => clients.every(({ isEnded }) => isEnded));
+    expect(countServed(20)).toBe(50);
+  });
+
+  it('wait for a slow client, even if a late request loads the cache again', async () => {
+    const { cache, write, removeKind } = await openCachedPods();
+    const client = await watch(cache);
+    let unblock = (): void => undefined;
+    client.blocked = new Promise((resolve) => (unblock = resolve));
+    const revision = await write([putPod('a/p'), putPod('a/q')]);
+    removeKind();
+    await list(cache, {});
+    unblock();
+    await until(() => client.isEnded);
+    expect(client.lines).toEqual([`ADDED a/p@${revision}`, `ADDED a/q@${revision}`]);
   });
 });
