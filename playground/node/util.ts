@@ -23,6 +23,4 @@ export const promisify =
 
 /** Removes only CSI sequences, such as color codes. */
 export const stripVTControlCharacters = (text: string): string =>
-  // Safe because each sequence starts with the control character ESC.
-  // oxlint-disable-next-line no-control-regex
   text.replace(/\x1b\[[0-?]*[ -/]*[@-~]/g, '');
