@@ -47,6 +47,8 @@ export interface ConsoleBackendOptions {
   readonly hasLog?: boolean | undefined;
   /** True if the members have simulated controllers, which a command can start and stop. */
   readonly hasSimulation?: boolean | undefined;
+  /** True if the members of `frontdesk learn` have the user's own EncryptionConfiguration. */
+  readonly hasUserKeys?: boolean | undefined;
   /** Records from startup, even while no viewer is connected. */
   readonly alwaysRecord: boolean;
   /** The path of the administrator's kubeconfig, which the UI displays. */
@@ -108,6 +110,7 @@ export class ConsoleBackend {
       links: options.links,
       clock,
       commands: this.#commands,
+      hasUserKeys: options.hasUserKeys === true,
       onEvent: this.publish.bind(this),
     });
     this.routeDeps = {

@@ -22,7 +22,7 @@ const tasks: Readonly<Record<StorageAction, StorageTask>> = {
 
 /** The other actions are confirmed with the sizes. */
 const confirmations: Partial<Record<StorageAction, string>> = {
-  'start-encryption': 'Secrets are now encrypted when written, with a public example key.',
+  'start-encryption': 'Secrets are now encrypted when written, with an insecure example key.',
   'stop-encryption': 'Secrets are now written unencrypted. The encrypted ones stay readable.',
 };
 
@@ -39,6 +39,7 @@ interface StorageCommandsDeps {
   readonly links: readonly MemberLink[];
   readonly clock: Clock;
   readonly commands: ControlCommands;
+  readonly hasUserKeys: boolean;
   readonly onEvent: (event: ConsoleEvent) => void;
 }
 
@@ -59,7 +60,11 @@ export class StorageCommands {
 
   /** Resolves to a confirmation. @throws ConsoleRequestError if a running member fails. */
   async execute(action: StorageAction): Promise<string> {
-    const { commands, clock, onEvent } = this.#deps;
+    const { commands, clock, hasUserKeys, onEvent } = this.#deps;
+    if (hasUserKeys && tasks[action].type === 'encryption')
+      throw new ConsoleRequestError(
+        `${action} would replace your keys: start frontdesk learn without FRONTDESK_ENCRYPTION_PROVIDER_CONFIG`,
+      );
     if (action === 'limit-space') {
       // Free space in the files would take an unknown number of writes to fill.
       const files = await this.#runOnAll({ type: 'defragment' });

@@ -81,7 +81,15 @@ async function startLearnCluster(
 ): Promise<string> {
   ensureDirectory(dir, 0o777);
   let consoleServer: ConsoleServer | undefined = undefined;
-  const members = await createMembers(dir, count, simulationFlags(flags), (member, state) => {
+  // The members inherit this variable, and a flag would override it.
+  const hasUserKeys = Boolean(process.env['FRONTDESK_ENCRYPTION_PROVIDER_CONFIG']);
+  const serverFlags = [...simulationFlags(flags)];
+  if (!hasUserKeys) {
+    const file = join(dir, 'lesson-encryption.json');
+    await writeFile(file, formatEncryptionConfig({ encrypts: false }));
+    serverFlags.push(`--encryption-provider-config=${file}`);
+  }
+  const members = await createMembers(dir, count, serverFlags, (member, state) => {
     consoleServer?.publish({ type: 'state', at: systemClock.now(), member, state });
   });
   cleanups.push(async () => {
@@ -106,6 +114,7 @@ async function startLearnCluster(
     mayControl: true,
     processes: createProcessControl(members, store, await connectToEach(members, cleanups)),
     hasLog: true,
+    hasUserKeys,
     hasSimulation: flags['simulated-nodes'] !== 0,
     alwaysRecord: true,
     kubeconfigPath: kubeconfig,
@@ -206,8 +215,6 @@ async function createMembers(
   onStateChange: (name: string, state: MemberState) => void,
 ): Promise<readonly MemberProcess[]> {
   const addresses = await loadMemberAddresses(dir, count);
-  const encryptionFile = join(dir, 'encryption.json');
-  await writeFile(encryptionFile, formatEncryptionConfig({ encrypts: false }));
   const initialCluster = addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   return addresses.map(
     (address) =>
@@ -225,7 +232,6 @@ async function createMembers(
             : [`--listen-peer-urls=${address.peerUrl}`, `--initial-cluster=${initialCluster}`]),
           // The console browses the history, so `learn` compacts by size instead of by time.
           '--etcd-compaction-interval=0',
-          `--encryption-provider-config=${encryptionFile}`,
           '--enable-test-controls',
           '--ready-format=json',
           '--exit-with-parent',

@@ -14,7 +14,7 @@ import { configmaps, TestServer } from '../support/running-server.js';
 const secrets = '/api/v1/namespaces/default/secrets';
 const key = '/registry/secrets/default/bank';
 
-async function start({ isLearn = true } = {}) {
+async function start({ isLearn = true, hasUserKeys = false } = {}) {
   const running = await TestServer.start(['--encryption-provider-config=encryption.json'], {
     encryptionConfig: formatEncryptionConfig({ encrypts: false }),
     faultInjector: new FaultInjector(systemClock),
@@ -27,6 +27,7 @@ async function start({ isLearn = true } = {}) {
     clock: systemClock,
     mayControl: true,
     alwaysRecord: true,
+    hasUserKeys,
     processes: isLearn ? { start: () => undefined } : undefined,
   };
   const backend = new ConsoleBackend(options, String);
@@ -79,6 +80,13 @@ it('start-encryption affects later writes, which stay readable after stop-encryp
     stdout: expect.stringContaining('pin: MQ=='),
     stderr: expect.stringContaining('encrypted values are shown decrypted'),
   });
+});
+
+it('the example key does not replace the keys that a user gave to frontdesk learn', async () => {
+  const { run } = await start({ hasUserKeys: true });
+  await expect(run('start-encryption')).rejects.toThrow('would replace your keys');
+  await expect(run('stop-encryption')).rejects.toThrow('would replace your keys');
+  expect(await run('space')).toMatch(/no alarm$/);
 });
 
 it('the console of an ordinary server neither replaces its keys nor prints stored bytes', async () => {
