@@ -8,7 +8,7 @@ import type { ConsoleStore } from './stored-value.js';
 const maxRevisions = 5;
 /** The start of a value has its format or its encryption prefix, and the end has its data. */
 const headBytes = 26;
-const tailBytes = 51;
+const tailBytes = 49;
 
 /** As in hexdump, a dot stands for a byte that is not printable ASCII. */
 function formatValue(value: Uint8Array): string {
@@ -16,7 +16,7 @@ function formatValue(value: Uint8Array): string {
     .toString('latin1')
     .replace(/[^ -~]/g, '.');
   if (text.length <= headBytes + tailBytes) return text;
-  return `${text.slice(0, headBytes)}…${text.slice(-tailBytes)}`;
+  return `${text.slice(0, headBytes)} … ${text.slice(-tailBytes)}`;
 }
 
 /** Lists the last values since the key's creation or the last compaction, oldest first. */

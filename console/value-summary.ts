@@ -7,9 +7,11 @@ import {
   getOptionalInt,
   getString,
   getStringMap,
+  getStrings,
 } from '../apiserver/apimachinery/field-accessors.js';
 import { isEncrypted } from '../apiserver/storage/decryption-state.js';
-import { parseStoredObject } from './stored-value.js';
+import { formatBytes } from '../runtime/format-bytes.js';
+import { isSmallEnoughToParse, parseObject } from './stored-value.js';
 
 const phaseOf = (object: JsonObject): string => getString(object, 'status', 'phase');
 
@@ -24,10 +26,16 @@ function summarizeReplicas(object: JsonObject): string {
   return `${desired} × ${listImages(object, 'template', 'spec')}, ${ready} ready`;
 }
 
+function summarizeDeletionFields(object: JsonObject): string | undefined {
+  if (getStrings(object, 'metadata', 'finalizers').length > 0) return 'has a finalizer';
+  const [owner] = getObjects(object, 'metadata', 'ownerReferences');
+  return owner && `owned by ${getString(owner, 'name')}`;
+}
+
 const summarizerByKind: Readonly<Record<string, (object: JsonObject) => string>> = {
   ConfigMap: (object) => {
     const [first, ...others] = Object.entries(getStringMap(object, 'data'));
-    if (first === undefined) return 'ConfigMap with no data';
+    if (first === undefined) return summarizeDeletionFields(object) ?? 'ConfigMap with no data';
     const more = others.length > 0 ? `, ${others.length} more` : '';
     return `${first[0]}: ${first[1].split('\n')[0] ?? ''}${more}`;
   },
@@ -41,7 +49,7 @@ const summarizerByKind: Readonly<Record<string, (object: JsonObject) => string>>
   },
   ReplicaSet: summarizeReplicas,
   // A Secret's data is revealed only on explicit request.
-  Secret: () => 'hidden',
+  Secret: () => 'not shown here',
   Service: (object) => {
     const port = getOptionalInt(getObjects(object, 'spec', 'ports')[0], 'port');
     const address = getString(object, 'spec', 'clusterIP');
@@ -64,5 +72,9 @@ function summarizeObject(object: JsonObject | undefined): string {
   return summary.length <= maxLength ? summary : `${summary.slice(0, maxLength - 1)}…`;
 }
 
-export const summarizeValue = (value: Uint8Array): string =>
-  isEncrypted(value) ? 'encrypted' : summarizeObject(parseStoredObject(value));
+export function summarizeValue(value: Uint8Array): string {
+  if (isEncrypted(value)) return 'encrypted';
+  return isSmallEnoughToParse(value)
+    ? summarizeObject(parseObject(value))
+    : formatBytes(value.length);
+}

@@ -156,7 +156,10 @@ function storageCaption({ cue: { storage } }: MemberContext): Caption {
   };
   return {
     headline,
-    description: `The file of ${member} consists of the pages in use and free pages.`,
+    description:
+      action === 'defrag'
+        ? `${member} has rewritten its file without the free pages.`
+        : `The quota limits the file of ${member}, including its free space.`,
     panel: largePanel(
       bar('quota', quotaBytes),
       bar('file', fileBytes),

@@ -9,7 +9,11 @@ import {
   requesterName,
   subjectOf,
 } from './requests.js';
-import { isRejectedByStore, isUnknownResource } from '../playback/rejection-stage.js';
+import {
+  isMissingNamespace,
+  isRejectedByStore,
+  isUnknownResource,
+} from '../playback/rejection-stage.js';
 import {
   countReachable,
   describeAvailability,
@@ -53,7 +57,12 @@ function explainClientError(context: RequestContext, code: number, message: stri
   if (code === 401)
     return ['The client is not authenticated.', 'Its credentials are missing or invalid.'];
   if (code === 404 && isUnknownResource(request))
-    return ['The API has no such resource.', 'The URL names nothing that this server serves.'];
+    return ['The API has no such resource.', 'The URL matches none of this server’s resources.'];
+  if (code === 404 && isMissingNamespace(request))
+    return [
+      `Namespace ${request.namespace} was not found.`,
+      'Admission rejects a new object whose namespace does not exist.',
+    ];
   if (code === 403 && message.includes('is forbidden: User'))
     return [
       `${subjectOf(request)} is not authorized.`,

@@ -161,7 +161,7 @@ function appliedCaption({ eventStore, request }: RequestContext): Caption {
   if (revision === undefined)
     return {
       headline: 'The entry is applied.',
-      description: 'An entry changes no key if its comparison fails or an alarm is active.',
+      description: 'A write changes no key if its comparison fails or an alarm blocks it.',
     };
   const state = eventStore.changeOf(key, revision);
   const lines = [plain(key)];

@@ -6,11 +6,14 @@ import type { RequestRecord } from '../state/records.js';
 export const isUnknownResource = ({ response }: RequestRecord): boolean =>
   response?.message?.includes('could not find the requested resource') === true;
 
+/** Returns true for the 404 with which admission rejects a new object, also from an apply. */
+export const isMissingNamespace = ({ plural, response }: RequestRecord): boolean =>
+  plural !== 'namespaces' && response?.message?.startsWith('namespaces "') === true;
+
 /** Returns true if the error depends on what the store holds, or on its being available. */
 export function isRejectedByStore(request: RequestRecord): boolean {
   const { code = 0, message = '' } = request.response ?? {};
-  // A create gets 404 from admission, if its namespace does not exist.
-  if (code === 404) return request.verb !== 'create' && !isUnknownResource(request);
+  if (code === 404) return !isMissingNamespace(request) && !isUnknownResource(request);
   // A webhook or an extension server can fail with the same codes as the store.
   if (code >= 500) return /etcdserver: |no leader/.test(message);
   return code === 409 || code === 410;

@@ -165,8 +165,8 @@ function StageLabel(context: TimelineContext & { stage: RequestStage }) {
   const { narrated } = frame;
   const y = markerYs[stage];
   const isReached = narrated?.visited.has(stage) === true && narrated.opacity > 0.3;
-  const tone =
-    narrated?.isRejected === true ? 'error' : narrated?.hasResponse === true ? 'ink' : 'active';
+  const hasFailed = narrated?.isRejected === true && narrated.request.passed[stage] === undefined;
+  const tone = hasFailed ? 'error' : narrated?.hasResponse === true ? 'ink' : 'active';
   const isResponse = stage === 'client' && narrated?.hasResponse === true;
   const title = narrated && isReached ? stageTitle(stage, narrated) : stageTitle(stage);
   // In projector mode, only one note fits at a time.

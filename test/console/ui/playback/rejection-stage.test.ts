@@ -28,7 +28,7 @@ async function play(method: string, path: string, { metadata, headers, asAdmin }
     method,
     asAdmin,
     headers: { 'User-Agent': 'kubectl/v1.34.0', 'Content-Type': 'application/json', ...headers },
-    body: metadata && JSON.stringify({ metadata }),
+    body: metadata && JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }),
   });
   await until(() => events.some(({ type }) => type === 'ended'));
   stop();
@@ -43,6 +43,11 @@ async function play(method: string, path: string, { metadata, headers, asAdmin }
   };
 }
 
+const apply = {
+  metadata: { name: 'a' },
+  headers: { 'Content-Type': 'application/apply-patch+yaml' },
+};
+
 it.each([
   [200, 'key', 'GET', `${configmaps}/a`, {}],
   [401, 'auth', 'GET', configmaps, { asAdmin: false, headers: { Authorization: 'Bearer wrong' } }],
@@ -51,6 +56,8 @@ it.each([
   [404, 'key', 'GET', `${configmaps}/typo`, {}],
   [404, 'key', 'DELETE', `${configmaps}/typo`, {}],
   [404, 'admission', 'POST', '/api/v1/namespaces/typo/configmaps', { metadata: { name: 'a' } }],
+  [404, 'admission', 'PATCH', '/api/v1/namespaces/typo/configmaps/a?fieldManager=ci', apply],
+  [404, 'key', 'GET', '/api/v1/namespaces/typo', {}],
   [409, 'key', 'POST', configmaps, { metadata: { name: 'a' } }],
   [409, 'key', 'PUT', `${configmaps}/a`, { metadata: { name: 'a', resourceVersion: '1' } }],
   [410, 'key', 'GET', `${configmaps}?resourceVersion=1&resourceVersionMatch=Exact`, {}],
