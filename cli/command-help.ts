@@ -25,7 +25,7 @@ MEMBER is leader, follower or a name such as member-1.
   space                 Print each member's file size, size in use and quota.
   defrag                Defragment each member's file.
   disarm                Clear the NOSPACE alarm.
-  start-encryption      Encrypt Secrets when written, with a public example key.
+  start-encryption      Encrypt Secrets when written, with an insecure example key.
   stop-encryption       Write them unencrypted again.
   bytes KEY             Print a key's last values as stored, shortened.
   restore FILE          Replace the cluster's data with a snapshot.

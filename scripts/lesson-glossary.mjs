@@ -12,6 +12,8 @@ export const glossary = {
     Controller: 'A program that watches objects and works to make the cluster match them.',
     Deployment:
       'An object that asks for a number of identical Pods, which it manages through ReplicaSets.',
+    'Field manager': 'A client that owns fields of an object, as recorded in its `managedFields`.',
+    Finalizer: 'A name on an object that delays its deletion until a controller removes the name.',
     kubelet: 'The agent on each node that runs its Pods and reports their status.',
     Kubernetes: 'A system that runs containers on a group of machines, called a cluster.',
     Label: 'A key-value pair on an object, by which clients select objects.',
@@ -26,6 +28,7 @@ export const glossary = {
     resourceVersion:
       'The version of an object. It comes from the revision of the object’s last change.',
     Scheduler: 'The program that assigns each new Pod to a node.',
+    'Server-side apply': 'A write that merges one field manager’s fields into an object.',
     'Stale cache':
       'A client’s copy of objects that lacks recent changes, because their watch events have not arrived.',
     Validation: 'Checking that the fields of an object have allowed values.',
@@ -35,13 +38,16 @@ export const glossary = {
   },
   etcd: {
     Compaction: 'Discarding old revisions. A watch from a compacted revision fails with 410 Gone.',
+    Defragmentation: 'Rewriting the database file without the space that compaction freed.',
     etcd: 'The replicated key-value store in which most Kubernetes clusters keep their objects.',
     'Key-value store': 'A database that finds each value by a name, its key.',
     'Linearizable read': 'A read that first confirms with a quorum that its data is current.',
     Member: 'One server of the store, with a full copy of the data.',
+    Quota: 'The size limit of the database file. Reaching it raises the NOSPACE alarm.',
     Revision: 'A counter for the whole store that increases with each change.',
     'Serializable read': 'A read from one member’s own copy, which can be stale.',
     Snapshot: 'A file with the whole store at one revision.',
+    Tombstone: 'The record of a key’s deletion in its history.',
     Transaction:
       'Comparisons and writes that the store performs as one step, as in compare-and-swap.',
     'Write-ahead log (WAL)':

@@ -12,7 +12,8 @@ export const secretsAtRest: Lesson = {
   needs: 'members',
   steps: [
     {
-      instruction: 'Create a Secret.',
+      instruction:
+        'Create a Secret. If you have taken lesson 16, run `frontdesk learn stop-encryption` first.',
       command: 'kubectl create secret generic login --from-literal=password=swordfish',
       completesOn: { type: 'put', plural: 'secrets', version: 1 },
       explanation: 'Like any other object, it is one key in the store.',

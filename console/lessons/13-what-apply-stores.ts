@@ -4,7 +4,7 @@ import { links } from './links.js';
 const applyRed = 'kubectl apply --server-side --field-manager=ci -f paint.yaml';
 const applyBlue =
   'sed s/red/blue/ paint.yaml | kubectl apply --server-side --field-manager=ops -f -';
-const showManagers = `frontdesk inspect configmap/paint -o pretty --show-managed-fields | grep -E 'mod_revision|manager|color'`;
+const showManagers = `frontdesk inspect configmap/paint -o pretty --show-managed-fields | grep -E 'mod_revision|manage|data:|color'`;
 
 export const whatApplyStores: Lesson = {
   title: 'What apply stores',
@@ -40,7 +40,7 @@ export const whatApplyStores: Lesson = {
         'The response is `409 Conflict`, because `ci` owns the field. Unlike with a stale resourceVersion, a retry fails too.',
     },
     {
-      instruction: 'Take the field over.',
+      instruction: 'Take the field over with `--force-conflicts`.',
       command: `${applyBlue} --force-conflicts && ${showManagers}`,
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
       explanation:
@@ -50,6 +50,6 @@ export const whatApplyStores: Lesson = {
   recap:
     'Ownership is stored inside the object. Applying another value to another manager’s field is a conflict, and an apply that changes nothing writes nothing.',
   realCluster:
-    'Use `kubectl get -o yaml --show-managed-fields`. Without `--server-side`, kubectl stores your manifest in an annotation, and reports no such conflict.',
+    'Use `kubectl get -o yaml --show-managed-fields`. Without `--server-side`, kubectl stores your manifest in the `last-applied-configuration` annotation, and reports no such conflict.',
   cleanup: 'kubectl delete configmap paint --ignore-not-found; rm -f paint.yaml',
 };

@@ -14,10 +14,10 @@ export const whatADeletionWrites: Lesson = {
       instruction: 'Create a ConfigMap with a finalizer.',
       command: `kubectl create configmap parent && kubectl patch configmap parent -p '{"metadata":{"finalizers":["example.com/cleanup"]}}'`,
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
-      explanation: 'No controller handles this finalizer, so you will.',
+      explanation: 'No controller handles this finalizer, so you will remove it yourself.',
     },
     {
-      instruction: 'Create another, with `parent` as its owner.',
+      instruction: 'Create `child`, with `parent` in its `ownerReferences`.',
       command: `kubectl create configmap child && kubectl patch configmap child -p '{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"parent","uid":"'$(kubectl get configmap parent -o jsonpath='{.metadata.uid}')'"}]}}'`,
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
       explanation: 'Only `child` stores this reference.',
@@ -43,12 +43,12 @@ export const whatADeletionWrites: Lesson = {
         'This update deleted the key. The garbage collector, a controller, then deleted `child` in a later revision, because its owner was gone.',
     },
     {
-      instruction: 'List the key’s history.',
+      instruction: 'List the history of `parent`.',
       command:
         'frontdesk inspect --history /registry/configmaps/default/parent --keys-only --limit 4 | grep -v registry',
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
       explanation:
-        'The `delete` is a tombstone: a revision without a value, drawn as a red ring. The earlier values stay until compaction.',
+        'The last line is a tombstone: a revision without a value, drawn as a red ring. The earlier values stay until compaction.',
     },
   ],
   recap:

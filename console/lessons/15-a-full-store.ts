@@ -13,7 +13,8 @@ export const aFullStore: Lesson = {
       instruction: 'Lower the quota.',
       command: 'frontdesk learn limit-space',
       completesOn: { type: 'storage', action: 'limit-space' },
-      explanation: 'About 3 MB are left.',
+      explanation:
+        'About 3 MB are left. If you leave this lesson early, run `frontdesk learn heal` to restore the quota.',
     },
     {
       instruction: 'Create an object of 1 MB, and keep updating it.',
@@ -27,7 +28,8 @@ export const aFullStore: Lesson = {
       instruction: 'Try a tiny write, and show the sizes.',
       command: 'kubectl create configmap tiny; frontdesk learn space',
       completesOn: { type: 'storage', action: 'space' },
-      explanation: 'It would fit, but during the alarm the store only reads and deletes keys.',
+      explanation:
+        'During the alarm, even the smallest write fails. The store only reads and deletes keys.',
     },
     {
       instruction: 'Compact the history.',
@@ -35,7 +37,7 @@ export const aFullStore: Lesson = {
       command: 'frontdesk learn compact && frontdesk learn space',
       completesOn: { type: 'storage', action: 'space' },
       explanation:
-        'Only the size in use fell. Compaction leaves free pages inside the file, and the quota counts them too. Another 1 MB would still exceed it.',
+        'Only the size in use fell. Compaction frees pages, the blocks of the file, for reuse. But the quota counts the whole file, so another 1 MB would still exceed it.',
     },
     {
       instruction: 'Defragment each member.',
@@ -44,15 +46,15 @@ export const aFullStore: Lesson = {
       explanation: 'Each file was rewritten without its free pages. The alarm is still active.',
     },
     {
-      instruction: 'Disarm the alarm, and write again.',
-      command: 'frontdesk learn disarm && kubectl create configmap tiny',
-      completesOn: { type: 'response', verb: 'create', plural: 'configmaps', code: 201 },
-      explanation: 'The write succeeds.',
+      instruction: 'Disarm the alarm, and repeat an update that failed.',
+      command: 'frontdesk learn disarm && kubectl label configmap bulk step5=done',
+      completesOn: { type: 'response', verb: 'patch', plural: 'configmaps', code: 200 },
+      explanation: 'Another 1 MB now fits.',
     },
   ],
   recap: 'Compact to free pages, defragment to shrink the file, and then disarm the alarm.',
   realCluster:
-    'The default quota is 2 GiB. Use `etcdctl endpoint status`, `compact`, `defrag` and `alarm disarm`. Outside this lesson, frontdesk’s API server counts only the size in use, and disarms the alarm itself.',
+    'etcd’s default quota is 2 GiB. Use `etcdctl endpoint status`, `compact`, `defrag` and `alarm disarm`. Unlike etcd, `frontdesk serve` counts only the size in use, and disarms the alarm itself.',
   cleanup:
     'frontdesk learn heal; kubectl delete configmap bulk tiny --ignore-not-found; rm -f bulk.txt',
 };

@@ -33,7 +33,7 @@ export const encryptionAtRest: Lesson = {
       command: `kubectl get secret bank -o json | kubectl replace -f - && ${showBytes}`,
       completesOn: { type: 'bytes-read' },
       explanation:
-        'The new value is ciphertext, after a prefix that names its provider and key. The earlier revision still shows the PIN.',
+        'The object is unchanged, but the API server wrote it because it was not yet encrypted. A prefix names the algorithm and the encryption key. The earlier revision still shows the PIN.',
     },
     {
       instruction: 'Compact the history, and defragment to drop the freed pages.',
@@ -53,7 +53,7 @@ export const encryptionAtRest: Lesson = {
   recap:
     'Encryption protects only later writes. Rewrite every Secret, compact and defragment, and change the passwords that old backups contain.',
   realCluster:
-    'Restart kube-apiserver with `--encryption-provider-config`, listing `identity` last so that it can read old Secrets. `etcdctl get` shows the bytes, where an unencrypted PIN is plain `314159`.',
+    'Restart kube-apiserver with `--encryption-provider-config`, listing `identity` (no encryption) last to read old Secrets. `etcdctl get` shows Protobuf, where an unencrypted PIN is plain `314159`.',
   cleanup:
     'frontdesk learn stop-encryption; kubectl delete secret bank --ignore-not-found; rm -f old.db',
 };
