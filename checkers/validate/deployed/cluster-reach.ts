@@ -46,6 +46,8 @@ export class ClusterReach {
   readonly #index: KustomizationIndex;
   readonly #mentionsByFile = new Map<string, Mentions>();
   readonly #filesByPath = new Map<string, readonly string[]>();
+  /** The patches and other inputs of the kustomizations found so far, even of excluded ones. */
+  readonly #edits = new Set<string>();
   #searchedFiles: ReadonlySet<string> | undefined;
 
   constructor(survey: SurveyedRepository, selected: SelectedFiles, index: KustomizationIndex) {
@@ -91,8 +93,16 @@ export class ClusterReach {
       .flatMap((file) => {
         if (leadsOut(root, file)) return [];
         const tree = isKustomizationFile(file) ? this.#index.findTree(dirname(file)) : undefined;
+        for (const [input, role] of tree?.roles ?? [])
+          if (role !== 'resource') this.#addEdit(input);
         return [realPathOf(file), ...(tree?.roles.keys() ?? [])];
       });
+  }
+
+  #addEdit(file: string): void {
+    // The file may have been taken for irrelevant.
+    if (!this.#edits.has(file)) this.#mentionsByFile.delete(file);
+    this.#edits.add(file);
   }
 
   #mentionsOf(file: string): Mentions {
@@ -104,6 +114,7 @@ export class ClusterReach {
       this.#searchedFiles ??= new Set(this.#survey.files.map(realPathOf));
       const isRelevant =
         !this.#searchedFiles.has(file) ||
+        this.#edits.has(file) ||
         roles.some((it) => it !== 'resource') ||
         [gitOps.deliveries, gitOps.releases, gitOps.sources].some((it) => it.has(file));
       // The CRDs of Flux are large, and have the names of all its fields.
@@ -118,6 +129,7 @@ export class ClusterReach {
         hasOtherVariables: /substituteFrom|spec\.postBuild/.test(text),
         hasOtherPaths:
           computedPath.test(text) ||
+          replacedSpec.test(text) ||
           transformsPath(text) ||
           (charts.length > 0 && chartUser.test(text)),
       };
@@ -134,6 +146,8 @@ export class ClusterReach {
 const pathSetting = /spec\b/;
 /** Matches the target of a replacement, and a source whose root is not that of the repository. */
 const computedPath = /\bspec\.(?:path|components|sources?)\b|\bExternalArtifact\b/;
+/** Matches a replacement of a whole `spec`. */
+const replacedSpec = /\bfieldPaths\b[^:]*:[^:]*\bspec\b(?![.:])/;
 /** The field specs of a transformer name a field as a JSON patch does, but have no value for it. */
 const transformsPath = (text: string): boolean =>
   /\b(?:fieldSpecs|namePrefix|nameSuffix|targets)\b/.test(text) &&

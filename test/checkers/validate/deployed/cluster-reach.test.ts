@@ -107,6 +107,19 @@ describe('a run on one file', () => {
         },
       },
     ],
+    [
+      'a patch file of an excluded kustomization',
+      {
+        top: { path: 'excluded/site' },
+        files: {
+          'excluded/site/kustomization.yaml': {
+            resources: ['../../teams/web.yaml'],
+            patches: [{ target: { name: 'web' }, path: '../../patches/path.yaml' }],
+          },
+          'patches/path.yaml': '- { op: replace, path: /spec/path, value: apps/one }',
+        },
+      },
+    ],
     ['a base', { files: { 'apps/two/kustomization.yaml': 'resources: [../one/map.yaml]' } }],
     [
       'a component',
