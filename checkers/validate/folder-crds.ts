@@ -3,9 +3,9 @@
 import { resolve } from 'node:path';
 import { checkFile } from '../../client/diagnostics/check-file.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
-import { findFiles, type ExcludeMatcher } from '../repository/find-files.js';
-import { readText } from '../repository/source-files.js';
-import { pathNameOf } from '../repository/working-directory.js';
+import { findFiles, type ExcludeMatcher } from '../repository/files/find-files.js';
+import { readText } from '../repository/files/source-files.js';
+import { pathNameOf } from '../repository/files/working-directory.js';
 import { FileRoles } from './file-roles.js';
 import type { Host } from './host.js';
 

@@ -1,9 +1,9 @@
 // The access of a check to the repository. A command reads the disk once. An editor's workspace
 // (workspace/) adds unsaved text, and keeps its searches between checks.
-import type { GitOpsFiles } from '../repository/gitops-files.js';
+import type { GitOpsFiles } from '../repository/clusters/gitops-files.js';
 import type { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
-import type { Repository } from '../repository/root.js';
-import { SourceFiles } from '../repository/source-files.js';
+import type { Repository } from '../repository/files/root.js';
+import { SourceFiles } from '../repository/files/source-files.js';
 import { FileRoles } from './file-roles.js';
 
 /** The result of a search of a repository. An editor keeps it between checks. */

@@ -9,7 +9,7 @@ import {
   splitIgnorePattern,
   withDirectories,
 } from '../ignore-pattern.js';
-import { isInside, portablePath } from '../repository/root.js';
+import { isInside, portablePath } from '../repository/files/root.js';
 
 export interface IgnoreContext {
   /** The directory to which the path of a pattern is relative. */

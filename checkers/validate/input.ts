@@ -10,7 +10,7 @@ import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import { emptyResult, type FileResult } from '../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { isError } from '../../client/diagnostics/problem.js';
-import { maxFileBytes } from '../repository/source-files.js';
+import { maxFileBytes } from '../repository/files/source-files.js';
 
 export const stdinName = '<stdin>';
 

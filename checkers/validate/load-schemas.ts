@@ -23,8 +23,8 @@ import { errorMessage } from '../../runtime/error-message.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { download, isHttpUrl } from '../../runtime/net/download.js';
 import { hideUrlSecrets } from '../../runtime/sanitize.js';
-import { splitPathPattern } from '../repository/path-pattern.js';
-import { leadsOut } from '../repository/root.js';
+import { splitPathPattern } from '../repository/files/path-pattern.js';
+import { leadsOut } from '../repository/files/root.js';
 import {
   DownloadCache,
   DownloadPendingError,

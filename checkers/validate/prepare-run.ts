@@ -3,8 +3,8 @@ import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
 import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
 import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
-import { compileExclude, type ExcludeMatcher } from '../repository/find-files.js';
-import { isInside } from '../repository/root.js';
+import { compileExclude, type ExcludeMatcher } from '../repository/files/find-files.js';
+import { isInside } from '../repository/files/root.js';
 import { validateOptionTable } from './option-table.js';
 import type { CombinedOptions } from './settings.js';
 

@@ -1,7 +1,7 @@
 // The templates of --schema-location, with the variables that kubeconform's README documents.
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import type { GroupVersionKind } from '../../apiserver/apimachinery/kube-object.js';
-import { splitPathPattern } from '../repository/path-pattern.js';
+import { splitPathPattern } from '../repository/files/path-pattern.js';
 
 const variable = /\{\{\s*\.(\w+)\s*\}\}/g;
 

@@ -1,7 +1,7 @@
 // Finds the files of the paths that the user names.
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/find-files.js';
+import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/files/find-files.js';
 import type { Host } from './host.js';
 
 export interface PathSearch extends FoundFiles {

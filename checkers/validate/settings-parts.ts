@@ -4,9 +4,9 @@
 import { basename, dirname, resolve } from 'node:path';
 import { append, uniqueBy } from '../append.js';
 import { isKustomizationFile } from '../repository/kustomize/program.js';
-import { findRepositoryRoot } from '../repository/root.js';
-import { settingsFileName } from '../repository/settings-file.js';
-import { readText } from '../repository/source-files.js';
+import { findRepositoryRoot } from '../repository/files/root.js';
+import { settingsFileName } from '../repository/files/settings-file.js';
+import { readText } from '../repository/files/source-files.js';
 import { describeOutsideLinks, type PathSearch } from './search-paths.js';
 import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
 import { realPathOf } from './survey.js';

@@ -4,10 +4,10 @@ import { dirname, join, resolve } from 'node:path';
 import { findMisspelled } from '../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import type { Option } from '../option-table.js';
-import { findRepositoryRoot, isInside, leadsOut } from '../repository/root.js';
-import { SettingsFile, settingsFileName } from '../repository/settings-file.js';
-import { readText } from '../repository/source-files.js';
-import { pathNameOf, workingDirectory } from '../repository/working-directory.js';
+import { findRepositoryRoot, isInside, leadsOut } from '../repository/files/root.js';
+import { SettingsFile, settingsFileName } from '../repository/files/settings-file.js';
+import { readText } from '../repository/files/source-files.js';
+import { pathNameOf, workingDirectory } from '../repository/files/working-directory.js';
 import { validateOptionTable } from './option-table.js';
 import type { ValidateOptions } from './types.js';
 

@@ -3,12 +3,12 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../fall-back-on-error.js';
-import { listYamlFiles } from '../repository/find-files.js';
-import { GitOpsFiles } from '../repository/gitops-files.js';
+import { listYamlFiles } from '../repository/files/find-files.js';
+import { GitOpsFiles } from '../repository/clusters/gitops-files.js';
 import { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
 import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.js';
-import { findRepositoryRoot, isInside, type Repository } from '../repository/root.js';
-import { pathNameOf, workingDirectory } from '../repository/working-directory.js';
+import { findRepositoryRoot, isInside, type Repository } from '../repository/files/root.js';
+import { pathNameOf, workingDirectory } from '../repository/files/working-directory.js';
 import { listChartsAround } from './file-roles.js';
 import type { Host, Survey } from './host.js';
 

@@ -26,7 +26,7 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
-import { isInside } from '../../checkers/repository/root.js';
+import { isInside } from '../../checkers/repository/files/root.js';
 import { realPathOf } from '../../checkers/validate/survey.js';
 import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import {

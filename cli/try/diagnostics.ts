@@ -1,6 +1,10 @@
 // Flattens the reports of `frontdesk try` into the list that SARIF and GitHub's annotations show.
 import { describeObject, type Severity } from '../../checkers/report.js';
-import { findRepositoryRoot, isInside, portablePath } from '../../checkers/repository/root.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  portablePath,
+} from '../../checkers/repository/files/root.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import type { Annotation } from '../output/annotation.js';
 import { describeExit } from './report.js';

@@ -2,7 +2,11 @@
 import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { causesFailure, describeObject, type FailOptions } from '../../checkers/report.js';
-import { findRepositoryRoot, isInside, portablePath } from '../../checkers/repository/root.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  portablePath,
+} from '../../checkers/repository/files/root.js';
 import { stdinName } from '../../checkers/validate/input.js';
 import type { Diagnostic, ValidateReport } from '../../checkers/validate/types.js';
 import { diagnosticCodes } from '../../client/diagnostics/diagnostic.js';

@@ -50,12 +50,22 @@ const installerBase = [
   ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
   ...filesIn('checkers/try/installers'),
 ];
-const rendererStages = ['secrets', 'model', 'helm', 'overlay', 'flux', 'argo'];
+const rendererStages = [
+  'files',
+  'programs',
+  'kustomize',
+  'secrets',
+  'model',
+  'helm',
+  'overlay',
+  'flux',
+  'argo',
+  'clusters',
+];
 const repositoryBase = [
   ...checkerBase,
   ...filesIn('checkers'),
-  ...filesIn('checkers/repository').filter((it) => it !== 'checkers/repository/collect-deliveries'),
-  'checkers/repository/kustomize',
+  'checkers/repository/kustomize/fields',
 ];
 
 const controllerStages = [
@@ -487,7 +497,7 @@ export const packageImporters = {
     'apiserver/admission/plugins/optional/token-bucket',
     'checkers/validate/workspace/',
     'checkers/repository/model/render-cache',
-    'checkers/repository/source-files',
+    'checkers/repository/files/source-files',
   ],
   msgpackr: ['store/consensus/msgpack'],
   'msgpackr/pack': ['store/consensus/msgpack'],

@@ -19,8 +19,8 @@ import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { findKustomization } from '../kustomize/program.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { isUrl } from '../project-format.js';
-import { portablePath } from '../root.js';
+import { isUrl } from '../model/project-format.js';
+import { portablePath } from '../files/root.js';
 import {
   passivePolicy,
   withMetadata,

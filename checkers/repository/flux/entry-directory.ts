@@ -14,9 +14,9 @@ import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.j
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf, isKind } from '../../group-kind.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { formatOf } from '../project-format.js';
-import { locationOf } from '../project-inputs.js';
-import { isInside } from '../root.js';
+import { formatOf } from '../model/project-format.js';
+import { locationOf } from '../helm/project-inputs.js';
+import { isInside } from '../files/root.js';
 import type { RenderContext } from '../model/delivery.js';
 import { withoutEncryption } from '../model/encryption.js';
 import { NotRendered } from '../model/not-rendered.js';

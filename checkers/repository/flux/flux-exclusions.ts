@@ -4,7 +4,7 @@
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { RepositoryReader } from '../model/reader.js';
-import { isInside, leadsOut, portablePath, resolveInside } from '../root.js';
+import { isInside, leadsOut, portablePath, resolveInside } from '../files/root.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import ignore from 'ignore';

@@ -23,7 +23,7 @@ import {
   type RenderError,
   type Rendering,
 } from '../model/rendering.js';
-import { portablePath } from '../root.js';
+import { portablePath } from '../files/root.js';
 import {
   withCommonMetadata,
   type ApplyOptions,

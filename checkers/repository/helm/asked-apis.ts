@@ -5,8 +5,8 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { append } from '../../append.js';
 import type { AskedApis } from '../model/chart.js';
-import { isArchive } from '../project-format.js';
-import { readText } from '../source-files.js';
+import { isArchive } from '../model/project-format.js';
+import { readText } from '../files/source-files.js';
 import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.js';
 import { unpackChart } from './chart-files.js';
 

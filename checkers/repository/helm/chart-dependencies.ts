@@ -10,8 +10,8 @@ import {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isArchive } from '../project-format.js';
-import { readText } from '../source-files.js';
+import { isArchive } from '../model/project-format.js';
+import { readText } from '../files/source-files.js';
 
 /** A missing or invalid file counts as empty, because the run of the project reports it later. */
 export function readYamlOrEmpty(file: string): JsonObject {

@@ -8,7 +8,7 @@ import { gunzip } from 'node:zlib';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
-import { isInside } from '../root.js';
+import { isInside } from '../files/root.js';
 import { getText } from './chart-dependencies.js';
 
 /** Helm has the same limit. */

@@ -6,7 +6,7 @@ import { copyFile, cp, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { ChartProvider, CompleteChart, OutdatedDependency } from '../model/chart.js';
-import { isArchive } from '../project-format.js';
+import { isArchive } from '../model/project-format.js';
 import {
   dependenciesOf,
   findLockedVersion,
@@ -18,7 +18,7 @@ import {
   type ChartDependency,
   type Subchart,
 } from './chart-dependencies.js';
-import { isInside } from '../root.js';
+import { isInside } from '../files/root.js';
 import { ChartUnavailable, isInRange, parseVersion } from './remote-chart.js';
 
 export interface DependencyContext {

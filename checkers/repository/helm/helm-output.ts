@@ -8,8 +8,8 @@ import {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { isCrd } from '../../../client/apply/apply-order.js';
 import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.js';
-import { parseFields, type SourceField } from '../source-files.js';
-import { portableNameOf } from '../working-directory.js';
+import { parseFields, type SourceField } from '../files/source-files.js';
+import { portableNameOf } from '../files/working-directory.js';
 import { isTemplateFile, type TemplateFiles } from './template-files.js';
 
 export interface TemplateOutput {

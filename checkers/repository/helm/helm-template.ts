@@ -9,8 +9,8 @@ import type { CommandEnd } from '../../command.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { HelmRun } from '../model/rendering.js';
-import { runRenderer } from '../run-renderer.js';
-import { portableNameOf } from '../working-directory.js';
+import { runRenderer } from '../programs/run-renderer.js';
+import { portableNameOf } from '../files/working-directory.js';
 import { errorOf } from './helm-output.js';
 
 export interface HelmResult {

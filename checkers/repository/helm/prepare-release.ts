@@ -9,14 +9,14 @@ import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { ChartValues, CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
 import type { ValuesFile } from '../model/rendering.js';
-import { isArchive, isFile } from '../project-format.js';
-import { portableNameOf } from '../working-directory.js';
+import { isArchive, isFile } from '../model/project-format.js';
+import { portableNameOf } from '../files/working-directory.js';
 import { addDependencies, unchanged } from './dependencies.js';
 import { findAskedApis } from './asked-apis.js';
 import { getText, readYamlOrEmpty } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
-import { listInputs } from '../project-inputs.js';
-import { isInside, portablePath } from '../root.js';
+import { listInputs } from './project-inputs.js';
+import { isInside, portablePath } from '../files/root.js';
 import { requireHelm } from './helm-template.js';
 import {
   describeFileReference,

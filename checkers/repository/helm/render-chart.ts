@@ -7,7 +7,7 @@ import type { Capabilities, ChartValues, PreparedChart } from '../model/chart.js
 import type { RenderContext } from '../model/delivery.js';
 import { digestOf } from '../model/render-cache.js';
 import type { HelmRun } from '../model/rendering.js';
-import { parseFields, readText, type SourceField } from '../source-files.js';
+import { parseFields, readText, type SourceField } from '../files/source-files.js';
 import { deliberateFailure, parseTemplateOutput, type TemplateOutput } from './helm-output.js';
 import { runHelmTemplate, type HelmContext, type HelmResult } from './helm-template.js';
 import { listChartFiles } from './prepare-release.js';

@@ -6,7 +6,7 @@ import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-ob
 import { decodeText } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { foldKey } from '../kustomize/fields.js';
-import { isArchive } from '../project-format.js';
+import { isArchive } from '../model/project-format.js';
 import { listSubcharts } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
 

@@ -4,8 +4,8 @@
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ProjectContext } from '../model/delivery.js';
-import { isArchive } from '../project-format.js';
-import { readText } from '../source-files.js';
+import { isArchive } from '../model/project-format.js';
+import { readText } from '../files/source-files.js';
 import { unpackChart } from './chart-files.js';
 import { copyChart } from './dependencies.js';
 import { listChartFiles } from './prepare-release.js';

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { Position } from '../model/rendering.js';
-import { isArchive } from '../project-format.js';
+import { isArchive } from '../model/project-format.js';
 import { dependenciesOf, listSubcharts, positionOfDependency } from './chart-dependencies.js';
 
 /** Captures the template and its optional line in a text such as `shop/templates/web.yaml:12`. */

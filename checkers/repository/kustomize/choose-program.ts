@@ -1,5 +1,5 @@
 // Chooses between kubectl and kustomize. An old kubectl rejects kustomizations that are valid today.
-import { runRenderer } from '../run-renderer.js';
+import { runRenderer } from '../programs/run-renderer.js';
 
 export interface Program {
   /** Neither program runs plugins or Helm unless a flag enables them. */

@@ -5,8 +5,8 @@ import { parseDocument } from '../../../apiserver/apimachinery/document-stream.j
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { append, uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { resolveInside, type Repository } from '../root.js';
-import { readText, SourceFiles, type SourceField } from '../source-files.js';
+import { resolveInside, type Repository } from '../files/root.js';
+import { readText, SourceFiles, type SourceField } from '../files/source-files.js';
 import { findBase, toKustomization, type Kustomization } from './kustomization.js';
 import { findKustomizationFile } from './program.js';
 import { hasOnlyFields, readTree, type Tree } from './tree.js';

@@ -5,15 +5,15 @@ import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-ob
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { describeType, findMisspelled, quote } from '../../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isIgnoredByGit } from '../find-files.js';
-import { isInside, leadsOut, mayRead, type Repository } from '../root.js';
+import { isIgnoredByGit } from '../files/find-files.js';
+import { isInside, leadsOut, mayRead, type Repository } from '../files/root.js';
 import {
   fieldNameOf,
   membersOf,
   selectFields,
   selectString,
   type SourceField,
-} from '../source-files.js';
+} from '../files/source-files.js';
 import {
   findKustomizationField,
   foldKey,

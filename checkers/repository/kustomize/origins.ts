@@ -10,7 +10,7 @@ import {
   type FilePosition,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { selectFields, type SourceFiles, type SourceField } from '../source-files.js';
+import { selectFields, type SourceFiles, type SourceField } from '../files/source-files.js';
 import type { Tree } from './tree.js';
 
 export const originAnnotation = 'config.kubernetes.io/origin';

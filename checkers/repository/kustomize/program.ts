@@ -11,7 +11,7 @@ import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-envi
 import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { runRenderer, type RendererEnd } from '../run-renderer.js';
+import { runRenderer, type RendererEnd } from '../programs/run-renderer.js';
 import { listPrograms, readVersion } from './choose-program.js';
 import { kustomizationNames } from './fields.js';
 

@@ -6,7 +6,7 @@ import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/ma
 import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
-import { isInside, type Repository } from '../root.js';
+import { isInside, type Repository } from '../files/root.js';
 import {
   fieldNameOf,
   membersOf,
@@ -15,8 +15,8 @@ import {
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../source-files.js';
-import { portableNameOf } from '../working-directory.js';
+} from '../files/source-files.js';
+import { portableNameOf } from '../files/working-directory.js';
 import { builtInPluginPaths, findKustomizationField, mayBeDirectory } from './fields.js';
 import {
   findIntendedPath,

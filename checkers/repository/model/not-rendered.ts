@@ -1,7 +1,7 @@
 // The error for a Flux or Argo CD source that cannot be rendered, such as a suspended one. It does
 // not stop the run, whose report lists the source as not checked.
 import type { ObjectName, Source } from '../../report.js';
-import type { SourceField } from '../source-files.js';
+import type { SourceField } from '../files/source-files.js';
 
 /** A likely mistake in a Flux or Argo CD object, such as a misspelled path. */
 export interface LikelyMistake {

@@ -8,8 +8,8 @@ import type {
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Source } from '../../report.js';
 import type { Tree } from '../kustomize/tree.js';
-import type { SourceField } from '../source-files.js';
-import { portableNameOf } from '../working-directory.js';
+import type { SourceField } from '../files/source-files.js';
+import { portableNameOf } from '../files/working-directory.js';
 import type { PulledChart } from './chart.js';
 import type { NotRendered } from './not-rendered.js';
 

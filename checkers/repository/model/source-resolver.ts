@@ -6,12 +6,12 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isIgnoredByGit } from '../find-files.js';
+import { isIgnoredByGit } from '../files/find-files.js';
 import { KustomizationIndex } from '../kustomize/kustomization-index.js';
-import { findRepositoryRoot, isInside } from '../root.js';
-import { reportReading, type Reading } from '../readings.js';
+import { findRepositoryRoot, isInside } from '../files/root.js';
+import { reportReading, type Reading } from '../files/readings.js';
 import { correctTypo } from '../../suggest-name.js';
-import type { SourceFiles } from '../source-files.js';
+import type { SourceFiles } from '../files/source-files.js';
 import type { PulledChart } from './chart.js';
 import { NotRendered, RemoteSource } from './not-rendered.js';
 import { RepositoryReader } from './reader.js';

@@ -20,7 +20,7 @@ import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Kustomization, Reference } from '../kustomize/kustomization.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import { requireReadable, type Tree } from '../kustomize/tree.js';
-import { isFile } from '../project-format.js';
+import { isFile } from '../model/project-format.js';
 import { remoteBase } from '../kustomize/fields.js';
 import { digestOf } from '../model/render-cache.js';
 import { NotRendered, RemoteSource } from '../model/not-rendered.js';

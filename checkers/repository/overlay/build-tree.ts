@@ -22,9 +22,9 @@ import { withMetadata, type RenderContext } from '../model/delivery.js';
 import { RepositoryReader } from '../model/reader.js';
 import { digestOf, type BuildOutput } from '../model/render-cache.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { isInside, portablePath } from '../root.js';
-import { parseFields, selectFields, type SourceFiles } from '../source-files.js';
-import { pathNameOf, portableNameOf } from '../working-directory.js';
+import { isInside, portablePath } from '../files/root.js';
+import { parseFields, selectFields, type SourceFiles } from '../files/source-files.js';
+import { pathNameOf, portableNameOf } from '../files/working-directory.js';
 import type { BuildInputs } from './build-inputs.js';
 
 export interface BuildContext extends Pick<

@@ -15,7 +15,7 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isInside } from '../root.js';
+import { isInside } from '../files/root.js';
 import { digestOf } from '../model/render-cache.js';
 import { digestOfRemoteEdits, type BuildInputs, type Contents } from './build-inputs.js';
 

@@ -15,8 +15,8 @@ import { findKustomizationFile } from '../kustomize/program.js';
 import { readTree, type Tree } from '../kustomize/tree.js';
 import type { Capabilities } from '../model/chart.js';
 import type { SourceResolver } from '../model/source-resolver.js';
-import { portablePath } from '../root.js';
-import type { SourceField } from '../source-files.js';
+import { portablePath } from '../files/root.js';
+import type { SourceField } from '../files/source-files.js';
 
 export interface Overlay {
   /** The directory that the GitOps object names. */

@@ -37,7 +37,7 @@ import { digestOf } from '../model/render-cache.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
-import { portableNameOf } from '../working-directory.js';
+import { portableNameOf } from '../files/working-directory.js';
 import {
   describeRemoteBase,
   digestOfRemoteEdits,

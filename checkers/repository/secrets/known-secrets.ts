@@ -18,7 +18,7 @@ import {
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../source-files.js';
+} from '../files/source-files.js';
 
 /** A shorter value would be a part of many ordinary words. */
 const minFoldedLength = 6;

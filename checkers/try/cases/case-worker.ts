@@ -2,7 +2,7 @@
 // exits when the pool disconnects, which also happens if the pool's process is killed.
 import { describeFailure } from '../../../client/describe-failure.js';
 import { resolveOptions } from '../input/options.js';
-import type { Reading } from '../../repository/readings.js';
+import type { Reading } from '../../repository/files/readings.js';
 import { reportOfRefusal } from '../report/build-report.js';
 import { runCase } from './run-case.js';
 import type { CaseRequest, CaseResult } from './worker-pool.js';

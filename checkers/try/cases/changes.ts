@@ -4,12 +4,12 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { isArchive } from '../../repository/project-format.js';
-import { listInputs, locationOf, overlaps } from '../../repository/project-inputs.js';
+import { isArchive } from '../../repository/model/project-format.js';
+import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.js';
 import { expandFilename } from '../input/sources.js';
 import { valuesFilesOf } from '../input/values-files.js';
 import type { Config } from './config-file.js';
-import type { GitRepository } from '../../repository/git.js';
+import type { GitRepository } from '../../repository/programs/git.js';
 import { isGlob, type PlannedCase } from './projects.js';
 import type { Selection } from './select-cases.js';
 

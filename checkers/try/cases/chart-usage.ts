@@ -4,12 +4,12 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isFile } from '../../repository/project-format.js';
-import { isInside, portablePath } from '../../repository/root.js';
+import { isFile } from '../../repository/model/project-format.js';
+import { isInside, portablePath } from '../../repository/files/root.js';
 import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
-import type { Reading } from '../../repository/readings.js';
+import type { Reading } from '../../repository/files/readings.js';
 import { listEntries } from '../../repository/overlay/build-inputs.js';
-import { readText } from '../../repository/source-files.js';
+import { readText } from '../../repository/files/source-files.js';
 
 /** Why a file is unchecked. `reason` completes "has changed, but". */
 export interface Gap {

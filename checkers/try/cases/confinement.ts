@@ -4,11 +4,11 @@ import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { append } from '../../append.js';
-import { hasFileUrlBase, listInputs, locationOf } from '../../repository/project-inputs.js';
-import { findRepositoryRoot, isInside, leadsOut } from '../../repository/root.js';
+import { hasFileUrlBase, listInputs, locationOf } from '../../repository/helm/project-inputs.js';
+import { findRepositoryRoot, isInside, leadsOut } from '../../repository/files/root.js';
 import { expandFilename } from '../input/sources.js';
 import { valuesFilesOf } from '../input/values-files.js';
-import { listIgnoredPaths } from '../../repository/git.js';
+import { listIgnoredPaths } from '../../repository/programs/git.js';
 import type { PlannedCase } from './projects.js';
 
 export class Confinement {

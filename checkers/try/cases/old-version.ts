@@ -9,12 +9,12 @@ import { append } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { provides } from '../../repository/helm/dependencies.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { formatOf, isUrl } from '../../repository/project-format.js';
-import { listInputs, locationOf, overlaps } from '../../repository/project-inputs.js';
-import { isInside } from '../../repository/root.js';
+import { formatOf, isUrl } from '../../repository/model/project-format.js';
+import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.js';
+import { isInside } from '../../repository/files/root.js';
 import { valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
-import { GitFailure, GitRepository, type TreeEntry } from '../../repository/git.js';
+import { GitFailure, GitRepository, type TreeEntry } from '../../repository/programs/git.js';
 
 /**
  * The old version of one case, which is a project with one values file. `ref` is the commit as the

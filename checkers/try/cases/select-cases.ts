@@ -13,10 +13,10 @@ import { expandGlob } from '../../../runtime/glob.js';
 import type { OptionNamer } from '../../option-table.js';
 import { repositoryOptionTable } from '../input/option-table.js';
 import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.js';
-import { findRepositoryRoot } from '../../repository/root.js';
+import { findRepositoryRoot } from '../../repository/files/root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
-import { settingsFileName } from '../../repository/settings-file.js';
+import { settingsFileName } from '../../repository/files/settings-file.js';
 import { isOnlyForValidate, loadConfig, type Config } from './config-file.js';
 import { confineCases } from './confinement.js';
 import {

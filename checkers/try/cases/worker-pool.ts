@@ -4,7 +4,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { CaseSettings } from '../input/options.js';
-import type { Reading } from '../../repository/readings.js';
+import type { Reading } from '../../repository/files/readings.js';
 import { reportOfRefusal } from '../report/build-report.js';
 import type { TryOptions, TryReport } from '../types.js';
 import type { OldVersion } from './old-version.js';

@@ -7,7 +7,7 @@ import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../repository/kustomize/program.js';
-import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/project-format.js';
+import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/model/project-format.js';
 
 const maxListedProjects = 10;
 

@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { isUrl } from '../../repository/project-format.js';
+import { isUrl } from '../../repository/model/project-format.js';
 import type { TryOptions } from '../types.js';
 
 /** Returns the values of an option that takes one string or several. */

@@ -16,9 +16,9 @@ import { findAskedApis } from '../../repository/helm/asked-apis.js';
 import { readChartMetadata, unpackChart } from '../../repository/helm/chart-files.js';
 import type { ChartValues, CompleteChart } from '../../repository/model/chart.js';
 import { toSource } from '../../repository/model/rendering.js';
-import { chartPathOf, isArchive } from '../../repository/project-format.js';
+import { chartPathOf, isArchive } from '../../repository/model/project-format.js';
 import type { TrySettings } from '../input/options.js';
-import { isInside } from '../../repository/root.js';
+import { isInside } from '../../repository/files/root.js';
 import {
   describeFileReference,
   findFileReference,

@@ -28,7 +28,7 @@ import {
   isCustomApi,
 } from '../../repository/helm/api-versions.js';
 import type { TrySettings } from '../input/options.js';
-import { reportReading } from '../../repository/readings.js';
+import { reportReading } from '../../repository/files/readings.js';
 import { servedCapabilities } from '../prerequisites/capabilities.js';
 import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
 import {

@@ -4,7 +4,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { readChartMetadata, readYamlObject } from '../../repository/helm/chart-files.js';
-import { isArchive } from '../../repository/project-format.js';
+import { isArchive } from '../../repository/model/project-format.js';
 
 const increment = (digits: string): string =>
   String(BigInt(digits) + 1n).padStart(digits.length, '0');

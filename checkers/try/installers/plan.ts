@@ -17,12 +17,12 @@ import { findKustomizationFile, requireKustomization } from '../../repository/ku
 import { requireReadable, type Tree } from '../../repository/kustomize/tree.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import { buildTree } from '../../repository/overlay/build-tree.js';
-import { formatOf, isFile } from '../../repository/project-format.js';
-import { isInside, isInWorkTree } from '../../repository/root.js';
-import { portableNameOf } from '../../repository/working-directory.js';
+import { formatOf, isFile } from '../../repository/model/project-format.js';
+import { isInside, isInWorkTree } from '../../repository/files/root.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import { ChartStore } from '../downloads/chart-store.js';
 import type { TrySettings } from '../input/options.js';
-import { locationOf } from '../../repository/project-inputs.js';
+import { locationOf } from '../../repository/helm/project-inputs.js';
 import { rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
 import type { KustomizationFile } from '../rules/moments.js';

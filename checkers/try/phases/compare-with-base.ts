@@ -6,7 +6,7 @@ import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { append } from '../../append.js';
 import { groupKindOf } from '../../group-kind.js';
 import { describeObject, type ObjectName } from '../../report.js';
-import { gitOpsKindOf } from '../../repository/collect-deliveries.js';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { generatedSuffix, isFluxSource } from '../../repository/flux/flux-sources.js';
 import { hasStandInCrd } from '../prerequisites/stand-ins.js';
 import { isUnservedApi } from '../prerequisites/unserved-apis.js';

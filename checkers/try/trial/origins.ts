@@ -12,7 +12,7 @@ import type { ClusterRecorder } from '../../live/recorder.js';
 import type { ObjectName, Source } from '../../report.js';
 import { KnownManifests, type Origin } from '../../repository/model/known-manifests.js';
 import { toSource } from '../../repository/model/rendering.js';
-import { chartPathOf } from '../../repository/project-format.js';
+import { chartPathOf } from '../../repository/model/project-format.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import type { RuleProblem } from '../rules/rule.js';
 import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.js';

@@ -14,15 +14,15 @@ import { uniqueBy } from '../../append.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import { parseSetFlag, parseSetFlags, withValueAt } from '../../repository/helm/set-values.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
-import { isArchive } from '../../repository/project-format.js';
-import { isInside } from '../../repository/root.js';
-import type { SourceFiles } from '../../repository/source-files.js';
+import { isArchive } from '../../repository/model/project-format.js';
+import { isInside } from '../../repository/files/root.js';
+import type { SourceFiles } from '../../repository/files/source-files.js';
 import {
   fieldAt,
   listDescendants,
   parseFields,
   type SourceField,
-} from '../../repository/source-files.js';
+} from '../../repository/files/source-files.js';
 import { realPathOf } from '../survey.js';
 import type { TemplateText } from './template-text.js';
 import { listValuePaths } from './template-text.js';

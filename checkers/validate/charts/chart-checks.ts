@@ -15,7 +15,7 @@ import { isError, type FieldPath, type Problem } from '../../../client/diagnosti
 import type { RenderContext } from '../../repository/model/delivery.js';
 import type { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
-import type { SourceFiles } from '../../repository/source-files.js';
+import type { SourceFiles } from '../../repository/files/source-files.js';
 import {
   fieldAt,
   fieldNameOf,
@@ -23,8 +23,8 @@ import {
   selectFields,
   toDocument,
   type SourceField,
-} from '../../repository/source-files.js';
-import { portableNameOf } from '../../repository/working-directory.js';
+} from '../../repository/files/source-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';

@@ -6,9 +6,9 @@ import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
-import { isArchive } from '../../repository/project-format.js';
+import { isArchive } from '../../repository/model/project-format.js';
 import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
-import { fieldNameOf, readText, type SourceField } from '../../repository/source-files.js';
+import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
 import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
 type Namer = (file: string) => string;

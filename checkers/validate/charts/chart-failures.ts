@@ -10,11 +10,11 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import { hasPinnedSource } from '../../repository/argo/argo-application.js';
-import { isIgnoredByGit } from '../../repository/find-files.js';
+import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderError } from '../../repository/model/rendering.js';
-import { isArchive } from '../../repository/project-format.js';
+import { isArchive } from '../../repository/model/project-format.js';
 import { resultOf, type Input } from '../input.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';

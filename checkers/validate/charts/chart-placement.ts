@@ -13,8 +13,8 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
-import { isArchive } from '../../repository/project-format.js';
-import type { SourceField } from '../../repository/source-files.js';
+import { isArchive } from '../../repository/model/project-format.js';
+import type { SourceField } from '../../repository/files/source-files.js';
 import { mayBreakName } from '../deployed/provenance.js';
 import { isUnknown, type CaseValues } from './case-values.js';
 import { type ChartValue } from './case-values.js';

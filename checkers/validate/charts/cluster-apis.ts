@@ -3,7 +3,7 @@
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { capabilitiesOf, matchApi } from '../../repository/helm/api-versions.js';
 import type { Capabilities } from '../../repository/model/chart.js';
-import { readText } from '../../repository/source-files.js';
+import { readText } from '../../repository/files/source-files.js';
 
 /** @param files Those in which CRDs are searched for. */
 export function findCapabilities(catalog: KindCatalog, files: readonly string[]): Capabilities {

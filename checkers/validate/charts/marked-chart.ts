@@ -11,7 +11,7 @@ import { listChartFiles } from '../../repository/helm/prepare-release.js';
 import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
-import { readText, type SourceField } from '../../repository/source-files.js';
+import { readText, type SourceField } from '../../repository/files/source-files.js';
 import { realPathOf } from '../survey.js';
 import {
   indentOf,

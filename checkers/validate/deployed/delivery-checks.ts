@@ -18,8 +18,12 @@ import {
 import { RemoteSource } from '../../repository/model/not-rendered.js';
 import type { RenderedManifest, RenderError, Rendering } from '../../repository/model/rendering.js';
 import { describeRemoteBase } from '../../repository/overlay/build-inputs.js';
-import { fieldNameOf, listDescendants, type SourceField } from '../../repository/source-files.js';
-import { portableNameOf } from '../../repository/working-directory.js';
+import {
+  fieldNameOf,
+  listDescendants,
+  type SourceField,
+} from '../../repository/files/source-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
 import type { ChartFailures } from '../charts/chart-failures.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';

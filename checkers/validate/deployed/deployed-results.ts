@@ -8,7 +8,7 @@ import { append } from '../../append.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { NotRendered } from '../../repository/model/not-rendered.js';
 import { LacksDependency, RemoteSource } from '../../repository/model/not-rendered.js';
-import { withParents } from '../../repository/root.js';
+import { withParents } from '../../repository/files/root.js';
 import { NeedsValues } from '../charts/chart-case.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';

@@ -7,12 +7,12 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { append, groupBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { GitOpsFiles } from '../../repository/gitops-files.js';
+import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import type { SourceFiles } from '../../repository/source-files.js';
-import { readText } from '../../repository/source-files.js';
-import { portableNameOf } from '../../repository/working-directory.js';
+import type { SourceFiles } from '../../repository/files/source-files.js';
+import { readText } from '../../repository/files/source-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import { FileRoles, listChartsAround } from '../file-roles.js';
 import type { Survey } from '../host.js';
 import { realPathOf } from '../survey.js';

@@ -8,7 +8,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { gitOpsKindOf } from '../../repository/collect-deliveries.js';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
@@ -24,7 +24,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import type { KnownManifests } from '../../repository/model/known-manifests.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { fieldAt, type SourceField } from '../../repository/source-files.js';
+import { fieldAt, type SourceField } from '../../repository/files/source-files.js';
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';

@@ -11,8 +11,8 @@ import {
   collectDeliveries,
   DeliveryLimitError,
   gitOpsKindOf,
-} from '../../repository/collect-deliveries.js';
-import { isIgnoredByGit } from '../../repository/find-files.js';
+} from '../../repository/clusters/collect-deliveries.js';
+import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import { renderEntrypoint } from '../../repository/flux/entry-directory.js';
 import { findFluxInstallation } from '../../repository/flux/flux-installation.js';
 import { listHelmCharts, type HelmChartEntry } from '../../repository/helm/helm-charts.js';
@@ -30,8 +30,8 @@ import { NotRendered, RemoteSource } from '../../repository/model/not-rendered.j
 import type { Rendering } from '../../repository/model/rendering.js';
 import { SourceResolver } from '../../repository/model/source-resolver.js';
 import { renderOverlay } from '../../repository/overlay/render-overlay.js';
-import { maxParallelRenderers } from '../../repository/run-renderer.js';
-import { fieldNameOf, type SourceField } from '../../repository/source-files.js';
+import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
+import { fieldNameOf, type SourceField } from '../../repository/files/source-files.js';
 import { ChartChecks } from '../charts/chart-checks.js';
 import { ChartFailures } from '../charts/chart-failures.js';
 import { ChartRenderer } from '../charts/chart-renderer.js';

@@ -1,6 +1,6 @@
 // Knows which files of a repository the user has selected, and so what a run can leave out.
 import { dirname, relative } from 'node:path';
-import { isInside, type Repository } from '../../repository/root.js';
+import { isInside, type Repository } from '../../repository/files/root.js';
 import { displayNameOf, realPathOf, type SurveyedRepository } from '../survey.js';
 
 /** Its methods take real paths. */

@@ -6,8 +6,8 @@ import { memberAt } from '../../../client/diagnostics/problem.js';
 import { BuildFailure } from '../../repository/kustomize/program.js';
 import { RepositoryReader } from '../../repository/model/reader.js';
 import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.js';
-import { isInside, leadsOut } from '../../repository/root.js';
-import { fieldNameOf, type SourceField } from '../../repository/source-files.js';
+import { isInside, leadsOut } from '../../repository/files/root.js';
+import { fieldNameOf, type SourceField } from '../../repository/files/source-files.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { Selector } from './selectors.js';
 

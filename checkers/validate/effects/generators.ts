@@ -10,7 +10,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
-import { readText } from '../../repository/source-files.js';
+import { readText } from '../../repository/files/source-files.js';
 import type { BuiltObject } from '../kustomize/built-object.js';
 
 /** A shell and Docker Compose remove each of these from a value. */

@@ -4,7 +4,11 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import { memberAt } from '../../../client/diagnostics/problem.js';
 import type { Layer } from '../../repository/kustomize/tree.js';
-import { selectFields, type SourceField, type SourceFiles } from '../../repository/source-files.js';
+import {
+  selectFields,
+  type SourceField,
+  type SourceFiles,
+} from '../../repository/files/source-files.js';
 import { resultOf, type Input } from '../input.js';
 import { listPatchEntries, readPatches } from '../kustomize/edits.js';
 

@@ -21,7 +21,7 @@ import {
   selectFields,
   type SourceField,
   type SourceFiles,
-} from '../../repository/source-files.js';
+} from '../../repository/files/source-files.js';
 import { findSimilarName } from '../../suggest-name.js';
 import type { BuiltObject } from '../kustomize/built-object.js';
 import { listPatchEntries, readReplacements } from '../kustomize/edits.js';

@@ -14,7 +14,7 @@ import {
   membersOf,
   type SourceField,
   type SourceFiles,
-} from '../../repository/source-files.js';
+} from '../../repository/files/source-files.js';
 import { listPatchEntries, readPatches, readReplacements } from './edits.js';
 
 const maxReasonLength = 300;

@@ -3,7 +3,7 @@ import type { ParsedDocument } from '../../../apiserver/apimachinery/document-st
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { toDocument, type SourceField } from '../../repository/source-files.js';
+import { toDocument, type SourceField } from '../../repository/files/source-files.js';
 
 export interface BuiltObject {
   readonly document: ParsedDocument;

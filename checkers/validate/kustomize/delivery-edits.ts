@@ -5,17 +5,17 @@ import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import { completingField, variable } from '../../repository/gitops-files.js';
+import { completingField, variable } from '../../repository/clusters/gitops-files.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { hasNamedSegment, SourceResolver } from '../../repository/model/source-resolver.js';
-import { isInside } from '../../repository/root.js';
+import { isInside } from '../../repository/files/root.js';
 import {
   listDescendants,
   selectFields,
   type SourceField,
   type SourceFiles,
-} from '../../repository/source-files.js';
+} from '../../repository/files/source-files.js';
 import type { Survey } from '../host.js';
 import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';

@@ -15,7 +15,7 @@ import {
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../../repository/source-files.js';
+} from '../../repository/files/source-files.js';
 import { isSelected, type Candidate } from './target.js';
 
 /** A field of an object, about which an edit is asked. */

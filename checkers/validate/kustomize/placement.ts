@@ -20,7 +20,7 @@ import {
   selectFields,
   selectString,
   type SourceFiles,
-} from '../../repository/source-files.js';
+} from '../../repository/files/source-files.js';
 import type { ObjectName } from '../input.js';
 import type { BuiltObject } from './built-object.js';
 import { listDeliveredNames, type DeliveryEdits } from './delivery-edits.js';

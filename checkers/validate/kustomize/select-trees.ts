@@ -8,7 +8,7 @@ import type { Problem } from '../../../client/diagnostics/problem.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import { readText, type SourceField } from '../../repository/source-files.js';
+import { readText, type SourceField } from '../../repository/files/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import { findDeliveryEdits, mayDeliveryComplete, type DeliveryEdits } from './delivery-edits.js';
 import type { Candidate } from './target.js';

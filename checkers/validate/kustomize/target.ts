@@ -14,10 +14,14 @@ import {
 import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { goPattern } from '../../../apiserver/schema/regex/re2.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { variable } from '../../repository/gitops-files.js';
+import { variable } from '../../repository/clusters/gitops-files.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
-import { selectFields, selectString, type SourceField } from '../../repository/source-files.js';
+import {
+  selectFields,
+  selectString,
+  type SourceField,
+} from '../../repository/files/source-files.js';
 
 export interface Candidate {
   readonly object: JsonObject;

@@ -2,7 +2,7 @@
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { fieldAt, type SourceField } from '../../repository/source-files.js';
+import { fieldAt, type SourceField } from '../../repository/files/source-files.js';
 import type { Edit, EditedField } from './edits.js';
 
 /** How far one source has the path of a field. */

@@ -27,8 +27,8 @@ import {
   type Obstacle,
   type TreeRole,
 } from '../../repository/kustomize/tree.js';
-import { selectString } from '../../repository/source-files.js';
-import { portableNameOf } from '../../repository/working-directory.js';
+import { selectString } from '../../repository/files/source-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import { checkEnvFile, findStaleReferences } from '../effects/generators.js';
 import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
 import {

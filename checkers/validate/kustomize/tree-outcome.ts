@@ -10,14 +10,14 @@ import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import { BuildFailure, MissingProgram } from '../../repository/kustomize/program.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
 import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.js';
-import { maxParallelRenderers } from '../../repository/run-renderer.js';
+import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
 import {
   selectFields,
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../../repository/source-files.js';
-import { portableNameOf } from '../../repository/working-directory.js';
+} from '../../repository/files/source-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import { findNonStringKeys } from './build-failure.js';
 import { toBuiltObject, type BuiltObject } from './built-object.js';
 import type { SelectedTree } from './select-trees.js';

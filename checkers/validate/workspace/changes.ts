@@ -1,8 +1,8 @@
 // Decides which changes on the disk concern an editor's checks.
 import { basename, dirname, resolve } from 'node:path';
 import { LRUCache } from 'lru-cache';
-import { readGitignores } from '../../repository/find-files.js';
-import { withParents } from '../../repository/root.js';
+import { readGitignores } from '../../repository/files/find-files.js';
+import { withParents } from '../../repository/files/root.js';
 import type { Survey } from '../host.js';
 
 export type DiskChange = 'content' | 'existence';

@@ -1,7 +1,7 @@
 // The result of an editor's check, with the short names that `validate` prints in the same folder.
 import { isAbsolute, sep } from 'node:path';
-import { portablePath } from '../../repository/root.js';
-import { portableNameOf, workingDirectory } from '../../repository/working-directory.js';
+import { portablePath } from '../../repository/files/root.js';
+import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.js';
 import type { Diagnostic, ValidateReport } from '../types.js';
 
 export interface FileReport extends Pick<ValidateReport, 'diagnostics' | 'errors' | 'warnings'> {

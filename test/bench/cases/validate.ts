@@ -15,10 +15,10 @@ import {
 import { basename, delimiter, dirname, join, sep } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { listYamlFiles } from '../../../checkers/repository/find-files.js';
+import { listYamlFiles } from '../../../checkers/repository/files/find-files.js';
 import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.js';
 import { isKustomizationFile } from '../../../checkers/repository/kustomize/program.js';
-import { findRepositoryRoot } from '../../../checkers/repository/root.js';
+import { findRepositoryRoot } from '../../../checkers/repository/files/root.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import type { Case, Measurement } from '../case.js';
 import { inBuild } from './new-process.js';

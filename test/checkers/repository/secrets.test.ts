@@ -4,7 +4,7 @@ import {
   hideSecretsInError,
 } from '../../../checkers/repository/secrets/hide-secrets.js';
 import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.js';
-import { parseFields } from '../../../checkers/repository/source-files.js';
+import { parseFields } from '../../../checkers/repository/files/source-files.js';
 import { useFiles } from '../../support/use-files.js';
 import { validate } from '../validate/check.js';
 

@@ -18,7 +18,10 @@ import { fluxKustomization } from '../../../repository/flux/flux-kustomization.j
 import { recordPulledCharts } from '../helm.js';
 import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
 import { ancestryOf, type Delivery } from '../../../repository/model/delivery.js';
-import { collectDeliveries, gitOpsKindOf } from '../../../repository/collect-deliveries.js';
+import {
+  collectDeliveries,
+  gitOpsKindOf,
+} from '../../../repository/clusters/collect-deliveries.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
 import { previewRelease } from './reconcile/releases.js';
 import { isFluxSource } from '../../../repository/flux/flux-sources.js';

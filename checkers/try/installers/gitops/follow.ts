@@ -5,7 +5,7 @@
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { describeObject } from '../../../report.js';
-import { portablePath } from '../../../repository/root.js';
+import { portablePath } from '../../../repository/files/root.js';
 import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
@@ -23,7 +23,10 @@ import {
 import { listProblems, recordCoverage } from './coverage.js';
 import type { Delivery, ProjectContext } from '../../../repository/model/delivery.js';
 import type { Outcome } from './reconcile/apply-objects.js';
-import { collectDeliveries, gitOpsKindOf } from '../../../repository/collect-deliveries.js';
+import {
+  collectDeliveries,
+  gitOpsKindOf,
+} from '../../../repository/clusters/collect-deliveries.js';
 import { targetOfObject } from './reconcile/delivery-graph.js';
 import type { Attempted } from './reconcile/delivery-state.js';
 import { Inventories } from './reconcile/inventories.js';

@@ -9,7 +9,7 @@ import { describeObject } from '../../../report.js';
 import { capabilitiesOf } from '../../../repository/helm/api-versions.js';
 import { toSource, type Rendering } from '../../../repository/model/rendering.js';
 import type { TrySettings } from '../../input/options.js';
-import { locationOf } from '../../../repository/project-inputs.js';
+import { locationOf } from '../../../repository/helm/project-inputs.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import type { KustomizationFile } from '../../rules/moments.js';
 import type { OmittedPart } from '../../trial/gitops-state.js';

@@ -4,7 +4,7 @@ import {
   findIntendedPath,
   toKustomization,
 } from '../../../../checkers/repository/kustomize/kustomization.js';
-import { parseFields } from '../../../../checkers/repository/source-files.js';
+import { parseFields } from '../../../../checkers/repository/files/source-files.js';
 import { privateDirectories, useRepository } from '../private-files.js';
 
 function findTargetType(root: string, resource: string): string {

@@ -7,7 +7,7 @@ import { groupKindOf } from '../../../../group-kind.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { StepError } from '../../step.js';
 import { deleteObject, findLive } from './apply-objects.js';
-import { gitOpsKindOf } from '../../../../repository/collect-deliveries.js';
+import { gitOpsKindOf } from '../../../../repository/clusters/collect-deliveries.js';
 import { targetOfObject } from './delivery-graph.js';
 import type { FluxRelease, Delivery } from '../../../../repository/model/delivery.js';
 import { uninstallReleases } from './releases.js';

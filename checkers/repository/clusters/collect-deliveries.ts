@@ -4,18 +4,18 @@
 // applied yet. To "follow" an object is to try to render it, which may fail.
 //
 // Each delivered manifest is added to `context.manifests`, where later objects find it.
-import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { inParallel } from '../../runtime/in-parallel.js';
-import { groupKindOf, isKind } from '../group-kind.js';
-import { describeObject } from '../report.js';
-import type { Tree } from './kustomize/tree.js';
-import { digestOf } from './model/render-cache.js';
-import { argoApplication, argoApplicationSet } from './argo/argo-application.js';
-import { fluxHelmRelease } from './flux/flux-helm-release.js';
-import { fluxKustomization } from './flux/flux-kustomization.js';
-import { fluxResourceSet } from './flux/flux-resource-set.js';
+import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
+import { groupKindOf, isKind } from '../../group-kind.js';
+import { describeObject } from '../../report.js';
+import type { Tree } from '../kustomize/tree.js';
+import { digestOf } from '../model/render-cache.js';
+import { argoApplication, argoApplicationSet } from '../argo/argo-application.js';
+import { fluxHelmRelease } from '../flux/flux-helm-release.js';
+import { fluxKustomization } from '../flux/flux-kustomization.js';
+import { fluxResourceSet } from '../flux/flux-resource-set.js';
 import {
   ancestryOf,
   maxParallelDeliveries,
@@ -24,11 +24,11 @@ import {
   type DeliveryContext,
   type FluxRelease,
   type GitOpsKind,
-} from './model/delivery.js';
-import { findFluxInstallation } from './flux/flux-installation.js';
-import { NotRendered } from './model/not-rendered.js';
-import { dependenciesOf, targetOf } from './flux/flux-sources.js';
-import type { RenderedManifest } from './model/rendering.js';
+} from '../model/delivery.js';
+import { findFluxInstallation } from '../flux/flux-installation.js';
+import { NotRendered } from '../model/not-rendered.js';
+import { dependenciesOf, targetOf } from '../flux/flux-sources.js';
+import type { RenderedManifest } from '../model/rendering.js';
 
 const maxNesting = 16;
 const maxDeliveries = 5000;

@@ -1,7 +1,7 @@
 // Tells --base which files a case has used, so that it can report the changed ones that none has.
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fallBackOnError } from '../fall-back-on-error.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 
 /** A use of a file or a directory, from which --base learns whether its change has been checked. */
 export interface Reading {

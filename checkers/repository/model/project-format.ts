@@ -1,8 +1,8 @@
 // Tells whether a path is a chart, a kustomization or plain manifests.
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fallBackOnError } from '../fall-back-on-error.js';
-import { findKustomization } from './kustomize/program.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import { findKustomization } from '../kustomize/program.js';
 
 export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
 

@@ -6,21 +6,21 @@ import {
   parseDocuments,
   type DocumentText,
   type ParsedDocument,
-} from '../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/document-stream.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
-import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { maxDocumentLength } from '../../client/diagnostics/check-file.js';
-import { DocumentCache } from '../../client/diagnostics/document-cache.js';
-import { memberAt, type FieldPath } from '../../client/diagnostics/problem.js';
-import { fallBackOnError } from '../fall-back-on-error.js';
-import { foldKey } from './kustomize/fields.js';
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
+import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import { foldKey } from '../kustomize/fields.js';
 
 export const maxFileBytes = 128 << 20;
 

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { isInWorkTree, mayRead } from '../../../checkers/repository/root.js';
+import { isInWorkTree, mayRead } from '../../../../checkers/repository/files/root.js';
 
 const root = resolve('/shop');
 

@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
-import { describeFailure } from '../../client/describe-failure.js';
-import { kustomizationNames } from './kustomize/fields.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { kustomizationNames } from '../kustomize/fields.js';
 import { expandPathPattern } from './path-pattern.js';
 import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from './root.js';
 import { workingDirectory } from './working-directory.js';
@@ -115,7 +115,7 @@ async function searchDirectory(
   found.roots.push(realpathSync(directory));
   search(directory, inheritedFilters(directory), context);
   if (!context.hasIgnored || !context.mayRunGit) return;
-  const { listTrackedIgnoredFiles } = await import('./git.js');
+  const { listTrackedIgnoredFiles } = await import('../programs/git.js');
   const known = new Set(found.files);
   for (const name of await listTrackedIgnoredFiles(directory)) {
     const path = join(directory, name);

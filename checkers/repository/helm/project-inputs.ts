@@ -4,15 +4,15 @@
 // has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { fallBackOnError } from '../fall-back-on-error.js';
-import { mayBeDirectory } from './kustomize/fields.js';
-import { emptyContent } from './kustomize/kustomization-index.js';
-import { listPaths } from './kustomize/kustomization.js';
-import { findKustomization, findKustomizationFile } from './kustomize/program.js';
-import { dependenciesOf, readYamlOrEmpty } from './helm/chart-dependencies.js';
-import { chartPathOf, formatOf } from './project-format.js';
-import { isInside } from './root.js';
-import { listHelmCharts } from './helm/helm-charts.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import { mayBeDirectory } from '../kustomize/fields.js';
+import { emptyContent } from '../kustomize/kustomization-index.js';
+import { listPaths } from '../kustomize/kustomization.js';
+import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
+import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
+import { chartPathOf, formatOf } from '../model/project-format.js';
+import { isInside } from '../files/root.js';
+import { listHelmCharts } from './helm-charts.js';
 
 /** Whether the paths are the same, or one contains the other. */
 export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);

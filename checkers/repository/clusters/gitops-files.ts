@@ -3,11 +3,11 @@
 // what a run on a few files can leave out.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
-import { append } from '../append.js';
-import { fallBackOnError } from '../fall-back-on-error.js';
+import { append } from '../../append.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listGeneratedPaths } from './generated-paths.js';
-import { portablePath, resolveInside } from './root.js';
-import { parseFields, readText } from './source-files.js';
+import { portablePath, resolveInside } from '../files/root.js';
+import { parseFields, readText } from '../files/source-files.js';
 
 const kindPattern = (names: string): RegExp =>
   new RegExp(`\\bkind["']?\\s*:\\s*["']?(?:${names})\\b`);

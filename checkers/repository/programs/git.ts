@@ -4,10 +4,10 @@
 import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import { resolve } from 'node:path';
-import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
-import { errorMessage } from '../../runtime/error-message.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { findProgram } from '../../runtime/programs.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { findProgram } from '../../../runtime/programs.js';
 
 export interface TreeEntry {
   readonly type: 'file' | 'symlink' | 'submodule';

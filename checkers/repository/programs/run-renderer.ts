@@ -1,9 +1,9 @@
 // Runs kustomize or `helm template`, within the limits that all renderings of a process share.
 import { availableParallelism } from 'node:os';
-import { withAnySignal } from '../../runtime/any-signal.js';
-import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
-import { Command, type CommandEnd } from '../command.js';
-import { workingDirectory } from './working-directory.js';
+import { withAnySignal } from '../../../runtime/any-signal.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
+import { Command, type CommandEnd } from '../../command.js';
+import { workingDirectory } from '../files/working-directory.js';
 
 /** A rendering needs about one core and up to several hundred MiB. */
 export const maxParallelRenderers = Math.min(availableParallelism(), 8);

@@ -4,20 +4,20 @@
 // or an output file, and each of its paths must stay within the repository.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   decodeText,
   readDocuments,
   type SourceDocument,
-} from '../../apiserver/apimachinery/manifest-reader.js';
-import { findFieldLine, type FieldPath } from '../../apiserver/apimachinery/yaml/field-line.js';
-import { parseYamlDocument } from '../../apiserver/apimachinery/yaml/yaml.js';
-import { SchemaViolation, validateInput } from '../../apiserver/schema/validate-input.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { errorMessage } from '../../runtime/error-message.js';
-import { UsageError, withUsageError } from '../../runtime/flag-parser.js';
-import { printable } from '../../runtime/sanitize.js';
-import { fallBackOnError } from '../fall-back-on-error.js';
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
+import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
+import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
+import { printable } from '../../../runtime/sanitize.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findRepositoryRoot, isInside, leadsOut } from './root.js';
 import { pathNameOf } from './working-directory.js';
 
