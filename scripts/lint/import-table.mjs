@@ -66,6 +66,7 @@ const repositoryBase = [
   ...checkerBase,
   ...filesIn('checkers'),
   'checkers/repository/kustomize/fields',
+  'checkers/repository/programs/git',
 ];
 
 const controllerStages = [
