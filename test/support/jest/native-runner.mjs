@@ -28,12 +28,23 @@ const builtInHandlerCount = eventHandlers.length;
 const transpiledPathOf = (path) =>
   path.endsWith('.ts') ? fromRoot('dist', relative(root, path).replace(/ts$/, 'js')) : path;
 
+const importCounts = new Map();
+
+/** Mutation testing repeats a file, which Node.js evaluates again only under a new URL. */
+function importTestFile(path) {
+  const url = pathToFileURL(transpiledPathOf(path));
+  const count = importCounts.get(path) ?? 0;
+  importCounts.set(path, count + 1);
+  if (count > 0) url.search = String(count);
+  return import(url.href);
+}
+
 /** The part of Jest's module runtime that jest-circus calls. */
 const nativeRuntime = {
   requireInternalModule: require,
   requireModule: require,
   unstable_shouldLoadAsEsm: () => true,
-  unstable_importModule: (path) => import(pathToFileURL(transpiledPathOf(path)).href),
+  unstable_importModule: importTestFile,
   setGlobalsForRuntime({ afterEach, expect }) {
     afterEach(runCleanups);
     eventHandlers.push(requireAssertions(expect));
@@ -56,6 +67,7 @@ export default async function runFile(globalConfig, config, environment, _runtim
   Error.stackTraceLimit = 15;
   globalThis.console = environment.global.console;
   globalThis.jest = createJestObject(mocker, timers);
+  if (environment.handleTestEvent) eventHandlers.push(environment.handleTestEvent);
   try {
     return await runWithCircus.default(
       globalConfig,

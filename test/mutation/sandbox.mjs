@@ -1,0 +1,44 @@
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { transformSync } from 'esbuild';
+import { fromRoot, root } from '../../scripts/project.mjs';
+import { connectSwitches } from './instrument.mjs';
+
+const copiedNames = ['dist', 'test', 'scripts', 'package.json'];
+
+/**
+ * Copies the build with the mutants in it, so that the clone can be edited during a run. The copy
+ * is deleted when the process exits.
+ *
+ * @param {import('./instrument.mjs').SourceFile[]} files
+ * @param {Set<number>} ids
+ * @returns {string} The root of the copy.
+ */
+export function createSandbox(files, ids) {
+  // The tests' data directories are in the copy, and an fsync on tmpfs takes no time.
+  const parent = process.env.TMPDIR ?? (existsSync('/dev/shm') ? '/dev/shm' : tmpdir());
+  const sandbox = mkdtempSync(join(parent, 'mutation-'));
+  process.on('exit', () => rmSync(sandbox, { recursive: true, force: true, maxRetries: 5 }));
+
+  const filter = (path) => !path.endsWith('.js.map');
+  for (const name of readdirSync(root)) {
+    const copy = join(sandbox, name);
+    if (copiedNames.includes(name)) cpSync(fromRoot(name), copy, { recursive: true, filter });
+    else if (name !== '.git') symlinkSync(fromRoot(name), copy);
+  }
+  for (const { name, content } of files) {
+    const options = { loader: 'ts', format: 'esm', target: 'node20' };
+    const { code } = transformSync(connectSwitches(content, ids), options);
+    writeFileSync(join(sandbox, 'dist', name.replace(/ts$/, 'js')), code);
+  }
+  return sandbox;
+}

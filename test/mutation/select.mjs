@@ -1,0 +1,86 @@
+// Turns the command's arguments into source files, test files and mutants.
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { posix } from 'node:path';
+import { fromRoot, root } from '../../scripts/project.mjs';
+import { groupTestFiles, matcherOf } from '../tiers.mjs';
+import { areas } from './areas.mjs';
+import { hashOf } from './instrument.mjs';
+
+/** @typedef {import('./instrument.mjs').Mutant} Mutant */
+
+/** @param {string[]} args */
+const readGitLines = (...args) =>
+  execFileSync('git', args, { cwd: root, encoding: 'utf8', stdio: 'pipe' }).split('\n');
+
+/** @param {string[]} targets Areas, folders or files. */
+export const listSources = (targets) =>
+  targets.flatMap((target) => {
+    const paths = areas[target]?.sources ?? [target];
+    const files = readGitLines('ls-files', '--cached', '--others', '--exclude-standard', ...paths);
+    const sources = files.filter(
+      (file) => /(?<!\.d)\.ts$/.test(file) && existsSync(fromRoot(file)),
+    );
+    if (sources.length === 0) throw new Error(`${target} is not an area and has no source files`);
+    return sources;
+  });
+
+/**
+ * Returns the first and last line of each change since a commit, by file.
+ *
+ * @param {string[]} sources
+ * @param {string} commit
+ * @returns {Map<string, [number, number][]>}
+ */
+export function findChangedLines(sources, commit) {
+  const untracked = readGitLines('ls-files', '--others', '--exclude-standard');
+  const changed = readGitLines('diff', '--name-only', commit, '--');
+  const readHunks = (file) =>
+    readGitLines('diff', '--unified=0', '--no-color', '--no-ext-diff', commit, '--', file)
+      .map((line) => /^@@ \S+ \+(\d+)(?:,(\d+))?/.exec(line))
+      .filter((match) => match !== null)
+      .map(([, first, count = 1]) => [Number(first), Number(first) + Number(count) - 1]);
+  const ranges = new Map();
+  for (const file of sources) {
+    if (untracked.includes(file)) ranges.set(file, [[1, Infinity]]);
+    else if (changed.includes(file)) ranges.set(file, readHunks(file));
+  }
+  return ranges;
+}
+
+/** @param {string} source */
+function testPatternsOf(source) {
+  const contains = (path) => `${source}/`.startsWith(`${path}/`);
+  const area = Object.values(areas).find(({ sources }) => sources.some(contains));
+  if (area) return area.tests;
+  let folder = posix.dirname(source);
+  while (!existsSync(fromRoot('test', folder))) folder = posix.dirname(folder);
+  return [`${folder}/**`];
+}
+
+/**
+ * @param {string[]} sources
+ * @param {string[]} [patterns] Replace the quick tests of the sources, and may match any tier.
+ */
+export function listTests(sources, patterns) {
+  const tiers = groupTestFiles();
+  const files = patterns
+    ? Object.values(tiers).flat().filter(matcherOf(patterns))
+    : tiers.quick.filter(matcherOf([...new Set(sources.flatMap(testPatternsOf))]));
+  if (files.length === 0) throw new Error('found no tests; select some with --tests=PATTERN');
+  return files;
+}
+
+/**
+ * Shuffles the mutants by the seed, and returns `size` of them after the first `skip`.
+ *
+ * @param {Mutant[]} mutants
+ * @param {{ size: number, skip: number, seed: number }} options
+ */
+export const takeSample = (mutants, { size, skip, seed }) =>
+  mutants
+    .map((mutant) => ({ mutant, rank: hashOf(seed, mutant.key) }))
+    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
+    .slice(skip, skip + size)
+    .map(({ mutant }) => mutant)
+    .sort((a, b) => a.id - b.id);
