@@ -9,9 +9,12 @@ const closeBracket = 0x5d;
 const quoteMark = 0x22;
 const backslash = 0x5c;
 const comma = 0x2c;
+const letterA = 0x61;
+const letterZ = 0x7a;
 
 const metadataKey = encodeUtf8('"metadata"');
 const managedFieldsKey = encodeUtf8('"managedFields"');
+const nextFieldStart = encodeUtf8('},"');
 
 /** Start and end of a value, as for subarray(). */
 export type Span = readonly [start: number, end: number];
@@ -40,12 +43,29 @@ function spansIn(json: Uint8Array, start: number): MetadataSpans {
   let offset = start + 1;
   while (json[offset] === quoteMark) {
     const keyEnd = skipString(json, offset);
-    const valueEnd = skipValue(json, keyEnd + 1);
-    if (isKey(json, offset, keyEnd, managedFieldsKey)) managedFields = [keyEnd + 1, valueEnd];
+    const isManagedFields = isKey(json, offset, keyEnd, managedFieldsKey);
+    const valueEnd = (isManagedFields ? skipManagedFields : skipValue)(json, keyEnd + 1);
+    if (isManagedFields) managedFields = [keyEnd + 1, valueEnd];
     if (json[valueEnd] !== comma) return { metadata: [start, valueEnd + 1], managedFields };
     offset = valueEnd + 1;
   }
   return { metadata: [start, offset + 1], managedFields };
+}
+
+/**
+ * Works like `skipValue`, but uses the native search for a bracket, which is several times as fast.
+ * managedFields usually contain no other list, and are the last field of the metadata.
+ */
+function skipManagedFields(json: Uint8Array, start: number): number {
+  const end = json.indexOf(closeBracket, start) + 1;
+  // A string cannot contain `]},"` and a letter, because the quote would end it.
+  const next = json[end + nextFieldStart.length] ?? 0;
+  const isOutsideString =
+    isKey(json, end, end + nextFieldStart.length, nextFieldStart) &&
+    next >= letterA &&
+    next <= letterZ;
+  const isListEnd = isOutsideString && json.lastIndexOf(openBracket, end) === start;
+  return isListEnd ? end : skipValue(json, start);
 }
 
 /**
@@ -68,13 +88,15 @@ function textWithout(json: Uint8Array, [start, end]: Span, omitted: Span | undef
   return `${decodeUtf8(json.subarray(start, from))}[]${decodeUtf8(json.subarray(to, end))}`;
 }
 
-function isKey(json: Uint8Array, start: number, end: number, key: Uint8Array): boolean {
+/** Returns true if the bytes from `start` to `end` equal `key`. */
+export function isKey(json: Uint8Array, start: number, end: number, key: Uint8Array): boolean {
   if (end - start !== key.length) return false;
   for (let i = 0; i < key.length; i++) if (json[start + i] !== key[i]) return false;
   return true;
 }
 
-function skipString(json: Uint8Array, start: number): number {
+/** Returns the offset just after the string whose opening quote is at `start`. */
+export function skipString(json: Uint8Array, start: number): number {
   let offset = start + 1;
   // The length check ends the loop on truncated input.
   while (offset < json.length && json[offset] !== quoteMark)

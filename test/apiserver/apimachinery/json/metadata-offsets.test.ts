@@ -29,6 +29,21 @@ describe('metadata offsets in serialized JSON', () => {
     );
   });
 
+  it.each([
+    [[{ manager: 'a', fieldsV1: { 'f:spec': {} } }]],
+    [[{ manager: 'a]},', time: '' }]],
+    [[{ manager: ']},"spec' }]],
+    [[{ manager: '[' }]],
+    [[{ fieldsV1: { list: [] }, time: '' }]],
+    [[]],
+    [null],
+  ])('finds the end of the managedFields %j', (managedFields) => {
+    const json = jsonOf({ metadata: { managedFields }, spec: { ports: [] }, status: {} });
+    const spans = metadataSpans(json);
+    expect(cut(json, spans.managedFields!)).toEqual(managedFields);
+    expect(cut(json, spans.metadata)).toEqual({ managedFields });
+  });
+
   it('handles empty metadata', () => {
     const json = jsonOf({ kind: 'Pod', metadata: {}, spec: { metadata: { managedFields: [] } } });
     expect(metadataSpans(json).managedFields).toBeUndefined();
