@@ -5,13 +5,12 @@ import assert from 'node:assert/strict';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import type { Status } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
 import { transcodeAs, transcodeObject } from '../../schema/protobuf/transcode.js';
 import { partialMetadata } from './partial-metadata.js';
-import type { ListedEntry } from '../../storage/cache/watch-cache-types.js';
 import { heap, isMemoryShort } from '../../../runtime/heap.js';
 import { Reclaimable } from '../../../runtime/reclaimable.js';
 
@@ -22,8 +21,6 @@ export interface EntryEncoder {
   readonly transcode: (json: Uint8Array) => Encoded | undefined;
   /** `read` and `write` give the same result in two steps, between which a large object yields. */
   readonly read: (json: Uint8Array) => JsonObject;
-  /** Returns what `read` would, from an object that is already decoded. */
-  readonly select: (object: KubeObject) => JsonObject;
   readonly write: (object: JsonObject) => Encoded;
 }
 
@@ -41,14 +38,11 @@ export class ProtobufCache {
     this.#encoder = encoder;
   }
 
-  /** Uses `entry.decoded`, if it is set, instead of parsing `json`. */
-  get(json: Uint8Array, entry?: Pick<ListedEntry, 'decoded'>): Encoded {
+  get(json: Uint8Array): Encoded {
     const cached = this.#find(json);
     if (cached !== undefined) return cached;
-    const { transcode, read, select, write } = this.#encoder;
-    const decoded = entry?.decoded;
-    const encoded = decoded ? write(select(decoded)) : (transcode(json) ?? write(read(json)));
-    return this.#store(json, encoded);
+    const { transcode, read, write } = this.#encoder;
+    return this.#store(json, transcode(json) ?? write(read(json)));
   }
 
   /**
@@ -152,7 +146,6 @@ function writeObject(object: JsonObject): Encoded {
 export const fullObjectEncoder: EntryEncoder = {
   transcode: transcodeObject,
   read: readObject,
-  select: (object) => object,
   write: writeObject,
 };
 
@@ -168,7 +161,6 @@ export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
     return parseSpan(viewOf(json), metadata, managedFields);
   },
-  select: ({ metadata }) => metadata,
   write: (metadata) => ({
     apiVersion: `meta.k8s.io/${version}`,
     kind: 'PartialObjectMetadata',

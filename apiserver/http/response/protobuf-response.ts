@@ -50,7 +50,7 @@ export class ProtobufRenderer {
         const render = (object: Encoded): Reply => bytesReply(code, protobufBodyOf(object));
         return entry.bytes.length > largeObjectBytes
           ? entries.getIncrementally(entry.bytes).then(render)
-          : render(entries.get(entry.bytes, entry));
+          : render(entries.get(entry.bytes));
       }
       case 'list': {
         const apiVersion = `meta.k8s.io/${media.version}`;
@@ -77,7 +77,7 @@ export class ProtobufRenderer {
       const { bytes } = event.object;
       // An ERROR event carries a Status, even if PartialObjectMetadata was requested.
       const encode = (): Encoded =>
-        event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes, event.object);
+        event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes);
       return event.frames.get(cacheKey) ?? buildFrame(event, encode());
     };
     const prepare = (event: WatchFrameEvent): Promise<unknown> | undefined =>

@@ -3,7 +3,6 @@
 //
 // Everything is written backwards, last field first, so that the length of a nested message is
 // known by the time that `opening` writes its tag and length in front of it.
-import { getInternedJson } from '../../apimachinery/json/interned.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -186,5 +185,5 @@ function writeValue(field: MessageField, number: number, value: Json): void {
 /** FieldsV1 may be passed as JSON text, to avoid parsing it and serializing it again. */
 function embeddedText({ type }: MessageField, value: Json): string {
   if (typeof value === 'string' && type === 'meta.v1.FieldsV1') return value;
-  return (isJsonObject(value) ? getInternedJson(value) : undefined) ?? stringifyJson(value);
+  return stringifyJson(value);
 }

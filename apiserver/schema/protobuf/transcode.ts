@@ -1,10 +1,10 @@
 // Converts compact JSON to protobuf in one pass, without creating objects or strings. The first
 // protobuf list of a kind does this for every object.
 //
-// The bytes are those of encode.ts. Only messages, lists, maps and plain scalars are handled here.
+// The bytes are those of encode.ts. Only messages, lists, maps, times and scalars are handled here.
 // Any other value is parsed and passed to encode.ts, so the rules of each type exist once.
 import { JsonSyntaxError, parseTrustedJson } from '../../apimachinery/json/json.js';
-import { skipValue } from '../../apimachinery/json/metadata-offsets.js';
+import { isKey, skipValue } from '../../apimachinery/json/metadata-offsets.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { messageNameOf } from './descriptors.js';
 import { encodeValue, type Encoded } from './encode.js';
@@ -26,6 +26,8 @@ const lengthType = 2;
 const maxOutputBytes = 128 * 1024;
 /** Integers with this many digits fit into the 31 bits that a shift handles. */
 const maxDigits = 9;
+const timePattern = /^"[\d-]{10}T[\d:]{8}Z"$/;
+const timeLength = 22;
 
 /** The JSON is not compact, is invalid, or is too long. */
 class NeedsParser extends Error {}
@@ -41,7 +43,7 @@ interface Segment {
 }
 
 interface Property {
-  readonly name: string;
+  readonly name: Uint8Array;
   readonly field: MessageField;
 }
 
@@ -174,7 +176,9 @@ class Transcoder {
   #tryWritePlain(field: MessageField, number: number): boolean {
     const { kind } = field;
     const first = this.#json[this.#at];
+    if (field.type === 'meta.v1.Time') return this.#tryWriteTime(number);
     if (first === quote) return kind === 'string' && this.#tryWriteAscii(number);
+    if (kind === 'bool') return this.#tryWriteBoolean(number);
     if (first !== openBrace)
       return (kind === 'int32' || kind === 'int64') && this.#tryWriteInteger(number);
     const isMessage = kind === 'message' && nestedMessage(field).form === undefined;
@@ -213,6 +217,29 @@ class Transcoder {
     return true;
   }
 
+  /** Handles the form that the server writes, such as `"2026-03-04T05:06:07Z"`. */
+  #tryWriteTime(number: number): boolean {
+    const end = this.#at + timeLength;
+    const text = this.#json.toString('latin1', this.#at, end);
+    const seconds = timePattern.test(text) ? Date.parse(text.slice(1, -1)) / 1000 : NaN;
+    const fitsVarint = seconds >= 0 && seconds < 2 ** 32;
+    if (!fitsVarint) return false;
+    this.#at = end;
+    const content = this.#open(number);
+    this.#writeInteger(1, seconds);
+    this.#writeInteger(2, 0); // The nanoseconds.
+    this.#close(content);
+    return true;
+  }
+
+  #tryWriteBoolean(number: number): boolean {
+    const isTrue = hasText(this.#json, this.#at, 'true');
+    if (!isTrue && !hasText(this.#json, this.#at, 'false')) return false;
+    this.#at += String(isTrue).length;
+    this.#writeInteger(number, Number(isTrue));
+    return true;
+  }
+
   #tryWriteInteger(number: number): boolean {
     const end = skipValue(this.#json, this.#at);
     if (end === this.#at || end - this.#at > maxDigits) return false;
@@ -223,9 +250,13 @@ class Transcoder {
       value = value * 10 + digit;
     }
     this.#at = end;
+    this.#writeInteger(number, value);
+    return true;
+  }
+
+  #writeInteger(number: number, value: number): void {
     this.#varint(number * 8);
     this.#varint(value);
-    return true;
   }
 
   /** Reads a property's name and its colon. Returns undefined if the message has no such field. */
@@ -242,10 +273,10 @@ class Transcoder {
     this.#at = end + 1;
     this.#expect(colon);
     const known = properties.get(hash);
-    if (known?.name.length === end - start && hasText(json, start, known.name)) return known.field;
-    const name = json.toString('latin1', start, end);
-    const field = message.byProperty.get(name);
-    if (field !== undefined) properties.set(hash, { name, field });
+    if (known !== undefined && isKey(json, start, end, known.name)) return known.field;
+    const name = json.subarray(start, end);
+    const field = message.byProperty.get(name.toString('latin1'));
+    if (field !== undefined) properties.set(hash, { name: Uint8Array.from(name), field });
     return field;
   }
 

@@ -146,6 +146,18 @@ describe('transcodeObject', () => {
     expectSameEncoding(podWith(members));
   });
 
+  it.each([
+    '2038-01-19T03:14:08Z',
+    '2106-02-07T06:28:15Z',
+    '2106-02-07T06:28:16Z',
+    '2026-13-04T05:06:07Z',
+    '2026-03-04T05:06:07.5Z',
+    '2026-03-04T05:06:07+01:00',
+    '',
+  ])('equals the encoder for the time "%s"', (time) => {
+    expectSameEncoding(podWith(`"metadata":{"creationTimestamp":"${time}","name":"a"}`));
+  });
+
   it.each([125, 126, 127, 128, 16_383, 16_384, 60_000])(
     'equals the encoder for a string of %i bytes',
     (length) => {
