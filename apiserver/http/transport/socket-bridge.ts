@@ -6,6 +6,14 @@
 // stream, it leaves the socket to node:net, which destroys it on any error.
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { andThen } from '../../../runtime/maybe-promise.js';
+import { scheduler } from '../../../runtime/scheduler/scheduler.js';
+
+/**
+ * The share of an event-loop iteration's work budget that closing a session and its watches takes.
+ * When a load balancer fails, thousands of clients disconnect at once.
+ */
+const closeCost = 1 / 8;
 
 /** Returns a stream that reads from and writes to `socket`. Closing either one closes the other. */
 export function bridgeSocket(socket: Socket): Duplex {
@@ -23,9 +31,13 @@ export function bridgeSocket(socket: Socket): Duplex {
   socket.on('data', (chunk: Buffer) => {
     if (!bridge.push(chunk)) socket.pause();
   });
+  const onDisconnect = (): void => {
+    socket.off('close', onDisconnect);
+    if (!bridge.destroyed) void andThen(scheduler.admit(closeCost), () => bridge.destroy());
+  };
   // HTTP/2 has no half-closed connections, and a session with a pending write would not read EOF.
-  socket.once('end', () => bridge.destroy());
-  socket.once('close', () => bridge.destroy());
+  socket.once('end', onDisconnect);
+  socket.once('close', onDisconnect);
   // A client disconnect is not a server error.
   socket.on('error', () => undefined);
   bridge.on('error', () => undefined);

@@ -91,7 +91,9 @@ export class CacheWatcher {
   /** The cache starts another history when it loads again, in which `#position` has no meaning. */
   readonly #history: EventHistory;
   readonly #isInScope: (path: string) => boolean;
-  readonly #aborter = new AbortController();
+  /** Cancels a replay. Few watchers need one, and aborting it costs more than the rest of `stop`. */
+  #aborter: AbortController | undefined;
+  #isStopped = false;
   #isLive = false;
   #isQueued = false;
   #endsWhenCaughtUp = false;
@@ -121,7 +123,7 @@ export class CacheWatcher {
   }
 
   get isStopped(): boolean {
-    return this.#aborter.signal.aborted;
+    return this.#isStopped;
   }
 
   /** Starts sending the changes after a revision. */
@@ -228,7 +230,8 @@ export class CacheWatcher {
     if (this.isStopped) return;
     this.#isLive = false;
     this.#isQueued = false;
-    this.#aborter.abort();
+    this.#isStopped = true;
+    this.#aborter?.abort();
     this.#cancelPeriodicBookmark?.();
     this.#cancelLastBookmark?.();
     this.#cache.detach(this);
@@ -331,6 +334,8 @@ export class CacheWatcher {
   async #replay(history: EventHistory): Promise<void> {
     const { revision, path } = this.#cursor;
     const after = path === undefined ? revision : revision - 1;
+    if (this.#isStopped) return;
+    this.#aborter ??= new AbortController();
     try {
       await this.#cache.replay(after, this.#aborter.signal, async (changes, reached) => {
         // The cursor can be in the middle of a revision, whose earlier changes were already sent.
