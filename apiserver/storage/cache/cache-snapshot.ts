@@ -11,7 +11,7 @@ const maxKnownCounts = 256;
 /** In all methods, `start` is the first path to include, without the filter's namespace. */
 export class CacheSnapshot {
   readonly revision: number;
-  /** False if it was taken amid a batch of events, and has some changes after `revision`. */
+  /** False if it was taken amid a transaction's events, and has some changes after `revision`. */
   readonly isExact: boolean;
   /** How often the cache had been reset when the snapshot was taken. */
   readonly resetCount: number;

@@ -58,7 +58,10 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
   if (query.limit === 0 || query.name !== undefined)
     return { revision, entries: await selected(cache.candidates(query), query.selects) };
   const position = { prefix, startKey: prefix, revision, isContinued: false };
-  return fromSnapshot(cache, cache.takeSnapshot(), query, position);
+  const snapshot = cache.takeSnapshot();
+  return snapshot.isExact
+    ? fromSnapshot(cache, snapshot, query, position)
+    : fromStore(cache, query, position);
 }
 
 /** Reads the initial state for a watch of a historical revision, whose cache is empty. */

@@ -259,7 +259,11 @@ export class WatchCacheManager implements CacheSource {
     )) {
       for (const [at, event] of events.entries()) {
         // A cluster reset can produce thousands of events in one batch.
-        if (at > 0 && at % maxEventsPerIteration === 0) await scheduler.admit(1);
+        if (at > 0 && at % maxEventsPerIteration === 0) {
+          // A list that is served during the pause must not claim an older state than it has.
+          this.#advanceTo(Math.max(this.#revision, event.kv.modRevision - 1));
+          await scheduler.admit(1);
+        }
         if (epoch.aborted) return;
         this.#dispatch(event);
       }

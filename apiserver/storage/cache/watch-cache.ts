@@ -324,7 +324,7 @@ export class WatchCache {
   /** Keeps a snapshot for the next page of a list, if the limits allow it. */
   retainSnapshot(snapshot: CacheSnapshot): void {
     // After a reset, the store may have been restored, and may use the revision for another state.
-    if (!snapshot.isExact || snapshot.resetCount !== this.#resetCount || isMemoryShort()) return;
+    if (snapshot.resetCount !== this.#resetCount || isMemoryShort()) return;
     this.#snapshots.set(snapshot.revision, snapshot);
     if (this.#snapshots.size > maxSnapshots) this.#snapshots.deleteOldest();
   }
