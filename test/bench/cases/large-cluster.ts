@@ -120,6 +120,12 @@ export const listScaling: Case = {
   },
 };
 
+/**
+ * One thread acts as all kubelets. With more handshakes than this at once, it would answer each too
+ * late for the server's timeout, which separate machines would not.
+ */
+const maxConnecting = 500;
+
 /** All kubelets lose their connections at once, and each connects, lists and watches again. */
 export const reconnect: Case = {
   name: 'reconnect',
@@ -158,7 +164,7 @@ export const reconnect: Case = {
       await repeat(watcherCount, 100, listAndWatch);
       const { elapsedMs } = await server.measure(() => {
         disconnectAll();
-        return repeat(watcherCount, watcherCount, listAndWatch);
+        return repeat(watcherCount, maxConnecting, listAndWatch);
       });
       const changes = (await countLeaderChanges()) - changesBefore;
       const retries = clients.length - watcherCount;
