@@ -30,12 +30,13 @@ export function hideSecrets<Report extends object>(report: Report, secrets: Know
     if (typeof value === 'string') return secrets.redact(value);
     if (Array.isArray(value)) return value.map(hide);
     if (typeof value !== 'object' || value === null) return value;
+    const keepsMessage = isDiagnostic(value) && matchesOnlyInWording(value, secrets);
+    const isKept = (key: string): boolean =>
+      fixedFields.has(key) || (keepsMessage && key === 'message');
     const entries = Object.entries(
       isDiagnostic(value) ? withoutRevealingParts(value, secrets) : value,
     );
-    return Object.fromEntries(
-      entries.map(([key, it]) => [key, fixedFields.has(key) ? it : hide(it)]),
-    );
+    return Object.fromEntries(entries.map(([key, it]) => [key, isKept(key) ? it : hide(it)]));
   };
   // Safe because only strings are replaced, and optional fields removed.
   return hide(report) as Report;
@@ -54,6 +55,20 @@ export function hideSecretsInError(error: unknown, secrets: KnownSecrets): unkno
 }
 
 const isDiagnostic = (value: object): value is Diagnostic => 'code' in value && 'message' in value;
+
+/** The messages of these codes repeat their input only in quotes, or as the object or the field. */
+const codesWithOwnWording = ['unknown-field', 'wrong-type', 'missing-schema', 'unknown-kind'];
+const bareWord = /(?<=^| )[a-z]+(?=$|[ ,;])/g;
+
+/** Whether each value in the message is a word of its fixed wording, as `string` is in "must be a string". */
+function matchesOnlyInWording(
+  { code, message, object, field }: Diagnostic,
+  { redact }: KnownSecrets,
+): boolean {
+  if (!codesWithOwnWording.includes(code) || object === undefined) return false;
+  const input = [/["'].*/s.exec(message)?.[0], field, ...Object.values(object)].join(' ');
+  return redact(input) === input && message.replaceAll(bareWord, redact) === redact(message);
+}
 
 /** An edited line would no longer fit its columns, and advice may repeat a value in another form. */
 function withoutRevealingParts(diagnostic: Diagnostic, secrets: KnownSecrets): Diagnostic {

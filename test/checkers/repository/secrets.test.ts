@@ -106,6 +106,17 @@ describe('hideSecrets', () => {
     expect(redact({ excerpt })).toEqual({ message: 'invalid', excerpt });
   });
 
+  it.each([
+    ['wrong-type', 'web', 'must be a string', 'must be a string'],
+    ['wrong-type', 'web', 'is "a string b"', 'is "a <hidden> b"'],
+    ['wrong-type', 'string', 'Pod string is wrong', 'Pod <hidden> is wrong'],
+    ['build-failed', 'web', 'helm fails: string', 'helm fails: <hidden>'],
+  ])('keeps an ordinary word only in fixed wording: %s of %s, %s', (code, name, message, shown) => {
+    expect(hideSecrets({ code, message, object: { name } }, withInput('string')).message).toBe(
+      shown,
+    );
+  });
+
   it('drops all advice if the message quotes the value', () => {
     expect(redact({ message: 'Db_Pass', ...advice('use Db_Path') })).toEqual({
       message: '<hidden>',
