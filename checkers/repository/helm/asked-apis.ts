@@ -1,24 +1,12 @@
 // Finds the APIs that a chart's templates ask for, as in `.Capabilities.APIVersions.Has "…"`. Helm does
 // not report these checks, so they are read from the text of the chart and of its subcharts.
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { append } from '../../append.js';
 import type { AskedApis } from '../model/chart.js';
-import { isArchive } from '../model/project-format.js';
 import { readText } from '../files/source-files.js';
 import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.js';
-import { unpackChart } from './chart-files.js';
-
-const listPaths = async (directory: string, { recursive = false } = {}): Promise<string[]> =>
-  (await readdir(directory, { recursive }).catch(() => [])).map((name) => join(directory, name));
-
-interface ChartText {
-  /** For each file, the content of each `{{ … }}`, without comments. */
-  readonly files: readonly (readonly string[])[];
-  /** The text of values.yaml, without comment lines. */
-  readonly values: string;
-}
+import { listChartFiles } from './chart-files.js';
 
 const yamlCommentLine = /^\s*#.*/gm;
 const templateComment = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g;
@@ -28,24 +16,11 @@ const templateAction = /\{\{[^]*?\}\}/g;
 const findActions = (text: string): string[] =>
   text.replace(templateComment, '').match(templateAction) ?? [];
 
-/** Returns the texts of the chart and of its subcharts. */
-async function readChartTexts(chart: string, unpackDirectory: string): Promise<ChartText[]> {
-  const values = readText(join(chart, 'values.yaml')).replace(yamlCommentLine, '');
-  // Templates often pass a value, or a file of `files/`, to `tpl`, so those can have actions too.
-  const fileContents = [values];
-  for (const name of ['templates', 'files'])
-    for (const file of await listPaths(join(chart, name), { recursive: true }))
-      fileContents.push(readText(file));
-  const texts: ChartText[] = [{ files: fileContents.map(findActions), values }];
-  for (const path of await listPaths(join(chart, 'charts'))) {
-    const subchart = isArchive(path)
-      ? await unpackChart(path, unpackDirectory).catch(() => path)
-      : path;
-    if (existsSync(join(subchart, 'Chart.yaml')))
-      texts.push(...(await readChartTexts(subchart, unpackDirectory)));
-  }
-  return texts;
-}
+/** Templates often pass a file of `files/` to `tpl`, so those can have actions too. */
+const readTemplates = (chart: string): string[] =>
+  [join(chart, 'templates'), join(chart, 'files')]
+    .filter((directory) => existsSync(directory))
+    .flatMap((directory) => listChartFiles(directory).map((it) => readText(join(directory, it))));
 
 const definition = /^\{\{-?\s*define\s+"([^"]+)"/;
 const blockStart = /^\{\{-?\s*(if|range|with|block|define)\b/;
@@ -96,21 +71,25 @@ const findApis = (text: string): Api[] =>
     .filter((word) => word.includes('/v') && !configurationGroup.test(word))
     .flatMap((word) => matchApi(word) ?? []);
 
-export async function findAskedApis(chart: string, unpackDirectory: string): Promise<AskedApis> {
-  const texts = await readChartTexts(chart, unpackDirectory);
-  const files = texts.flatMap((text) => text.files);
-  const actions = listUsedActions(files);
-  const checks = actions.filter((action) => capabilityCheck.test(action));
-  // A computed name may come from any action, or from a default value.
-  const hasComputedName = checks.some((action) => computedCheck.test(action));
-  const textsToSearch = hasComputedName
-    ? [...actions, ...texts.map(({ values }) => values)]
-    : checks;
-  const apis = textsToSearch.flatMap(findApis);
+/** @param charts The directories of a chart and of its subcharts. */
+export function findAskedApis(charts: readonly string[]): AskedApis {
+  const values = charts.map((it) => readText(join(it, 'values.yaml')).replace(yamlCommentLine, ''));
+  const files = [...values, ...charts.flatMap(readTemplates)].map(findActions);
+  const listAsked = (actions: readonly string[]): Api[] => {
+    const checks = actions.filter((action) => capabilityCheck.test(action));
+    // A computed name may come from any action, or from a default value.
+    const hasComputedName = checks.some((action) => computedCheck.test(action));
+    return (hasComputedName ? [...actions, ...values] : checks).flatMap(findApis);
+  };
+  // The user's values can include any helper, through `tpl`.
+  const all = files.flat();
   return {
-    // The user's values can include any helper, through `tpl`.
-    readsCapabilities: files.flat().some((action) => capabilityCheck.test(action)),
-    names: [...new Set(apis.filter(isCustomApi).map(formatApi))].sort(),
-    builtInNames: apis.filter((it) => !isCustomApi(it) && it.kind === undefined).map(formatApi),
+    readsCapabilities: all.some((action) => capabilityCheck.test(action)),
+    names: [
+      ...new Set(listAsked(listUsedActions(files)).filter(isCustomApi).map(formatApi)),
+    ].sort(),
+    builtInNames: listAsked(all)
+      .filter((it) => !isCustomApi(it) && it.kind === undefined)
+      .map(formatApi),
   };
 }

@@ -1,22 +1,18 @@
 // Reads the dependencies that a chart declares, and the subcharts that its `charts/` directory has.
 // A chart with apiVersion v1 has requirements.yaml and requirements.lock instead.
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  readDocuments,
-  type FilePosition,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isArchive } from '../model/project-format.js';
-import { readText } from '../files/source-files.js';
+import { readObjects, readText } from '../files/source-files.js';
 
 /** A missing or invalid file counts as empty, because the run of the project reports it later. */
 export function readYamlOrEmpty(file: string): JsonObject {
-  const value = fallBackOnError(undefined, () => readDocuments(readFileSync(file))[0]?.value);
-  return isJsonObject(value) ? value : {};
+  return readObjects(file)[0] ?? {};
 }
 
 /** Returns a field's text. An unquoted version such as 1.2 is a number in YAML. */

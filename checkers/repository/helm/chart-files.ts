@@ -1,15 +1,21 @@
-// Unpacks a Helm chart, and reads its Chart.yaml.
+// Unpacks, lists and copies a chart that the user has named, or that `confineTree` has accepted.
 // https://helm.sh/docs/topics/charts/#the-chartyaml-file
-import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, realpath, rm, unlink } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+/* oxlint-disable no-restricted-imports -- Archives and temporary copies are outside the repository. */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { cp, mkdtemp, readdir, readFile, realpath, rm, unlink } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInside } from '../files/root.js';
-import { getText } from './chart-dependencies.js';
+import type { ChartValues } from '../model/chart.js';
+import type { ReleaseWorkspace } from '../model/delivery.js';
+import { isArchive, isFile } from '../model/project-format.js';
+import type { ValuesFile } from '../model/rendering.js';
+import { getText, listSubcharts } from './chart-dependencies.js';
 
 /** Helm has the same limit. */
 const maxUnpackedBytes = 100 * 2 ** 20;
@@ -68,11 +74,6 @@ async function checkEntries(directory: string, root: string, archive: string): P
   }
 }
 
-export async function readYamlObject(file: string): Promise<JsonObject> {
-  const value = readDocuments(await readFile(file), file)[0]?.value;
-  return isJsonObject(value) ? value : {};
-}
-
 /** A field that the chart lacks is empty. */
 export interface ChartMetadata {
   readonly name: string;
@@ -81,7 +82,65 @@ export interface ChartMetadata {
 }
 
 export async function readChartMetadata(chart: string): Promise<ChartMetadata> {
-  const metadata = await readYamlObject(join(chart, 'Chart.yaml'));
+  const file = join(chart, 'Chart.yaml');
+  const value = readDocuments(await readFile(file), file)[0]?.value;
+  const metadata = isJsonObject(value) ? value : {};
   const field = (name: string): string => getText(metadata, name);
   return { name: field('name'), version: field('version'), appVersion: field('appVersion') };
 }
+
+/** Returns paths relative to the chart. Like Helm, it follows links, but none that forms a cycle. */
+export function listChartFiles(directory: string, parents: readonly string[] = []): string[] {
+  const realPath = realpathSync.native(directory);
+  if (parents.includes(realPath) || isFile(directory)) return [];
+  return readdirSync(directory)
+    .filter((name) => name !== '.git' && existsSync(join(directory, name)))
+    .sort()
+    .flatMap((name) => {
+      const path = join(directory, name);
+      if (!statSync(path).isDirectory()) return isFile(path) ? name : [];
+      return listChartFiles(path, [...parents, realPath]).map((file) => join(name, file));
+    });
+}
+
+/** Helm follows links, so the copy has their targets. */
+export const copyChart = (from: string, to: string): Promise<void> =>
+  cp(from, to, {
+    recursive: true,
+    dereference: true,
+    filter: (path) => basename(path) !== '.git' && existsSync(path),
+  });
+
+export const inlineValuesPrefix = 'INLINE-VALUES-';
+
+/** Reads the values files of a release from their copies. */
+export const readValuesCopies = (
+  { files }: ChartValues,
+  { valuesCopies }: ReleaseWorkspace,
+): ValuesFile[] =>
+  files.map((name) => {
+    const copy = valuesCopies.get(name) ?? name;
+    const file = name.startsWith(inlineValuesPrefix) ? undefined : resolve(name);
+    return isFile(copy)
+      ? { content: readFileSync(copy), file }
+      : { content: Buffer.alloc(0), file, location: copy };
+  });
+
+/** Resolves to the directories of a chart and of its subcharts. Archives are unpacked below `parent`. */
+export async function unpackWithSubcharts(chart: string, parent: string): Promise<string[]> {
+  // The loop also visits the directories that it adds.
+  const directories = [chart];
+  for (const directory of directories)
+    for (const { path } of listSubcharts(directory))
+      if (isArchive(path) && isFile(path)) directories.push(await unpackChart(path, parent));
+      else if (existsSync(join(path, 'Chart.yaml'))) directories.push(path);
+  return directories;
+}
+
+/** The time of a directory shows that one of its files was removed. */
+export const hasChangedSince = (chart: string, timeMs: number): boolean =>
+  fallBackOnError(true, () =>
+    ['.', ...listChartFiles(chart).flatMap((file) => [file, dirname(file)])].some(
+      (name) => Math.floor(statSync(join(chart, name)).ctimeMs) > timeMs,
+    ),
+  );

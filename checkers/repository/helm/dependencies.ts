@@ -2,7 +2,7 @@
 // write to the project, refresh all of the user's repositories, and contact any URL.
 // https://helm.sh/docs/topics/charts/#chart-dependencies
 import { existsSync } from 'node:fs';
-import { copyFile, cp, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { ChartProvider, CompleteChart, OutdatedDependency } from '../model/chart.js';
@@ -19,6 +19,7 @@ import {
   type Subchart,
 } from './chart-dependencies.js';
 import { isInside } from '../files/root.js';
+import { copyChart } from './chart-files.js';
 import { ChartUnavailable, isInRange, parseVersion } from './remote-chart.js';
 
 export interface DependencyContext {
@@ -111,8 +112,7 @@ export async function addDependencies(
     const isRepeat = added.slice(0, index).some((it) => it.found.path === found.path);
     if (isRepeat) continue;
     const target = join(copy, 'charts', `${name}-added-${index}`);
-    if (isArchive(found.path)) await copyFile(found.path, `${target}.tgz`);
-    else await copyChart(found.path, target);
+    await copyChart(found.path, isArchive(found.path) ? `${target}.tgz` : target);
   }
   return {
     path: copy,
@@ -147,14 +147,6 @@ function describeRefusal(dependency: ChartDependency): string | undefined {
   if (locked !== undefined || !hasLockFile(dependency)) return undefined;
   return `${refused}: the lock file does not have ${range}; run: helm dependency update`;
 }
-
-/** Helm follows links, so the copy has their targets. */
-export const copyChart = (from: string, to: string): Promise<void> =>
-  cp(from, to, {
-    recursive: true,
-    dereference: true,
-    filter: (path) => basename(path) !== '.git' && existsSync(path),
-  });
 
 /** @throws ChartUnavailable */
 async function findDependency(

@@ -1,25 +1,20 @@
 // Runs the user's `helm template`.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram } from '../../../runtime/programs.js';
 import type { CommandEnd } from '../../command.js';
+import type { Source } from '../../report.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
-import type { HelmRun } from '../model/rendering.js';
+import { RepositoryReader } from '../model/reader.js';
+import type { HelmResult, HelmRun } from '../model/rendering.js';
 import { runRenderer } from '../programs/run-renderer.js';
 import { portableNameOf } from '../files/working-directory.js';
+import { noLoopback, startDiscoveryServer } from './discovery-server.js';
 import { errorOf } from './helm-output.js';
-
-export interface HelmResult {
-  readonly stdout: string;
-  /** Helm's message, with the names of the values files. It is undefined after a success. */
-  readonly error: string | undefined;
-  /** Whether Helm was ended before it could name a cause. */
-  readonly isAborted?: boolean;
-}
 
 export interface HelmContext extends Pick<RenderContext, 'directory' | 'signal'> {
   /** The default has no cluster and no plugins. */
@@ -36,11 +31,12 @@ export const describeFailedStart = (end: Extract<CommandEnd, { type: 'not-starte
 
 /** @throws NotRendered if Helm cannot be started. */
 export async function runHelmTemplate(
-  { path, args, values }: HelmRun,
+  { path, args, values, discovery }: HelmRun,
   { directory: parent, signal, env: givenEnv }: HelmContext,
   timeoutMs?: number,
 ): Promise<HelmResult> {
   const directory = mkdtempSync(join(parent, 'values-'));
+  let stopServer: (() => void) | undefined;
   try {
     const copies = values.map(({ content, file, location }, index) => {
       if (location !== undefined) return { copy: location, name: location };
@@ -48,28 +44,62 @@ export async function runHelmTemplate(
       writeFileSync(copy, content);
       return { copy, name: file === undefined ? 'the inline values' : portableNameOf(file) };
     });
-    const env = givenEnv ?? {
+    let env = givenEnv ?? {
       ...isolatedEnvironment(devNull),
       HELM_CACHE_HOME: directory,
       HELM_PLUGINS: join(directory, 'plugins'),
       HELM_DEBUG: 'false',
     };
     const flags = copies.map(({ copy }) => `--values=${copy}`);
+    // The chart's name is the first segment of each written path, and may be `..`.
+    const outputDirectory = join(directory, 'output', 'chart');
+    if (discovery !== undefined) {
+      const kubeconfig = join(directory, 'kubeconfig');
+      stopServer = await startDiscoveryServer(discovery, kubeconfig);
+      // Writing a cache of discovery would take longer than the rendering.
+      env = { ...isolatedEnvironment(kubeconfig, env), KUBECACHEDIR: devNull };
+      // Helm would reject an unknown kind, but it validates only what it has not written to files.
+      flags.push('--validate', '--disable-openapi-validation', `--output-dir=${outputDirectory}`);
+    }
     const command = ['helm', 'template', ...args, resolve(path), ...flags];
     const end = await runRenderer(command, { env, signal, timeoutMs });
     if (end.type === 'not-started') throw new NotRendered(describeFailedStart(end));
     // Go's runtime exits with code 2, as when it runs out of memory.
     if (end.type === 'timed-out' || end.exitCode > 1)
       return { stdout: '', error: `helm ${end.description}`, isAborted: true };
-    if (end.exitCode === 0) return { stdout: end.stdout, error: undefined };
+    const stdout = discovery ? insertWrittenFiles(end.stdout, directory) : end.stdout;
+    if (end.exitCode === 0) return { stdout, error: undefined };
     const error = copies.reduce(
       (text, { copy, name }) => text.replaceAll(copy, name),
       errorOf(end.stderr).trim(),
     );
-    return { stdout: end.stdout, error };
+    if (discovery && /^[\w :]*cluster unreachable/.test(error)) throw new NotRendered(noLoopback);
+    return { stdout, error };
   } finally {
+    stopServer?.();
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** With --output-dir, Helm appends each document to its template's file, and prints `wrote FILE`. */
+function insertWrittenFiles(stdout: string, directory: string): string {
+  const reader = new RepositoryReader(realpathSync.native(directory));
+  const remaining = new Map<string, string[]>();
+  const lines = stdout.split('\n');
+  const expand = (line: string, index: number): string => {
+    if (!line.startsWith(`wrote ${directory}`)) return `${line}\n`;
+    const documents =
+      remaining.get(line) ??
+      reader
+        .read(line.slice('wrote '.length))
+        .toString()
+        .split(/^(?=---\n# Source: )/m);
+    remaining.set(line, documents);
+    // A file in crds/ is written as a whole, and may contain such separators itself.
+    const isLast = !lines.includes(line, index + 1);
+    return documents.splice(0, isLast ? documents.length : 1).join('');
+  };
+  return lines.map(expand).join('');
 }
 
 /** Helm has failed for an entry of `helmCharts`. */

@@ -1,36 +1,31 @@
 // Prepares the Helm release for a Flux HelmRelease or an Argo CD Application whose chart is in the
 // user's repository, or has been pulled. For example, the object's inline values are written to a
 // temporary file, which Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { ChartValues, CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
-import type { ValuesFile } from '../model/rendering.js';
+import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
 import { isArchive, isFile } from '../model/project-format.js';
 import { portableNameOf } from '../files/working-directory.js';
+import { RepositoryReader } from '../model/reader.js';
 import { addDependencies, unchanged } from './dependencies.js';
 import { findAskedApis } from './asked-apis.js';
 import { getText, readYamlOrEmpty } from './chart-dependencies.js';
-import { unpackChart } from './chart-files.js';
+import {
+  inlineValuesPrefix,
+  listChartFiles,
+  readValuesCopies,
+  unpackChart,
+  unpackWithSubcharts,
+} from './chart-files.js';
 import { listInputs } from './project-inputs.js';
 import { isInside, portablePath } from '../files/root.js';
 import { requireHelm } from './helm-template.js';
-import {
-  describeFileReference,
-  findFileReference,
-  hasRemoteReference,
-  readSchemas,
-} from './schema-references.js';
+import { describeFileReference, hasRemoteReference } from './schema-references.js';
 import { digestOf } from '../model/render-cache.js';
-import type {
-  DeliveryContext,
-  ProjectContext,
-  Release,
-  ReleaseWorkspace,
-} from '../model/delivery.js';
+import type { DeliveryContext, ProjectContext, Release } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { rethrowAsNotRendered } from './locate-remote-chart.js';
@@ -104,21 +99,21 @@ export async function prepareRelease(
 
   const directory = await mkdtemp(join(context.directory, 'values-'));
   const valuesCopies = await writeValuesFiles(request, directory, context);
+  const workspace = { directory, valuesCopies, cache };
+  const values = { files: [...valuesCopies.keys()], set, setString };
   const digest = digestOf(
     JSON.stringify([name, namespace, set, setString]),
     chart.digest,
-    ...[...valuesCopies.values()].map((copy) =>
-      fallBackOnError<Buffer | string>('?', () => readFileSync(copy)),
+    ...readValuesCopies(values, workspace).map((it) =>
+      it.location === undefined ? it.content : '?',
     ),
   );
-
-  const values = { files: [...valuesCopies.keys()], set, setString };
   return {
     name,
     namespace,
     owner,
     displayPath,
-    workspace: { directory, valuesCopies, cache },
+    workspace,
     downloads: { ...complete, chart: pulled },
     chart: chart.path,
     values,
@@ -146,10 +141,12 @@ export async function prepareChart(
   const unpacked =
     pulled?.directory ??
     (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
-  const schemas = await readSchemas(unpacked, directory);
-  const reference = findFileReference(schemas);
-  if (reference !== undefined) throw new NotRendered(describeFileReference(reference));
-  const { contents, isEdited } = readChartFiles(unpacked, request);
+  const charts = await unpackWithSubcharts(unpacked, directory);
+  const refusal = describeUnsafeChart(charts);
+  if (refusal !== undefined) throw new NotRendered(refusal);
+  const reader =
+    unpacked === path ? repository : new RepositoryReader(realpathSync.native(unpacked));
+  const { contents, isEdited } = readChartFiles(unpacked, request, reader);
   const groups = new Set([...contents.values()].flatMap(listCrdGroups));
   const hasArchives = [...contents.keys()].some(isArchive);
   return {
@@ -158,10 +155,18 @@ export async function prepareChart(
     name: getText(readYamlOrEmpty(join(unpacked, 'Chart.yaml')), 'name'),
     digest: digestOf(...[...contents].flat()),
     complete,
-    hasRemoteSchema: hasRemoteReference(schemas),
-    askedApis: await findAskedApis(unpacked, directory),
+    hasRemoteSchema: hasRemoteReference(charts),
+    askedApis: findAskedApis(charts),
     mayDefineGroup: (group) => hasArchives || groups.has(group),
   };
+}
+
+/** Says why Helm would read or write outside the directories of a chart and of its subcharts. */
+export function describeUnsafeChart(charts: readonly string[]): string | undefined {
+  // Helm itself rejects such a name only since 3.14.1 (CVE-2024-25620).
+  const names = charts.map((it) => getText(readYamlOrEmpty(join(it, 'Chart.yaml')), 'name'));
+  const path = names.find((name) => /\.\.[\\/]|[\\/]\.\./.test(name));
+  return path === undefined ? describeFileReference(charts) : `"${path}" is no name for a chart`;
 }
 
 const listCrdGroups = (content: Buffer): string[] =>
@@ -169,24 +174,11 @@ const listCrdGroups = (content: Buffer): string[] =>
     ? [...content.toString().matchAll(/\bgroup"?: *["']?([\w.-]+)/g)].map(([, group = '']) => group)
     : [];
 
-/** Returns paths relative to the chart. Like Helm, it follows links, but none that forms a cycle. */
-export function listChartFiles(directory: string, parents: readonly string[] = []): string[] {
-  const realPath = realpathSync.native(directory);
-  if (parents.includes(realPath) || isFile(directory)) return [];
-  return readdirSync(directory)
-    .filter((name) => name !== '.git' && existsSync(join(directory, name)))
-    .sort()
-    .flatMap((name) => {
-      const path = join(directory, name);
-      if (!statSync(path).isDirectory()) return isFile(path) ? name : [];
-      return listChartFiles(path, [...parents, realPath]).map((file) => join(name, file));
-    });
-}
-
 /** Returns the files as the tool gives them to Helm, and whether they differ from the directory's. */
 function readChartFiles(
   directory: string,
   request: ChartSource,
+  reader: RepositoryReader,
 ): { contents: Map<string, Buffer>; isEdited: boolean } {
   const { path, exclusions, buildMetadata = [] } = request;
   const isLeftOut = (file: string): boolean =>
@@ -197,7 +189,7 @@ function readChartFiles(
   const contents = new Map<string, Buffer>(
     allFiles
       .filter((file) => !isLeftOut(file))
-      .map((file) => [file, readFileSync(join(directory, file))]),
+      .map((file) => [file, reader.read(join(directory, file))]),
   );
 
   const metadata = readYamlOrEmpty(join(directory, 'Chart.yaml'));
@@ -241,21 +233,6 @@ function isPackedIn({ directory }: PulledChart, file: string): boolean {
   return isInside(realpathSync.native(directory), realpathSync.native(file));
 }
 
-const inlineValuesPrefix = 'INLINE-VALUES-';
-
-/** Reads the values files of a release from their copies. */
-export const readValuesCopies = (
-  { files }: ChartValues,
-  { valuesCopies }: ReleaseWorkspace,
-): ValuesFile[] =>
-  files.map((name) => {
-    const copy = valuesCopies.get(name) ?? name;
-    const file = name.startsWith(inlineValuesPrefix) ? undefined : resolve(name);
-    return isFile(copy)
-      ? { content: readFileSync(copy), file }
-      : { content: Buffer.alloc(0), file, location: copy };
-  });
-
 /**
  * Maps the name of each values file, as messages show it, to a copy in `directory`. Helm gets the
  * copies, because it splits a path at each comma, and the parts could lead out of the repository.
@@ -274,7 +251,10 @@ async function writeValuesFiles(
     const shownName = isPacked ? portablePath(pulled.directory, file) : portableNameOf(file);
     const copy = join(directory, `${index}.yaml`);
     const exists = isFile(file);
-    if (exists) await copyFile(file, copy);
+    const reader = isPacked
+      ? new RepositoryReader(realpathSync.native(pulled.directory))
+      : repository;
+    if (exists) await writeFile(copy, reader.read(file));
     repository.markRead([path]);
     // A required file is listed even if it is missing, so that Helm reports it.
     if (exists || !request.skipsMissingFiles) copies.set(shownName, copy);

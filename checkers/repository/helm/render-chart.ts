@@ -6,12 +6,11 @@ import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/m
 import type { Capabilities, ChartValues, PreparedChart } from '../model/chart.js';
 import type { RenderContext } from '../model/delivery.js';
 import { digestOf } from '../model/render-cache.js';
-import type { HelmRun } from '../model/rendering.js';
+import type { HelmResult, HelmRun } from '../model/rendering.js';
 import { parseFields, readText, type SourceField } from '../files/source-files.js';
+import { hasChangedSince, listChartFiles } from './chart-files.js';
 import { deliberateFailure, parseTemplateOutput, type TemplateOutput } from './helm-output.js';
-import { runHelmTemplate, type HelmContext, type HelmResult } from './helm-template.js';
-import { listChartFiles } from './prepare-release.js';
-import { copyWithOnlyServedApis, startOfServedApis, withoutOriginalKey } from './served-apis.js';
+import { runHelmTemplate, type HelmContext } from './helm-template.js';
 import { parseSetFlags } from './set-values.js';
 import { TemplateFiles } from './template-files.js';
 
@@ -65,8 +64,7 @@ export async function renderChart(
   if (isRefused && capabilities.mayHaveOtherCrds === true && provided.length < names.length)
     result = await runWithApis(names, input, deployer, context);
 
-  const { run, stdout } = result;
-  const error = result.error && withoutOriginalKey(result.error);
+  const { run, stdout, error } = result;
   const templates = new TemplateFiles(input.chart, input.declaration);
   const output = parseTemplateOutput(error === undefined ? stdout : '', templates, input.chart);
   if (error !== undefined) secrets.addQuotedCredentials(listValues(run), error);
@@ -74,7 +72,6 @@ export async function renderChart(
   return {
     ...result,
     ...output,
-    error,
     manifests: output.manifests.map((it) => ({ ...it, helmRun: run })),
   };
 }
@@ -88,24 +85,30 @@ async function runWithApis(
   const { chart, prepared, values, digest } = input;
   const { readsCapabilities, builtInNames } = prepared.askedApis;
   const served = [...context.capabilities.apiVersions, ...customApis].sort();
+  // A template can evaluate a value with `tpl`.
+  const asksInValues = values.some(({ content }) => content.includes('.APIVersions'));
   const hidesApis =
-    deployers[deployer].asksCluster && builtInNames.some((it) => !served.includes(it));
-  const path = hidesApis ? await copyWithOnlyServedApis(prepared.path, context) : prepared.path;
-  const apis = hidesApis ? [startOfServedApis, ...served] : served;
-  const apiFlags = apis.length === 0 ? [] : [`--api-versions=${apis.join()}`];
+    deployers[deployer].asksCluster &&
+    (asksInValues || builtInNames.some((it) => !served.includes(it)));
+  const discovery = hidesApis ? { ...context.capabilities, apiVersions: served } : undefined;
+  const apiFlags = served.length === 0 ? [] : [`--api-versions=${served.join()}`];
   const args = listArguments(input, deployer, context);
-  const run = { chart, path, args: [...args, ...apiFlags], values };
+  const run = { chart, path: prepared.path, args: [...args, ...apiFlags], values, discovery };
   if (digest === undefined) return { run, ...(await runHelmTemplate(run, context)) };
   const key = digestOf(
     digest,
-    ...(readsCapabilities ? run.args : args),
+    String(hidesApis),
+    ...(readsCapabilities || asksInValues ? run.args : args),
     ...values.map((it) => it.location ?? it.content),
   );
-  const result = await context.cache.templates.get(
+  const { templates, keptSinceMs } = context.cache;
+  const result = await templates.get(
     key,
     () => runHelmTemplate(run, context),
     ({ error }) => error === undefined,
   );
+  // Helm reads the files later than the digest does.
+  if (keptSinceMs !== undefined && hasChangedSince(chart, keptSinceMs)) templates.delete(key);
   return { run, ...result };
 }
 

@@ -1,27 +1,25 @@
 // Helm follows the references of a values.schema.json to any file of the machine, and may quote that
 // file in an error. It resolves a relative one against the root of the file system.
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { decodeText } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { readText } from '../files/source-files.js';
 import { foldKey } from '../kustomize/fields.js';
-import { isArchive } from '../model/project-format.js';
-import { listSubcharts } from './chart-dependencies.js';
-import { unpackChart } from './chart-files.js';
 
 const referenceKeywords = ['$ref', '$dynamicref', '$recursiveref', '$schema'];
-const keywords = [...referenceKeywords, '$id', 'id'];
+/** These change the base against which a reference is resolved. */
+const identifierKeywords = ['$id', 'id'];
 
 /** An identifier such as `/properties/image` is common, and names no file. */
 function leadsToFile(reference: string): boolean {
   if (/^(#|https?:)/.test(reference)) return false;
   return fallBackOnError(true, () => {
     const { protocol, pathname } = new URL(reference, 'file:///');
-    const [, first = ''] = posix.normalize(decodeURIComponent(pathname)).split('/');
-    return (
-      protocol === 'file:' && first !== '' && existsSync(/^\w:$/.test(first) ? first : `/${first}`)
-    );
+    const [, topDirectory = ''] = posix.normalize(decodeURIComponent(pathname)).split('/');
+    if (protocol !== 'file:' || topDirectory === '') return false;
+    const isWindowsDrive = /^\w:$/.test(topDirectory);
+    return existsSync(isWindowsDrive ? topDirectory : `/${topDirectory}`);
   });
 }
 
@@ -32,31 +30,21 @@ const metaSchema =
 const isLocal = (reference: string): boolean =>
   reference.startsWith('#') || metaSchema.test(reference);
 
-/** Resolves to the schemas of a chart and of its subcharts. `directory` is for temporary files. */
-export async function readSchemas(chart: string, directory: string): Promise<Json[]> {
-  // Safe because JSON.parse returns JSON. Helm rejects a schema that is not JSON.
-  const schemas = [
-    fallBackOnError(
-      null,
-      () => JSON.parse(decodeText(readFileSync(join(chart, 'values.schema.json')))) as Json,
-    ),
-  ];
-  for (const { path } of listSubcharts(chart)) {
-    const subchart =
-      isArchive(path) && statSync(path).isFile() ? await unpackChart(path, directory) : path;
-    schemas.push(...(await readSchemas(subchart, directory)));
-  }
-  return schemas;
+/** Helm itself rejects a schema that is not JSON. */
+const readSchema = (chart: string): Json =>
+  // Safe because JSON.parse returns JSON.
+  fallBackOnError(null, () => JSON.parse(readText(join(chart, 'values.schema.json'))) as Json);
+
+/** Says why Helm must not get these charts, if one of their schemas refers to a file. */
+export function describeFileReference(charts: readonly string[]): string | undefined {
+  const keywords = [...referenceKeywords, ...identifierKeywords];
+  const reference = listStrings(charts.map(readSchema), keywords).find(leadsToFile);
+  if (reference === undefined) return undefined;
+  return `the reference ${JSON.stringify(reference)} of a values.schema.json leads out of the repository`;
 }
 
-export const findFileReference = (schemas: Json[]): string | undefined =>
-  listStrings(schemas, keywords).find(leadsToFile);
-
-export const hasRemoteReference = (schemas: Json[]): boolean =>
-  !listStrings(schemas, referenceKeywords).every(isLocal);
-
-export const describeFileReference = (reference: string): string =>
-  `the reference ${JSON.stringify(reference)} of a values.schema.json leads out of the repository`;
+export const hasRemoteReference = (charts: readonly string[]): boolean =>
+  !listStrings(charts.map(readSchema), referenceKeywords).every(isLocal);
 
 /** Collects the strings of the fields, in any case. `key` is the one under which `value` stands. */
 function listStrings(value: Json | undefined, fields: readonly string[], key = ''): string[] {

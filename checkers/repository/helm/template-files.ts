@@ -55,21 +55,24 @@ export class TemplateFiles {
 
   #search(template: string): Position | undefined {
     if (this.#declaration !== undefined) return { ...this.#declaration, template };
-    let chart = this.#chart;
-    // The first segment names the top chart. Each `charts/ALIAS` after it descends into a subchart.
+    // The first segment names the top chart.
     const segments = template.split('/').slice(1);
     // A template can put any text into an error or into the output.
     if (segments.some((it) => it === '..' || it.includes('\\'))) return undefined;
-    while (!isArchive(chart) && segments[0] === 'charts') {
-      const [, alias = ''] = segments.splice(0, 2);
-      const subchart = findSubchart(chart, alias);
-      if (subchart === undefined) {
-        const dependency = findDependency(chart, alias);
-        return dependency && { ...positionOfDependency(dependency), template };
-      }
-      chart = subchart;
-    }
+    return locateIn(this.#chart, segments, template);
+  }
+}
+
+/** @param segments The path below `chart`, in which `charts/ALIAS` descends into a subchart. */
+function locateIn(chart: string, segments: string[], template: string): Position | undefined {
+  const [directory, alias = '', ...rest] = segments;
+  if (isArchive(chart) || directory !== 'charts') {
     const file = isArchive(chart) ? chart : join(chart, ...segments);
     return existsSync(file) ? { file } : undefined;
   }
+  const subchart = findSubchart(chart, alias);
+  if (subchart !== undefined) return locateIn(subchart, rest, template);
+  // A pulled dependency has no file in the repository, so its entry in Chart.yaml stands for it.
+  const dependency = findDependency(chart, alias);
+  return dependency && { ...positionOfDependency(dependency), template };
 }

@@ -5,7 +5,7 @@ import { LRUCache } from 'lru-cache';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { PreparedChart } from './chart.js';
-import type { Rendering } from './rendering.js';
+import type { HelmResult, Rendering } from './rendering.js';
 
 export function digestOf(...parts: readonly (string | Buffer)[]): string {
   const hash = createHash('sha256');
@@ -42,11 +42,11 @@ class Outputs<T> {
   }
 }
 
-/** The limit for kustomize's output, in characters. Its objects take a few times as much memory. */
+/** The limit for one program's output, in characters. Its objects take a few times as much memory. */
 const maxKeptLength = 32 << 20;
 
-/** Its keys are digests of the files' contents, so an editor can keep it while those change. */
-export class BuildCache extends Outputs<BuildOutput[]> {
+class RecentOutputs<T> extends Outputs<T> {
+  readonly #lengthOf: (output: T) => number;
   readonly #recent = new LRUCache<string, true>({
     maxSize: maxKeptLength,
     dispose: (_, key) => {
@@ -54,12 +54,16 @@ export class BuildCache extends Outputs<BuildOutput[]> {
     },
   });
 
-  override async get(key: string, build: () => Promise<BuildOutput[]>): Promise<BuildOutput[]> {
+  constructor(lengthOf: (output: T) => number) {
+    super();
+    this.#lengthOf = lengthOf;
+  }
+
+  override async get(key: string, make: () => Promise<T>, isSuccess?: (output: T) => boolean) {
     try {
-      const outputs = await super.get(key, build);
-      const size = outputs.reduce((sum, { document }) => sum + document.text.length, key.length);
-      this.#recent.set(key, true, { size });
-      return outputs;
+      const output = await super.get(key, make, isSuccess);
+      this.#recent.set(key, true, { size: key.length + this.#lengthOf(output) });
+      return output;
     } finally {
       // The build has failed, or exceeds the limit by itself.
       if (!this.#recent.has(key)) this.delete(key);
@@ -67,16 +71,28 @@ export class BuildCache extends Outputs<BuildOutput[]> {
   }
 }
 
+/** Its keys are digests of the files' contents, so an editor can keep it while those change. */
+export class BuildCache {
+  readonly builds = new RecentOutputs<BuildOutput[]>((outputs) =>
+    outputs.reduce((sum, { document }) => sum + document.text.length, 0),
+  );
+  readonly templates = new RecentOutputs<HelmResult>(({ stdout }) => stdout.length);
+}
+
 /** Each key stands for everything that is read to make the output. */
 export class RenderCache {
   readonly directories = new Outputs<Rendering>();
   readonly charts = new Outputs<PreparedChart>();
-  readonly builds: BuildCache;
-  readonly chartCopies = new Outputs<string>();
-  readonly templates = new Outputs<{ stdout: string; error: string | undefined }>();
+  readonly builds: Outputs<BuildOutput[]>;
+  readonly templates: Outputs<HelmResult>;
+  /** The start of the run, if the outputs outlast it. */
+  readonly keptSinceMs: number | undefined;
   readonly helmVersions = new Outputs<{ stdout: string }>();
 
-  constructor(builds = new BuildCache()) {
-    this.builds = builds;
+  constructor(kept?: BuildCache) {
+    this.builds = (kept ?? new BuildCache()).builds;
+    // `try` must get the same random values again, so it may lose no output of Helm.
+    this.templates = kept?.templates ?? new Outputs();
+    this.keptSinceMs = kept && Date.now();
   }
 }

@@ -10,7 +10,7 @@ import type { Source } from '../../report.js';
 import type { Tree } from '../kustomize/tree.js';
 import type { SourceField } from '../files/source-files.js';
 import { portableNameOf } from '../files/working-directory.js';
-import type { PulledChart } from './chart.js';
+import type { Capabilities, PulledChart } from './chart.js';
 import type { NotRendered } from './not-rendered.js';
 
 /** The object that a reference names. */
@@ -54,6 +54,8 @@ export interface HelmRun {
   readonly args: readonly string[];
   /** A later one takes precedence. */
   readonly values: readonly ValuesFile[];
+  /** If it is set, Helm gets these from a server, in place of its own. */
+  readonly discovery?: Capabilities | undefined;
 }
 
 export interface ValuesFile {
@@ -111,4 +113,12 @@ export function toSource(position: Position | undefined): Source | undefined {
     ...(line !== undefined && { line }),
     ...(template !== undefined && { template }),
   };
+}
+
+export interface HelmResult {
+  readonly stdout: string;
+  /** Helm's message, with the names of the values files. It is undefined after a success. */
+  readonly error: string | undefined;
+  /** Whether Helm was ended before it could name a cause. */
+  readonly isAborted?: boolean;
 }

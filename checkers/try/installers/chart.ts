@@ -6,30 +6,27 @@ import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import {
-  addDependencies,
-  copyChart,
-  MissingDependency,
-} from '../../repository/helm/dependencies.js';
+import { addDependencies, MissingDependency } from '../../repository/helm/dependencies.js';
+import { describeUnsafeChart } from '../../repository/helm/prepare-release.js';
 import { ChartUnavailable } from '../../repository/helm/remote-chart.js';
 import { findAskedApis } from '../../repository/helm/asked-apis.js';
-import { readChartMetadata, unpackChart } from '../../repository/helm/chart-files.js';
+import {
+  copyChart,
+  readChartMetadata,
+  unpackChart,
+  unpackWithSubcharts,
+} from '../../repository/helm/chart-files.js';
 import type { ChartValues, CompleteChart } from '../../repository/model/chart.js';
 import { toSource } from '../../repository/model/rendering.js';
 import { chartPathOf, isArchive } from '../../repository/model/project-format.js';
 import type { TrySettings } from '../input/options.js';
 import { isInside } from '../../repository/files/root.js';
-import {
-  describeFileReference,
-  findFileReference,
-  readSchemas,
-} from '../../repository/helm/schema-references.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
 import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
 import { isRead, isUserRequest } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { HelmRelease, type Workspace } from './helm.js';
-import { hasSubcharts, nextVersion, raiseSubchartVersions } from './next-version.js';
+import { nextVersion, raiseSubchartVersions } from './next-version.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
 import { findUnappliedCrds } from './unapplied-crds.js';
 
@@ -49,9 +46,18 @@ export async function loadChart(
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
   const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
+  const charts = await unpackWithSubcharts(complete.path, workspace.directory).catch(
+    (error: unknown) => {
+      if (settings.isConfined) throw error;
+      // Helm reports an archive that cannot be read.
+      return [complete.path];
+    },
+  );
+  const refusal = settings.isConfined ? describeUnsafeChart(charts) : undefined;
+  if (refusal !== undefined) throw new UsageError(refusal);
   const chart = settings.isConfined ? await confineChart(complete.path, workspace) : complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
-  const askedApis = await findAskedApis(chart, workspace.directory);
+  const askedApis = findAskedApis(charts);
   const releaseWith = (helmName: string): HelmRelease =>
     new HelmRelease(helmName, source, workspace, askedApis, { downloads: complete });
   const release = releaseWith(releaseName);
@@ -82,7 +88,7 @@ export async function loadChart(
     rollBackTo: (revision) => (trial) =>
       release.run(trial, ['rollback', releaseName, String(revision)]),
     upgradeSelf: async (trial) =>
-      upgradeWithFallbacks(trial, await listVersionChanges(chart), upgradeToCopy),
+      upgradeWithFallbacks(trial, await listVersionChanges(charts), upgradeToCopy),
     installAs: (otherName) => (trial) =>
       releaseWith(otherName).deploy(trial, {
         verb: 'install',
@@ -117,8 +123,6 @@ function completeChart(
 
 /** Resolves to the directory to give to Helm, which would otherwise let a template read `.git`. */
 async function confineChart(chart: string, { directory }: Workspace): Promise<string> {
-  const reference = findFileReference(await readSchemas(chart, directory));
-  if (reference !== undefined) throw new UsageError(describeFileReference(reference));
   if (!existsSync(join(chart, '.git'))) return chart;
   const copy = await mkdtemp(join(directory, 'chart-'));
   await copyChart(chart, copy);
@@ -181,12 +185,14 @@ interface VersionChanges {
  * Returns the version changes to try, the largest first. The smaller ones are fallbacks for
  * templates that reject a version that they do not know.
  */
-async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
+async function listVersionChanges([chart = '', ...subcharts]: readonly string[]): Promise<
+  VersionChanges[]
+> {
   const old = await readChartMetadata(chart);
   const allRaised = {
     version: nextVersion(old.version),
     appVersion: nextVersion(old.appVersion),
-    changesSubcharts: await hasSubcharts(chart),
+    changesSubcharts: subcharts.length > 0,
     notChecked: [],
   };
   const keepAppVersion = (changes: VersionChanges): VersionChanges => ({

@@ -9,8 +9,8 @@ import type { FilePosition } from '../../../apiserver/apimachinery/manifest-read
 import { openClient } from '../../../client/transport/http-transport.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { shorten } from '../../../runtime/shorten.js';
+import { readValuesCopies } from '../../repository/helm/chart-files.js';
 import { describeFailedStart } from '../../repository/helm/helm-template.js';
-import { readValuesCopies } from '../../repository/helm/prepare-release.js';
 import { renderChart, type Deployer } from '../../repository/helm/render-chart.js';
 import type {
   AskedApis,

@@ -1,10 +1,10 @@
 // Raises the versions of a chart, as from 1.4.9 to 1.4.10, to test an upgrade to a made-up next release.
 import { existsSync } from 'node:fs';
-import { readdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { readChartMetadata, readYamlObject } from '../../repository/helm/chart-files.js';
-import { isArchive } from '../../repository/model/project-format.js';
+import { listSubcharts, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
+import { readChartMetadata } from '../../repository/helm/chart-files.js';
 
 const increment = (digits: string): string =>
   String(BigInt(digits) + 1n).padStart(digits.length, '0');
@@ -26,27 +26,19 @@ export function nextVersion(version: string): string {
   return /\d/.test(version) ? version.replace(/\d+/, increment) : `${version}-1`;
 }
 
-export async function hasSubcharts(chart: string): Promise<boolean> {
-  const names = await readdir(join(chart, 'charts')).catch(() => []);
-  return names.some(
-    (name) => isArchive(name) || existsSync(join(chart, 'charts', name, 'Chart.yaml')),
-  );
-}
-
 /**
  * Changes `version` and `appVersion` of the subcharts at every depth. `chart` must be an unpacked
  * result of `helm package`, in which each subchart is a directory.
  */
 export async function raiseSubchartVersions(chart: string): Promise<void> {
   const newVersions = new Map<string, string>();
-  for (const name of await readdir(join(chart, 'charts')).catch(() => [])) {
-    const subchart = join(chart, 'charts', name);
+  for (const { path: subchart } of listSubcharts(chart)) {
     const file = join(subchart, 'Chart.yaml');
     if (!existsSync(file)) continue;
     const old = await readChartMetadata(subchart);
     const versions = { version: nextVersion(old.version), appVersion: nextVersion(old.appVersion) };
     // JSON is valid YAML.
-    await writeFile(file, JSON.stringify({ ...(await readYamlObject(file)), ...versions }));
+    await writeFile(file, JSON.stringify({ ...readYamlOrEmpty(file), ...versions }));
     newVersions.set(old.name, versions.version);
     await raiseSubchartVersions(subchart);
   }
@@ -63,8 +55,7 @@ async function updateDependencyVersions(
   file: string,
   versions: ReadonlyMap<string, string>,
 ): Promise<void> {
-  if (!existsSync(file)) return;
-  const content = await readYamlObject(file);
+  const content = readYamlOrEmpty(file);
   const dependencies = getObjects(content, 'dependencies').map((dependency) => ({
     ...dependency,
     version: versions.get(getString(dependency, 'name')) ?? dependency['version'],

@@ -1,16 +1,18 @@
 // Finds the cases of a repository's charts, and renders them with the user's `helm template`.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { describeObject } from '../../report.js';
 import { isPartOfSync } from '../../repository/argo/argo-sync.js';
+import { readText } from '../../repository/files/source-files.js';
 import { postRender } from '../../repository/flux/post-render.js';
 import { listWithDependencies, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
+import { readValuesCopies } from '../../repository/helm/chart-files.js';
 import type { TemplateOutput } from '../../repository/helm/helm-output.js';
 import { requireHelm } from '../../repository/helm/helm-template.js';
 import { renderChart, type ChartInput, type Deployer } from '../../repository/helm/render-chart.js';
 import { expandPathPattern } from '../../repository/files/path-pattern.js';
-import { prepareChart, readValuesCopies } from '../../repository/helm/prepare-release.js';
+import { prepareChart } from '../../repository/helm/prepare-release.js';
 import type { Capabilities } from '../../repository/model/chart.js';
 import type { FluxRelease, Release, RenderContext } from '../../repository/model/delivery.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -179,8 +181,15 @@ export class ChartRenderer {
         prepareChart({ path: chart, pulled: undefined, files: [] }, context),
       );
       const render = async (file: string | undefined): Promise<Output> => {
-        const values = file === undefined ? [] : [{ content: readFileSync(file), file }];
-        const input = { chart, prepared, name: 'release-name', namespace: 'default', values };
+        const values = file === undefined ? [] : [{ content: Buffer.from(readText(file)), file }];
+        const input = {
+          chart,
+          prepared,
+          name: 'release-name',
+          namespace: 'default',
+          values,
+          digest: prepared.digest,
+        };
         const given = { name: file && portableNameOf(file), isRequested, hasUnknownValues };
         const { chartCase, output } = await this.#renderCase(given, input, 'helm', {
           isChecked: isAffected(file),

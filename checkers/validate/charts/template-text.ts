@@ -1,7 +1,7 @@
 // Reads the text of a Go template as far as placing a mistake needs it. No verdict that an object is
 // valid depends on this file.
 import type { FieldPath } from '../../../client/diagnostics/problem.js';
-import { listChartFiles } from '../../repository/helm/prepare-release.js';
+import { listChartFiles } from '../../repository/helm/chart-files.js';
 
 /** Returns the templates of a chart and of its unpacked subcharts, relative to its directory. */
 export const listTemplates = (chart: string): string[] =>

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { findAskedApis } from '../../../../checkers/repository/helm/asked-apis.js';
+import { unpackWithSubcharts } from '../../../../checkers/repository/helm/chart-files.js';
 import { writeFiles } from '../../try/run-try.js';
 
 async function apisOf(files: Record<string, string>): Promise<readonly string[]> {
@@ -11,7 +12,7 @@ async function apisOf(files: Record<string, string>): Promise<readonly string[]>
     mkdirSync(dirname(join(chart, name)), { recursive: true });
     writeFileSync(join(chart, name), text);
   }
-  return (await findAskedApis(chart, chart)).names;
+  return findAskedApis(await unpackWithSubcharts(chart, chart)).names;
 }
 
 describe('findAskedApis', () => {

@@ -4,6 +4,7 @@ import { expect, it } from '@jest/globals';
 import { Workspace } from '../../../../checkers/validate/workspace/workspace.js';
 import { findProgram } from '../../../support/kubectl.js';
 import { useFiles } from '../../../support/use-files.js';
+import { chart } from '../check.js';
 
 it('Workspace builds only the delivery of a saved file again, and not its cluster', async () => {
   useFiles({
@@ -55,4 +56,24 @@ it('Workspace does not keep a build during which a file has changed', async () =
   };
   await save();
   expect((await save()).diagnostics).toMatchObject([{ code: 'invalid-value' }]);
+});
+
+it('Workspace renders a chart again only if it has changed, even while Helm ran', async () => {
+  useFiles({
+    ...chart,
+    'bin/helm': `#!/bin/sh\necho run >>calls\n[ -f next ] && mv next web/values.yaml\nexec '${await findProgram('helm')}' "$@"`,
+    next: `${chart['web/values.yaml']}# changed`,
+  });
+  chmodSync('bin/helm', 0o755);
+  process.env.PATH = resolve('bin') + delimiter + process.env.PATH;
+  const workspace = new Workspace({ isTrusted: true }, () => undefined);
+  const open = { file: realpathSync('web/values.yaml'), text: chart['web/values.yaml'] };
+  const countRuns = async () => {
+    workspace.update(open);
+    await workspace.checkRoots(open, new AbortController().signal);
+    return readFileSync('calls', 'utf8').match(/run/g)?.length;
+  };
+  expect(await countRuns()).toBe(1);
+  writeFileSync(open.file, open.text);
+  expect([await countRuns(), await countRuns()]).toEqual([2, 2]);
 });

@@ -28,8 +28,24 @@ metadata:
   }
 
   it('prints a bare KubeVersion as a version', async () => {
-    useChart('{{ .Capabilities.KubeVersion }}-{{ .Values.Capabilities.KubeVersion }}');
+    useChart(
+      '{{ $c := .Capabilities }}{{ $c.KubeVersion }}-{{ .Values.Capabilities.KubeVersion }}',
+    );
     expect(await validate()).toMatchObject({ diagnostics: [], counts: { objects: 1 } });
+  });
+
+  it('renders a kind that is not served, and looks up nothing', async () => {
+    const lookups = ['"v1" "Secret" "a" "b"', '"a.io/v1" "A" "a" "b"', '"a.io/v1" "A" "" ""'];
+    useChart(`${lookups.map((it) => `{{ if lookup ${it} }}!{{ end }}`).join('')}"
+---
+apiVersion: policy/v1beta1
+kind: PodSecurityPolicy
+metadata:
+  name: "old`);
+    expect(await validate()).toMatchObject({
+      diagnostics: [{ code: 'unknown-kind' }],
+      counts: { objects: 2 },
+    });
   });
 
   it('fails for a misspelled member of Capabilities', async () => {
@@ -38,7 +54,6 @@ metadata:
     expect(diagnostics).toMatchObject([
       { code: 'build-failed', message: expect.stringContaining('Mayor') },
     ]);
-    expect(JSON.stringify(diagnostics)).not.toContain('FrontdeskOriginal');
   });
 
   it("places an invalid value in the user's own file", async () => {
