@@ -142,24 +142,17 @@ describe('a later page', () => {
     expect(cache.snapshotAt(snapshot.revision)).toBeUndefined();
   });
 
-  it.each([100, 70])(
-    'shows the state at its revision amid a long batch of transactions with %i events each',
-    async (size) => {
-      const { cache, write } = await openWithPods(0);
-      const { revision: emptyAt } = cache;
-      const pages: Promise<ListPage>[] = [];
-      await cache.follow({
-        changed: () => void pages.push(list(cache, { limit: 1, version: { type: 'any' } })),
-        lost: () => undefined,
-      });
-      const putAll = (batch: number) =>
-        write(Array.from({ length: size }, (_, i) => putPod(pathOf(batch * size + i))));
-      await Promise.all([0, 1, 2, 3, 4].map(putAll));
-      expect(pages).toHaveLength(5 * size);
-      for (const { revision, entries, remainingItemCount = 0 } of await Promise.all(pages))
-        expect(entries.length + remainingItemCount).toBe((revision - emptyAt) * size);
-    },
-  );
+  it('shows the state at its revision while the cache applies a large transaction', async () => {
+    const { cache, write } = await openWithPods(500);
+    const { revision } = cache;
+    let page: Promise<ListPage> | undefined;
+    await cache.follow({
+      changed: () => void (page ??= list(cache, { limit: 1, version: { type: 'any' } })),
+      lost: () => undefined,
+    });
+    await write([{ ...deletePod('a/'), end: encodeKey(`${podPrefix}a0`) }]);
+    expect(await page).toMatchObject({ revision, remainingItemCount: 499 });
+  });
 });
 
 describe('an undecryptable object', () => {
