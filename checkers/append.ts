@@ -1,11 +1,9 @@
-// Builds a map of lists. Map.groupBy needs Node.js 21.
+// Helpers for maps and lists. Map.groupBy needs Node.js 21.
 
 /** Adds the item to the list of its key. An item without a key is left out. */
 export function append<K, T>(lists: Map<K, T[]>, key: K | undefined, item: T): void {
   if (key === undefined) return;
-  const list = lists.get(key) ?? [];
-  list.push(item);
-  lists.set(key, list);
+  getOrCompute(lists, key, () => []).push(item);
 }
 
 /** Returns the items of each key, in the order of their first appearance. */
@@ -23,4 +21,23 @@ export const uniqueBy = <T>(items: readonly T[], keyOf: (item: T) => unknown): T
 export function maxBy<T>(items: readonly T[], scoreOf: (item: T) => number): T | undefined {
   const scores = items.map(scoreOf);
   return items[scores.indexOf(scores.reduce((a, b) => Math.max(a, b), -Infinity))];
+}
+
+/** Returns the value of a key, which is computed on its first use. */
+export function getOrCompute<K, V>(
+  map: Pick<Map<K, V>, 'has' | 'get'> & { set(key: K, value: V): unknown },
+  key: K,
+  compute: () => NoInfer<V>,
+): V {
+  if (!map.has(key)) map.set(key, compute());
+  // Safe because the map has the key now.
+  return map.get(key) as V;
+}
+
+/** Returns what can be reached from `start`, including `start`. */
+export function closureOf<T>(start: Iterable<T>, next: (item: T) => Iterable<T>): Set<T> {
+  // The loop also visits the items that it adds.
+  const reached = new Set(start);
+  for (const item of reached) for (const other of next(item)) reached.add(other);
+  return reached;
 }

@@ -66,11 +66,12 @@ export function causesFailure(severity: Severity, options: FailOptions): boolean
 }
 
 /** Returns `default/web`, or only the name for a cluster-scoped object. */
-export const pathOf = ({ namespace, name }: ObjectName): string =>
+export const pathOf = ({ namespace, name }: Omit<ObjectName, 'apiVersion'>): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
 
-export const describeObject = (object: ObjectName | undefined): string =>
-  object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`;
+export const describeObject = (
+  object: ObjectName | Omit<ObjectName, 'apiVersion'> | undefined,
+): string => (object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`);
 
 export const describeSource = ({ file, line }: Source): string =>
   line === undefined ? file : `${file}:${line}`;

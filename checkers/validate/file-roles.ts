@@ -1,6 +1,7 @@
 // Finds out from its path what a file that no kustomization lists is used for.
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { getOrCompute } from '../append.js';
 
 export type FileRole = 'manifest' | 'patch' | 'chart-template' | 'chart-values' | 'other';
 
@@ -40,15 +41,13 @@ export class FileRoles {
   }
 
   #isInTemplates(directory: string): boolean {
-    let isInTemplates = this.#directories.get(directory);
-    if (isInTemplates === undefined) {
+    return getOrCompute(this.#directories, directory, () => {
       const parent = dirname(directory);
       const isTop = parent === directory || existsSync(join(directory, '.git'));
-      isInTemplates =
+      return (
         (!isTop && this.#isInTemplates(parent)) ||
-        (basename(directory) === 'templates' && isChart(parent));
-      this.#directories.set(directory, isInTemplates);
-    }
-    return isInTemplates;
+        (basename(directory) === 'templates' && isChart(parent))
+      );
+    });
   }
 }

@@ -22,7 +22,7 @@ import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
 import { prepareRun, type Run } from './prepare-run.js';
 import { searchPaths } from './search-paths.js';
-import { mergeReports, splitBySettings } from './settings-parts.js';
+import { mergeReports, planBySettings } from './settings-parts.js';
 import { applySettings, applySettingsOf } from './settings.js';
 import {
   countResults,
@@ -68,10 +68,10 @@ export async function runValidate(
     throw new UsageError('name the files or directories to check, or - for standard input');
   const run = prepareRun(await applySettings(given), nameOf);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
-  const parts = splitBySettings(searches, given);
-  if (parts === undefined) return checkPaths(run, observer, { searches });
+  const plan = planBySettings(searches, { paths, kustomize });
+  if (plan.type === 'whole') return checkPaths(run, observer, { searches });
   const reports: ValidateReport[] = [];
-  for (const part of parts) {
+  for (const part of plan.parts) {
     const options = { ...given, paths: part.paths, kustomize: part.kustomize };
     const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf);
     reports.push(await checkPaths(partRun, observer, { crdRoots: part.roots }));

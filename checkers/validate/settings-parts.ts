@@ -2,7 +2,7 @@
 // whose files have different settings is then one run for each, so that no verdict depends on the
 // other files that a hook names.
 import { basename, dirname, resolve } from 'node:path';
-import { append, uniqueBy } from '../append.js';
+import { getOrCompute, uniqueBy } from '../append.js';
 import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/files/root.js';
 import { settingsFileName } from '../repository/files/settings-file.js';
@@ -10,7 +10,7 @@ import { readText } from '../repository/files/source-files.js';
 import { describeOutsideLinks, type PathSearch } from './search-paths.js';
 import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
 import { realPathOf } from './survey.js';
-import type { ValidateCounts, ValidateOptions, ValidateReport } from './types.js';
+import type { ValidateCounts, ValidateReport } from './types.js';
 
 export interface SettingsPart {
   readonly settingsFile: string | undefined;
@@ -20,43 +20,53 @@ export interface SettingsPart {
   readonly roots: readonly string[];
 }
 
-const noSettings = '';
-
-/** Returns undefined if all the files have the settings of the first path. */
-export function splitBySettings(
-  searches: readonly PathSearch[],
-  given: ValidateOptions,
-): SettingsPart[] | undefined {
-  const [paths, kustomize] = [[given.paths ?? []].flat(), [given.kustomize ?? []].flat()];
-  if (findNearestFile(resolve()) !== undefined) return undefined;
-  // The search of one directory lists the settings below it, so most runs end here.
-  const mayDiffer =
-    searches.length > 1 ||
-    searches.some(({ files }) => files.some((file) => basename(file) === settingsFileName));
-  if (!mayDiffer) return undefined;
-
-  const forValidate = (file: string | undefined): string =>
-    file !== undefined && hasSection(readText(file)) ? file : noSettings;
-  const first = forValidate(findSettingsFile([...paths, ...kustomize]));
-  const byDirectory = new Map<string, string>();
-  const groups = new Map<string, string[]>();
+/** Groups the files by their settings file, if they have one. */
+function groupBySettings(searches: readonly PathSearch[]): Map<string | undefined, string[]> {
+  const byDirectory = new Map<string, string | undefined>();
+  const groups = new Map<string | undefined, string[]>();
   for (const { files, directory: named } of searches)
     for (const file of files) {
       const directory = resolve(dirname(file));
-      if (!byDirectory.has(directory))
-        byDirectory.set(directory, forValidate(findSettingsAround(directory, named)));
-      append(groups, byDirectory.get(directory), file);
+      const find = (): string | undefined => ifForValidate(findSettingsAround(directory, named));
+      getOrCompute(groups, getOrCompute(byDirectory, directory, find), () => []).push(file);
     }
-  if ([...groups.keys()].every((file) => file === first)) return undefined;
-  if (paths.includes('-')) append(groups, first, '-');
-  if (kustomize.length > 0 && !groups.has(first)) groups.set(first, []);
+  return groups;
+}
+
+const ifForValidate = (file: string | undefined): string | undefined =>
+  file !== undefined && hasSection(readText(file)) ? file : undefined;
+
+/** The search of one directory lists the settings below it, so most runs need no further search. */
+const mayDiffer = (searches: readonly PathSearch[]): boolean =>
+  findNearestFile(resolve()) === undefined &&
+  (searches.length > 1 ||
+    searches.some(({ files }) => files.some((file) => basename(file) === settingsFileName)));
+
+/** A run is `whole` if all its files have the settings of its first path. */
+type RunPlan =
+  | { readonly type: 'whole' }
+  | { readonly type: 'split'; readonly parts: SettingsPart[] };
+
+export function planBySettings(
+  searches: readonly PathSearch[],
+  { paths, kustomize }: Pick<SettingsPart, 'paths' | 'kustomize'>,
+): RunPlan {
+  if (!mayDiffer(searches)) return { type: 'whole' };
+  const main = ifForValidate(findSettingsFile([...paths, ...kustomize]));
+  const groups = groupBySettings(searches);
+  if ([...groups.keys()].every((file) => file === main)) return { type: 'whole' };
+
+  // Standard input and the arguments of -k have the settings of the first path.
+  const stdin = paths.filter((path) => path === '-');
+  if (stdin.length + kustomize.length > 0) getOrCompute(groups, main, () => []).push(...stdin);
   const roots = searches.flatMap(({ directory, files }) => directory ?? files).map(realPathOf);
-  return [...groups].map(([settingsFile, files]) => ({
-    settingsFile: settingsFile === noSettings ? undefined : settingsFile,
+  const parts = [...groups].map(([settingsFile, files]) => ({
+    settingsFile,
     paths: files,
-    kustomize: settingsFile === first ? kustomize : [],
+    kustomize: settingsFile === main ? kustomize : [],
     roots,
   }));
+  return { type: 'split', parts };
 }
 
 /** Without git, the search goes up as far as the directory that the user has named. */

@@ -1,13 +1,17 @@
 // Finds the repository of each path that the user has named, and what that repository has:
 // kustomizations, charts, and Flux or Argo CD objects.
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { fallBackOnError } from '../fall-back-on-error.js';
 import { listYamlFiles } from '../repository/files/find-files.js';
 import { GitOpsFiles } from '../repository/clusters/gitops-files.js';
 import { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
 import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.js';
-import { findRepositoryRoot, isInside, type Repository } from '../repository/files/root.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  resolveLinks,
+  type Repository,
+} from '../repository/files/root.js';
 import { pathNameOf, workingDirectory } from '../repository/files/working-directory.js';
 import { listChartsAround } from './file-roles.js';
 import type { Host, Survey } from './host.js';
@@ -28,9 +32,7 @@ export interface SurveyedRepository extends Survey {
 
 /** A kustomization is known by its directory, because several may link to one file. */
 export const realPathOf = (path: string): string =>
-  isKustomizationFile(path)
-    ? join(realPathOf(dirname(path)), basename(path))
-    : fallBackOnError(resolve(path), () => realpathSync.native(path));
+  isKustomizationFile(path) ? join(realPathOf(dirname(path)), basename(path)) : resolveLinks(path);
 
 /** Returns the name in the report for a file that the user has not named. */
 export const displayNameOf = (file: string, { root }: Repository): string =>

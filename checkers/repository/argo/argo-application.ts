@@ -17,7 +17,9 @@ import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
+import { listEntries } from '../files/find-files.js';
 import { findKustomization } from '../kustomize/program.js';
+import { isSameUrl } from '../model/checkout.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
 import { isUrl } from '../model/project-format.js';
 import { portablePath } from '../files/root.js';
@@ -29,8 +31,7 @@ import {
   type GitOpsKind,
 } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { isSameUrl, type GitSource, type Location } from '../model/source-resolver.js';
-import { listEntries } from '../overlay/build-inputs.js';
+import type { GitSource, Location } from '../model/source-resolver.js';
 import { assignment, prepareRelease } from '../helm/prepare-release.js';
 import { hasManifests, readFiles, renderOverlay } from '../overlay/render-overlay.js';
 import { locateRemoteChart } from '../helm/locate-remote-chart.js';
@@ -69,15 +70,14 @@ const listApplications = ({ manifests }: DeliveryContext): KubeObject[] =>
 /** The work tree stands for the default branch, unless no Application of the repository tracks that. */
 function gitSourceOf(source: JsonObject, context: DeliveryContext): GitSource {
   const url = getString(source, 'repoURL');
-  const { repository } = context;
+  const { checkout } = context.repository;
   const branch = branchOf(source);
   const isOtherBranch =
-    !repository.isDefaultBranch(branch) &&
+    !checkout.isDefaultBranch(branch) &&
     listApplications(context)
       .flatMap(sourcesOf)
       .some(
-        (it) =>
-          isSameUrl(url, getString(it, 'repoURL')) && repository.isDefaultBranch(branchOf(it)),
+        (it) => isSameUrl(url, getString(it, 'repoURL')) && checkout.isDefaultBranch(branchOf(it)),
       );
   const isPinned = pinnedRevision.test(getString(source, 'targetRevision'));
   return { url, isPinned, branch, isOtherBranch };

@@ -183,7 +183,7 @@ function chooseIncomplete(all: Found[], countMissingData: (item: Found) => numbe
     items.some(isPreferred) ? items.filter(isPreferred) : items;
   const keys = new Set(all.map(({ key }) => key));
   const isIndependent = ({ manifest }: Found): boolean =>
-    !dependenciesOf(manifest).some((it) => keys.has(describeObject({ apiVersion: '', ...it })));
+    !dependenciesOf(manifest).some((it) => keys.has(describeObject(it)));
   const first = prefer(
     prefer(all, ({ kind }) => kind === fluxKustomization),
     isIndependent,

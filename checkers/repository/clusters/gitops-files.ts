@@ -2,30 +2,13 @@
 // their text alone. Only a rendering shows what is delivered, so this decides where to start, and
 // what a run on a few files can leave out.
 import { closeSync, openSync, readSync } from 'node:fs';
-import { posix } from 'node:path';
+import { basename, posix } from 'node:path';
 import { append } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { bootstrapFileName, listGitOpsTypes } from '../model/project-format.js';
 import { listGeneratedPaths } from './generated-paths.js';
 import { portablePath, resolveInside } from '../files/root.js';
 import { parseFields, readText } from '../files/source-files.js';
-
-const kindPattern = (names: string): RegExp =>
-  new RegExp(`\\bkind["']?\\s*:\\s*["']?(?:${names})\\b`);
-
-/** A text has such an object if it matches both expressions. */
-const signs = {
-  /** These objects deliver a directory, or generate objects that do. */
-  deliveries: [
-    /\b(?:kustomize\.toolkit\.fluxcd|fluxcd\.controlplane|argoproj)\.io\/v/,
-    kindPattern('Kustomization|ResourceSet|Application|ApplicationSet'),
-  ],
-  releases: [/\bhelm\.toolkit\.fluxcd\.io\/v/, kindPattern('HelmRelease')],
-  /** A delivery needs these objects to find its files. */
-  sources: [
-    /\b(?:source\.(?:toolkit|extensions)\.fluxcd|fluxcd\.controlplane)\.io\/v/,
-    /^kind:\s*["']?(?:GitRepository|HelmChart|ArtifactGenerator|FluxInstance)\b/m,
-  ],
-} as const;
 
 /** The same buffer serves all files, because most of them are read only for this search. */
 const buffer = Buffer.allocUnsafeSlow(1 << 16);
@@ -85,8 +68,7 @@ export class GitOpsFiles {
   }
 
   #add(file: string, text: string): void {
-    for (const type of ['deliveries', 'releases', 'sources'] as const)
-      if (signs[type].every((sign) => sign.test(text))) this[type].add(file);
+    for (const type of listGitOpsTypes(text)) this[type].add(file);
     if (!this.deliveries.has(file)) return;
     this.#mayAddFields ||= completingField.test(text);
     const sets = text.includes('ApplicationSet') ? parseFields(file, text) : [];
@@ -110,6 +92,11 @@ export class GitOpsFiles {
       ...(this.#filesByPath.get(each) ?? []),
       ...this.#patterns.filter(({ parts }) => matchesParts(each, parts)).map(({ file }) => file),
     ]);
+  }
+
+  /** Whether `flux bootstrap` has written the start of a cluster here, from which all else is delivered. */
+  get isBootstrapped(): boolean {
+    return [...this.deliveries].some((file) => basename(file) === bootstrapFileName);
   }
 
   /** Whether any delivery has patches or components. */

@@ -6,7 +6,7 @@ import ignore, { type Ignore } from 'ignore';
 import { describeFailure } from '../../../client/describe-failure.js';
 import { kustomizationNames } from '../kustomize/fields.js';
 import { expandPathPattern } from './path-pattern.js';
-import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from './root.js';
+import { findRepositoryRoot, isInside, portablePath, resolveInside, resolveLinks } from './root.js';
 import { workingDirectory } from './working-directory.js';
 
 export interface FoundFiles {
@@ -29,8 +29,8 @@ interface SearchContext {
   readonly found: FoundFiles;
   readonly isExcluded: (path: string) => boolean;
   readonly mayRunGit: boolean;
-  /** Whether a symbolic link may lead to a real path. */
-  readonly mayFollow: (target: string) => boolean;
+  /** Whether a symbolic link may be followed. */
+  readonly mayFollow: (link: string) => boolean;
   /** Whether `.gitignore` has hidden anything that the search would have looked at. */
   hasIgnored: boolean;
 }
@@ -98,8 +98,8 @@ export function compileExclude(exclude: readonly string[], directory?: string): 
 function confineLinks(directory: string): SearchContext['mayFollow'] {
   const root = findRepositoryRoot(directory);
   if (root === undefined) return () => true;
-  const bounds = [root, directory].map((path) => realpathSync(path));
-  return (target) => bounds.some((bound) => isInWorkTree(bound, target));
+  const bounds = [root, directory].map(resolveLinks);
+  return (link) => bounds.some((bound) => resolveInside(bound, link) !== undefined);
 }
 
 async function searchDirectory(
@@ -123,7 +123,7 @@ async function searchDirectory(
     if (isSkipped || known.has(path) || !isYamlOrJson(basename(name)) || isExcluded(path)) continue;
     // The index still has a file that was deleted from the work tree.
     if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) continue;
-    (context.mayFollow(realpathSync(path)) ? found.files : found.outsideLinks).push(path);
+    (context.mayFollow(path) ? found.files : found.outsideLinks).push(path);
   }
 }
 
@@ -204,7 +204,7 @@ function search(directory: string, inherited: readonly Filter[], context: Search
       if (entry.isFile() && !isYamlOrJson(name)) continue;
       const path = join(directory, name);
       const isDirectory = entry.isDirectory() || (entry.isSymbolicLink() && enterLink(path, found));
-      const leadsOut = entry.isSymbolicLink() && existsSync(path) && !mayFollow(realpathSync(path));
+      const leadsOut = entry.isSymbolicLink() && existsSync(path) && !mayFollow(path);
       if (isDirectory ? skippedDirectories.has(name) : !isYamlOrJson(name)) continue;
       if (isIgnored(isDirectory ? `${name}/` : name, filters)) context.hasIgnored = true;
       else if (isExcluded(isDirectory ? path + sep : path)) continue;
@@ -222,4 +222,19 @@ function search(directory: string, inherited: readonly Filter[], context: Search
   } catch (error) {
     found.errors.push(describeFailure(error).line);
   }
+}
+
+/**
+ * Lists the files below a directory, apart from those of git. A directory for which `isLeaf` is true
+ * is listed itself, in place of its files.
+ */
+export function listEntries(path: string, isLeaf: (directory: string) => boolean): string[] {
+  if (!statSync(path).isDirectory() || isLeaf(path)) return [path];
+  return readdirSync(path, { withFileTypes: true })
+    .filter(({ name }) => !skippedDirectories.has(name))
+    .flatMap((entry) => {
+      const child = join(path, entry.name);
+      return entry.isDirectory() ? listEntries(child, isLeaf) : child;
+    })
+    .sort();
 }

@@ -1,7 +1,6 @@
 // Tells --base which files a case has used, so that it can report the changed ones that none has.
-import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { resolveLinks } from './root.js';
 
 /** A use of a file or a directory, from which --base learns whether its change has been checked. */
 export interface Reading {
@@ -21,5 +20,5 @@ export function reportReading(
 ): void {
   if (onRead === undefined) return;
   onRead({ type, path: resolve(path) });
-  onRead({ type, path: fallBackOnError(resolve(path), () => realpathSync.native(path)) });
+  onRead({ type, path: resolveLinks(path) });
 }

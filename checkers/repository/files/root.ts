@@ -1,5 +1,5 @@
 // Finds the bounds of the user's repository, without running git.
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 
@@ -21,9 +21,13 @@ export function isInside(directory: string, path: string): boolean {
 export const isInWorkTree = (root: string, path: string): boolean =>
   isInside(root, path) && !relative(root, path).toLowerCase().split(sep).includes('.git');
 
+/** A path that does not exist is only made absolute. */
+export const resolveLinks = (path: string): string =>
+  fallBackOnError(resolve(path), () => realpathSync.native(path));
+
 /** Resolves the links of a path, which need not exist. Returns nothing if it leaves the work tree. */
 export function resolveInside(root: string, path: string): string | undefined {
-  const realPath = fallBackOnError(resolve(path), () => realpathSync.native(path));
+  const realPath = resolveLinks(path);
   return isInWorkTree(root, realPath) ? realPath : undefined;
 }
 
@@ -46,9 +50,13 @@ export interface Repository {
   readonly trustsBases: boolean;
 }
 
-/**
- * @param path A real path.
- * @param directory The directory of the kustomization that the path is for.
- */
+/** @param directory The directory of the kustomization that the path is for. */
 export const mayRead = (repository: Repository, path: string, directory: string): boolean =>
-  isInWorkTree(repository.root, path) || (repository.trustsBases && isInWorkTree(directory, path));
+  !leadsOut(repository.root, path) || (repository.trustsBases && !leadsOut(directory, path));
+
+/** Outside git, the working directory is the root if it has the project. */
+export function findSourceRoot(project: string): string {
+  const directory = statSync(project).isDirectory() ? project : dirname(project);
+  const root = findRepositoryRoot(project) ?? (isInside('.', project) ? '.' : directory);
+  return realpathSync.native(root);
+}

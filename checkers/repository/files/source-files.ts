@@ -169,3 +169,15 @@ export const readObjects = (file: string): JsonObject[] =>
   fallBackOnError([], () => (statSync(file).isFile() ? readDocuments(readFileSync(file)) : []))
     .map(({ value }) => value)
     .filter(isJsonObject);
+
+/** Returns the strings at any depth that match. `key` is that of the nearest map. */
+export function findStrings(
+  value: Json | undefined,
+  matches: (key: string, text: string) => boolean,
+  key = '',
+): string[] {
+  if (typeof value === 'string') return matches(key, value) ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => findStrings(item, matches, key));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([name, member]) => findStrings(member, matches, name));
+}

@@ -13,8 +13,9 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf, isKind } from '../../group-kind.js';
+import { readText } from '../files/source-files.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { formatOf } from '../model/project-format.js';
+import { bootstrapFileName, formatOf } from '../model/project-format.js';
 import { locationOf } from '../helm/project-inputs.js';
 import { isInside } from '../files/root.js';
 import type { RenderContext } from '../model/delivery.js';
@@ -36,12 +37,8 @@ function syncedPathOf(object: KubeObject): string | undefined {
 /** Reads the files with Flux objects as they are. The build reports one that is invalid. */
 const readFluxObjects = (directory: string, repository: SourceResolver): KubeObject[] =>
   fallBackOnError([], () => listLocalFiles(directory, repository))
-    .map((file) => ({
-      file,
-      content: fallBackOnError(Buffer.alloc(0), () => repository.read(file)),
-    }))
-    .filter(({ content }) => content.includes('fluxcd.'))
-    .flatMap(({ file, content }) => fallBackOnError([], () => readManifests(content, file)))
+    .filter((file) => readText(file).includes('fluxcd.'))
+    .flatMap((file) => fallBackOnError([], () => readManifests(repository.read(file), file)))
     .map(({ object }) => object);
 
 /**
@@ -60,7 +57,7 @@ export async function readEntryDirectory(
   const paths = objects.flatMap((it) => syncedPathOf(it) ?? []);
   const syncsItself =
     objects.some((it) => syncedPathOf(it) !== '' && syncs(it, directory, context)) ||
-    existsSync(join(directory, 'flux-system', 'gotk-sync.yaml'));
+    existsSync(join(directory, 'flux-system', bootstrapFileName));
   const syncsOthers =
     paths.length > 0 && !paths.some((it) => isInside(directory, join(repository.root, it)));
   if (!syncsItself && !(syncsOthers && (hasBase || formatOf(project) === 'kustomization')))

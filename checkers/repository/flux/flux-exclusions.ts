@@ -3,8 +3,8 @@
 // https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { RepositoryReader } from '../model/reader.js';
 import { isInside, leadsOut, portablePath, resolveInside } from '../files/root.js';
+import { readText } from '../files/source-files.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import ignore from 'ignore';
@@ -36,7 +36,7 @@ function readRules(directory: string, root: string): Rule[] {
   const file = join(directory, '.sourceignore');
   // Flux's artifacts have no symbolic links.
   const isRegular = existsSync(file) && lstatSync(file).isFile() && !leadsOut(root, file);
-  const text = isRegular ? new RepositoryReader(root).read(file).toString() : '';
+  const text = isRegular ? readText(file) : '';
   return [...inherited, ...parseRules(text, directory)];
 }
 

@@ -15,6 +15,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { listEntries } from '../files/find-files.js';
 import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
 import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
 import {
@@ -35,7 +36,6 @@ import {
 } from '../model/delivery.js';
 import { withoutEncryption } from '../model/encryption.js';
 import { NotRendered, Suspended } from '../model/not-rendered.js';
-import { listEntries } from '../overlay/build-inputs.js';
 import { hasManifests, renderOverlay } from '../overlay/render-overlay.js';
 import { dependenciesOf, describeSource, locateInSource, targetOf } from './flux-sources.js';
 import {

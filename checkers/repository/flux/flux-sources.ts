@@ -18,17 +18,12 @@ import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { correctTypo } from '../../suggest-name.js';
+import { isSameUrl, ownerAndName } from '../model/checkout.js';
 import type { DeliveryContext } from '../model/delivery.js';
 import type { KnownManifests } from '../model/known-manifests.js';
 import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { Target } from '../model/rendering.js';
-import {
-  isSameUrl,
-  ownerAndName,
-  type GitSource,
-  type Location,
-  type SourceResolver,
-} from '../model/source-resolver.js';
+import type { GitSource, Location, SourceResolver } from '../model/source-resolver.js';
 import { digestOfFiles } from '../overlay/build-inputs.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */

@@ -8,6 +8,7 @@ import {
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { foldKey } from '../kustomize/fields.js';
+import { typeOf } from '../kustomize/kustomization.js';
 import { getText } from './chart-dependencies.js';
 
 /** The type of each field of an entry, as in kustomize's `types.HelmChart`. */
@@ -64,11 +65,6 @@ export function listHelmCharts(directory: string, kustomization: JsonObject): He
       valuesFiles: files.filter((it) => it !== '').map((it) => resolve(directory, it)),
     };
   });
-}
-
-function typeOf(value: Json | undefined): string {
-  if (Array.isArray(value)) return 'list';
-  return isJsonObject(value) ? 'map' : typeof value;
 }
 
 /** Returns why kustomize would reject the entry. */

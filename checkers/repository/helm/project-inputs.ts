@@ -2,15 +2,15 @@
 // symbolic links, a chart's local dependencies, and a kustomization's bases. For example, the
 // inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
 // has changed, and what to copy from git for its old version.
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { readText } from '../files/source-files.js';
 import { mayBeDirectory } from '../kustomize/fields.js';
 import { emptyContent } from '../kustomize/kustomization-index.js';
 import { listPaths } from '../kustomize/kustomization.js';
 import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
 import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
-import { chartPathOf, formatOf } from '../model/project-format.js';
+import { chartPathOf, formatOf, listGitOpsTypes } from '../model/project-format.js';
 import { isInside } from '../files/root.js';
 import { listHelmCharts } from './helm-charts.js';
 
@@ -21,25 +21,23 @@ export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isI
 export const locationOf = (project: string): string =>
   findKustomization(project) ?? chartPathOf(project);
 
-/** A `Tree` needs all its files, but those of an old version are extracted one base at a time. */
-function basesOf(directory: string): string[] {
+/** Returns the bases of a kustomization as they are written, and the local inputs of its `helmCharts`. */
+function namesIn(directory: string): string[] {
   const file = findKustomizationFile(directory);
   if (file === undefined) return [];
-  return listPaths({ ...emptyContent(file), value: readYamlOrEmpty(file) }).flatMap(
-    ({ name, role }) => (mayBeDirectory(role) ? name : []),
-  );
-}
-
-/** Returns the local charts and the values files of `helmCharts`, which may lie in other directories. */
-function chartInputsOf(directory: string): string[] {
-  const file = findKustomizationFile(directory);
-  const charts = file === undefined ? [] : listHelmCharts(directory, readYamlOrEmpty(file));
-  return charts.flatMap(({ localPath, valuesFiles }) => [localPath, ...valuesFiles]);
+  // A `Tree` needs all its files, but those of an old version are extracted one base at a time.
+  const value = readYamlOrEmpty(file);
+  const bases = listPaths({ ...emptyContent(file), value }).filter((it) => mayBeDirectory(it.role));
+  const charts = listHelmCharts(directory, value).flatMap((it) => [
+    it.localPath,
+    ...it.valuesFiles,
+  ]);
+  return [...bases.map(({ name }) => name), ...charts];
 }
 
 /** Whether a base is a `file://` URL, with which kustomize can clone any local repository. */
 export const hasFileUrlBase = (directory: string): boolean =>
-  basesOf(directory).some((base) => /^(git::)?file:\/\//i.test(base));
+  namesIn(directory).some((base) => /^(git::)?file:\/\//i.test(base));
 
 /** Returns the files and the symbolic links below a directory. */
 function listFiles(
@@ -60,16 +58,8 @@ function listFiles(
 const skippedDirectoriesOf = (paths: readonly string[]): string[] =>
   paths.some((path) => formatOf(path) === 'chart') ? ['.git'] : ['.git', 'node_modules'];
 
-const fluxApiVersion = /\b((kustomize|helm)\.toolkit\.fluxcd|fluxcd\.controlplane)\.io\/v/;
-const argoApplication = /\bkind"?:\s*["']?Application(Set)?\b/;
-
-function hasGitOpsObject(file: string): boolean {
-  if (!/\.(ya?ml|json)$/.test(file)) return false;
-  const text = fallBackOnError('', () => readFileSync(file, 'utf8'));
-  return (
-    fluxApiVersion.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text))
-  );
-}
+const hasGitOpsObject = (file: string): boolean =>
+  /\.(ya?ml|json)$/.test(file) && listGitOpsTypes(readText(file)).some((it) => it !== 'sources');
 
 interface ListOptions {
   /** Lets the caller create each path first, as by extracting it from git. */
@@ -111,8 +101,7 @@ export async function listInputs(
       ? listFiles(path, isSkipped)
       : [{ path, isLink: false }];
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
-    for (const base of basesOf(path)) inputs.add(resolve(path, base));
-    for (const input of chartInputsOf(path)) inputs.add(input);
+    for (const name of namesIn(path)) inputs.add(resolve(path, name));
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
     needsWholeRepository ||=
       followsGitOps && files.some((file) => !file.isLink && hasGitOpsObject(file.path));

@@ -1,4 +1,5 @@
 // Chooses between kubectl and kustomize. An old kubectl rejects kustomizations that are valid today.
+import { getOrCompute } from '../../append.js';
 import { runRenderer } from '../programs/run-renderer.js';
 
 export interface Program {
@@ -32,13 +33,11 @@ export function readVersion(
   env: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
   const key = `${versionCommand[0] ?? ''} ${process.env['PATH'] ?? ''}`;
-  const version =
-    versions.get(key) ??
+  return getOrCompute(versions, key, () =>
     runRenderer(versionCommand, { env, signal: undefined, timeoutMs: 10_000 }).then((end) =>
       end.type === 'exited' ? versionPattern.exec(end.stdout)?.[1] : undefined,
-    );
-  versions.set(key, version);
-  return version;
+    ),
+  );
 }
 
 /** Returns the programs to try. kubectl comes first, unless kustomize is known to be newer. */

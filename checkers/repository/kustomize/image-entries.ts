@@ -1,12 +1,10 @@
 // Finds the entries of `images` that have left no trace in a build. Kustomize does not report them.
 // https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/images/
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { closureOf } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { findStrings } from '../files/source-files.js';
 
 /** Returns the `example.com:5000/web` of `example.com:5000/web:2@sha256:…`. */
 export const imageNameOf = (reference: string): string =>
@@ -16,13 +14,8 @@ export const imageNameOf = (reference: string): string =>
  * Returns the strings that may be images. With `configurations`, kustomize changes any field, so each
  * string with a tag counts too.
  */
-export function listImages(value: Json | undefined, key = ''): string[] {
-  if (typeof value === 'string') return /image/i.test(key) || /[:@]/.test(value) ? [value] : [];
-  if (Array.isArray(value)) return value.flatMap((item) => listImages(item, key));
-  return isJsonObject(value)
-    ? Object.entries(value).flatMap(([name, inner]) => listImages(inner, name))
-    : [];
-}
+export const listImages = (object: JsonObject): string[] =>
+  findStrings(object, (key, text) => /image/i.test(key) || /[:@]/.test(text));
 
 /** Kustomize reads the `name` of an entry as a regular expression. */
 export const matchesName = (pattern: string, name: string): boolean =>
@@ -55,12 +48,12 @@ export function findUnappliedImages(
 ): Set<JsonObject> {
   const all = [...own, ...inherited];
   const images = all.length === 0 ? [] : objects.flatMap((object) => listImages(object));
-  const applied = new Set(all.filter((entry) => images.some((image) => isResultOf(entry, image))));
-  // A later entry may have changed the result again. The loop also visits the entries that it adds.
-  for (const later of applied) {
-    const earlier = all.filter((it) => own.indexOf(it) <= own.indexOf(later));
-    for (const entry of earlier)
-      if (resultingNameOf(entry) === getString(later, 'name')) applied.add(entry);
-  }
+  const visible = all.filter((entry) => images.some((image) => isResultOf(entry, image)));
+  // A later entry may have changed the result again.
+  const applied = closureOf(visible, (later) =>
+    all
+      .filter((it) => own.indexOf(it) <= own.indexOf(later))
+      .filter((it) => resultingNameOf(it) === getString(later, 'name')),
+  );
   return new Set(all.filter((entry) => !applied.has(entry)));
 }

@@ -1,14 +1,15 @@
 // Knows all kustomizations of a repository, and which of them no other includes.
-import { readdirSync, realpathSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { append, uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { resolveInside, type Repository } from '../files/root.js';
+import { listEntries } from '../files/find-files.js';
+import { leadsOut, resolveInside, type Repository } from '../files/root.js';
 import { readText, SourceFiles, type SourceField } from '../files/source-files.js';
 import { findBase, toKustomization, type Kustomization } from './kustomization.js';
-import { findKustomizationFile } from './program.js';
+import { hasKustomization } from './program.js';
 import { hasOnlyFields, readTree, type Tree } from './tree.js';
 
 export class KustomizationIndex {
@@ -185,12 +186,8 @@ const mentionsFlux = (file: string): boolean => readText(file).includes(fluxGrou
 function listImplicitResources(path: string, repository: Repository): string[] {
   return fallBackOnError([], () => {
     const directory = resolveInside(repository.root, path);
-    if (directory === undefined || findKustomizationFile(directory) !== undefined) return [];
-    return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-      const child = join(directory, entry.name);
-      if (entry.isDirectory()) return listImplicitResources(child, repository);
-      return entry.isFile() && /\.ya?ml$/.test(entry.name) ? [child] : [];
-    });
+    const entries = directory === undefined ? [] : listEntries(directory, hasKustomization);
+    return entries.filter((it) => /\.ya?ml$/.test(it) && !leadsOut(repository.root, it));
   });
 }
 

@@ -145,7 +145,7 @@ export function findIntendedPath(name: string, context: PathContext): string | u
 export function findBase(directory: string, repository: Repository): Target {
   const file = findKustomizationFile(directory);
   if (file === undefined) return { type: 'missing', reason: 'has no kustomization.yaml' };
-  const isReadable = mayRead(repository, realpathSync.native(file), directory);
+  const isReadable = mayRead(repository, file, directory);
   return isReadable ? { type: 'kustomization', file } : { type: 'outside' };
 }
 
@@ -194,7 +194,7 @@ function checkField(at: SourceField, content: SourceField): Finding[] {
     .map((item) => wrongType(item, `an entry of ${name}`, 'string'));
 }
 
-function typeOf(value: Json): string {
+export function typeOf(value: Json | undefined): string {
   if (Array.isArray(value)) return 'list';
   return isJsonObject(value) ? 'map' : typeof value;
 }

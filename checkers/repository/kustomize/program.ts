@@ -79,6 +79,8 @@ export function findKustomizationFile(path: string): string | undefined {
   return kustomizationNames.map((name) => join(directory, name)).find((file) => existsSync(file));
 }
 
+export const hasKustomization = (path: string): boolean => findKustomization(path) !== undefined;
+
 export const noProgramReason = 'neither kubectl nor kustomize is on PATH';
 
 export interface RunOptions {

@@ -7,6 +7,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
+import { findPaths } from '../../../client/diagnostics/problem.js';
 import { hasHiddenValue, hiddenValueFor } from './hidden-values.js';
 import type { RenderedManifest } from './rendering.js';
 
@@ -37,10 +38,5 @@ export function withoutEncryption(manifest: RenderedManifest): RenderedManifest 
 }
 
 /** Returns the path of each field that holds a substitute. */
-export function listHiddenFields(value: Json | undefined, path: FieldPath = []): FieldPath[] {
-  if (Array.isArray(value))
-    return value.flatMap((item, index) => listHiddenFields(item, [...path, index]));
-  if (isJsonObject(value))
-    return Object.entries(value).flatMap(([key, it]) => listHiddenFields(it, [...path, key]));
-  return typeof value === 'string' && hasHiddenValue(value) ? [path] : [];
-}
+export const listHiddenFields = (value: Json | undefined): FieldPath[] =>
+  findPaths(value, [], (it) => typeof it === 'string' && hasHiddenValue(it));

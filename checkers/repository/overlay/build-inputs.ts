@@ -1,5 +1,4 @@
 // Lists the files to copy for the build of a tree, and checks that all are in the repository.
-import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
   getObject,
@@ -10,36 +9,23 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
-  type Json,
   type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { listEntries } from '../files/find-files.js';
+import { findStrings } from '../files/source-files.js';
+import { imageNameOf } from '../kustomize/image-entries.js';
 import type { Kustomization, Reference } from '../kustomize/kustomization.js';
-import { findKustomizationFile } from '../kustomize/program.js';
+import { hasKustomization } from '../kustomize/program.js';
 import { requireReadable, type Tree } from '../kustomize/tree.js';
 import { isFile } from '../model/project-format.js';
 import { remoteBase } from '../kustomize/fields.js';
 import { digestOf } from '../model/render-cache.js';
 import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
-
-/**
- * Lists the files below a directory, apart from those of git. A directory for which `isLeaf` is true
- * is listed itself, in place of its files.
- */
-export function listEntries(path: string, isLeaf: (directory: string) => boolean): string[] {
-  if (!statSync(path).isDirectory() || isLeaf(path)) return [path];
-  return readdirSync(path, { withFileTypes: true })
-    .filter(({ name }) => name !== '.git' && name !== 'node_modules')
-    .flatMap((entry) => {
-      const child = join(path, entry.name);
-      return entry.isDirectory() ? listEntries(child, isLeaf) : child;
-    })
-    .sort();
-}
 
 /** The content of each file that the reader has permitted, by the path that names it. */
 export type Contents = ReadonlyMap<string, Buffer>;
@@ -152,14 +138,13 @@ export const describeRemoteBase = (url: string): string =>
  * Unlike `listBuildInputs`, it skips what is remote or outside the repository.
  */
 export function listLocalFiles(path: string, repository: SourceResolver): string[] {
-  const isKustomization = (it: string): boolean => findKustomizationFile(it) !== undefined;
   // A work tree may have files that no commit has, such as those of `helm dependency build`.
   const isChart = isFile(path) || isFile(join(path, 'Chart.yaml'));
   const isInput = (it: string): boolean =>
     isChart
       ? it === path || !/^\.|\.(lock|tgz)$/.test(basename(it))
-      : /\.ya?ml$/.test(it) || isKustomization(it);
-  const files = listEntries(path, isKustomization)
+      : /\.ya?ml$/.test(it) || hasKustomization(it);
+  const files = listEntries(path, hasKustomization)
     .filter(isInput)
     .flatMap((entry) => fallBackOnError([], () => [repository.confine(entry)]))
     .flatMap((entry) =>
@@ -175,23 +160,12 @@ export function digestOfFiles(path: string, repository: SourceResolver): string 
   return digestOf(...files.flatMap((it) => [repository.describe(it), repository.read(it)]));
 }
 
-const withoutVersion = (image: string): string => image.replace(/(:[^/:@]*)?(@.*)?$/, '');
-
-/** Lists the images of all fields named `image`, without their tags and digests. */
-function listImageNames(value: Json | undefined): string[] {
-  if (Array.isArray(value)) return value.flatMap(listImageNames);
-  if (!isJsonObject(value)) return [];
-  const { image } = value;
-  const nested = Object.values(value).flatMap(listImageNames);
-  return typeof image === 'string' ? [withoutVersion(image), ...nested] : nested;
-}
-
 /** Returns a digest of the patches and images that name no local object, and so may be meant for a missing one. */
 export function digestOfRemoteEdits(
   { kustomizations, files }: BuildInputs,
   objects: readonly KubeObject[],
 ): string {
-  const localImages = new Set(objects.flatMap(listImageNames));
+  const localImages = new Set(findStrings([...objects], (key) => key === 'image').map(imageNameOf));
   const isForLocalObject = (target: JsonObject | undefined): boolean =>
     // A patch without a target fails the build unless it matches.
     target === undefined ||
@@ -204,7 +178,7 @@ export function digestOfRemoteEdits(
       ...getObjects(content, 'patchesJson6902'),
     ].filter((it) => !isForLocalObject(getObject(it, 'target')));
     const images = getObjects(content, 'images').filter(
-      (it) => !localImages.has(withoutVersion(getString(it, 'newName') || getString(it, 'name'))),
+      (it) => !localImages.has(imageNameOf(getString(it, 'newName') || getString(it, 'name'))),
     );
     return [
       ...[...patches, ...images].map((it) => stringifyJson(it)),

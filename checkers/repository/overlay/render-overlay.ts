@@ -23,7 +23,13 @@ import { findProgram } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf } from '../../group-kind.js';
 import { HelmFailure } from '../helm/helm-template.js';
-import { BuildFailure, findKustomizationFile, findUnsafeFlags } from '../kustomize/program.js';
+import {
+  BuildFailure,
+  findKustomizationFile,
+  findUnsafeFlags,
+  hasKustomization,
+  noProgramReason,
+} from '../kustomize/program.js';
 import type { Tree } from '../kustomize/tree.js';
 import type { RepositoryReader } from '../model/reader.js';
 import {
@@ -102,8 +108,6 @@ function withWrittenObject(manifest: SourceManifest): RenderedManifest {
   return { ...manifest, written: { file: resolve(file), document, path, value } };
 }
 
-const isKustomization = (path: string): boolean => findKustomizationFile(path) !== undefined;
-
 function hasDuplicates({ manifests }: Rendering): boolean {
   const keys = manifests.map(({ object }) =>
     JSON.stringify([groupKindOf(object), object.metadata.namespace, object.metadata.name]),
@@ -113,7 +117,7 @@ function hasDuplicates({ manifests }: Rendering): boolean {
 
 export function requireKustomize(): void {
   if ((findProgram('kubectl') ?? findProgram('kustomize')) === undefined)
-    throw new NotRendered('neither kubectl nor kustomize is on PATH');
+    throw new NotRendered(noProgramReason);
 }
 
 /** Runs kustomize, unless the entries are plain files that it would leave as they are. */
@@ -121,7 +125,7 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
   const { tree, kustomization } = readOverlay(overlay, context.repository);
   context.requireBuildable?.(tree);
   const trees = [tree];
-  const plainFiles = overlay.entries.filter((it) => !isKustomization(it));
+  const plainFiles = overlay.entries.filter((it) => !hasKustomization(it));
   const plain = await readFiles(plainFiles, context.repository);
   const hasBases = plainFiles.length < overlay.entries.length;
   const hasFields = !Object.values(overlay.fields).every(isEmpty);

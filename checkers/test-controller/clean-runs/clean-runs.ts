@@ -1,6 +1,7 @@
 // Performs the three initial clean runs, and the long runs.
 import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
+import { getOrCompute } from '../../append.js';
 import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { isStatusChange, type StatusChange } from '../compare/late-status.js';
@@ -186,9 +187,7 @@ export class CleanRuns {
    * has only postponed, as with `RequeueAfter`, and that a restart would make it do at once.
    */
   startLongRun(baseline: Baseline, stepIndex: number): Promise<LongRun> {
-    const started = this.#longRuns.get(stepIndex) ?? this.#performLongRun(baseline, stepIndex);
-    this.#longRuns.set(stepIndex, started);
-    return started;
+    return getOrCompute(this.#longRuns, stepIndex, () => this.#performLongRun(baseline, stepIndex));
   }
 
   /**

@@ -3,11 +3,7 @@
 // applies, because kubebuilder projects keep alternatives and drafts beside it.
 import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import {
-  isJsonObject,
-  parseApiVersion,
-  type Json,
-} from '../../../apiserver/apimachinery/kube-object.js';
+import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   readDocuments,
   type SourceManifest,
@@ -16,6 +12,7 @@ import { findManifestFiles } from '../../../runtime/glob.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { append } from '../../append.js';
+import { findStrings } from '../../repository/files/source-files.js';
 import { findKustomizationFile, renderKustomization } from '../../repository/kustomize/program.js';
 import type { SweepNote } from '../model/remark-types.js';
 
@@ -68,7 +65,7 @@ async function findUnlistedFiles(kustomization: string): Promise<string[]> {
 async function readListedPaths(kustomization: string, directory: string): Promise<string[]> {
   const ignoreWarning = (): void => undefined;
   const documents = readDocuments(await readFile(kustomization), kustomization, ignoreWarning);
-  const strings = documents.flatMap(({ value }) => stringsOf(value));
+  const strings = documents.flatMap(({ value }) => findStrings(value, () => true));
   // A generator's file may have the form KEY=PATH.
   const paths = strings.map((text) => resolve(directory, text.replace(/^[^=]*=/, '')));
   // A string such as `.` or `..` covers the whole directory, and would make every file look listed.
@@ -77,12 +74,6 @@ async function readListedPaths(kustomization: string, directory: string): Promis
 
 const isBelow = (path: string, directory: string): boolean =>
   resolve(path).startsWith(resolve(directory) + sep);
-
-function stringsOf(value: Json | undefined): string[] {
-  if (Array.isArray(value)) return value.flatMap(stringsOf);
-  if (isJsonObject(value)) return Object.values(value).flatMap(stringsOf);
-  return typeof value === 'string' ? [value] : [];
-}
 
 /**
  * Returns a note for each object that one sample defines twice, or that is already installed.

@@ -18,6 +18,7 @@ import {
 } from '../../../apiserver/pki/certificates.js';
 import { validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
+import { getOrCompute } from '../../append.js';
 import { clientConfigsOf } from '../model/webhooks.js';
 
 const caName = 'frontdesk-cert-manager';
@@ -123,9 +124,7 @@ const keyPairs = new Map<string, KeyPairKeyObjectResult>();
 function keyPairOf(certificate: KubeObject): KeyPairKeyObjectResult {
   const options = getObject(certificate, 'spec', 'privateKey') ?? {};
   const id = JSON.stringify([certificate.metadata.namespace, certificate.metadata.name, options]);
-  const pair = keyPairs.get(id) ?? generateKeyPair(options);
-  keyPairs.set(id, pair);
-  return pair;
+  return getOrCompute(keyPairs, id, () => generateKeyPair(options));
 }
 
 /** The first size of each algorithm is its default. */

@@ -1,9 +1,10 @@
 // Looks for a project's CRDs, so that the advice for a missing kind can name them.
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GroupKind } from '../../group-kind.js';
+import { readText } from '../../repository/files/source-files.js';
 
 /** The places where kubebuilder, the Operator SDK and Helm keep CRDs. */
 const usualPaths = ['config/crd/bases', 'config/crd', 'config/crds', 'deploy/crds', 'crds'];
@@ -37,9 +38,7 @@ const listEntries = (directory: string): string[] =>
 
 /** Searches the text, because a project's CRDs can take seconds to parse. */
 function mentionsCrd(file: string, { group, kind }: GroupKind): boolean {
-  const text = fallBackOnError('', () =>
-    statSync(file).isFile() ? readFileSync(file, 'utf8') : '',
-  );
+  const text = readText(file);
   const values = [...text.matchAll(/\b(?:kind|group)"?: *["']?([\w.-]+)/g)].map(
     ([, value]) => value,
   );

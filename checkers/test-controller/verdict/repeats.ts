@@ -1,6 +1,7 @@
 // Repeats an attempt that has deviated, to rule out chance. Faults that cause the same differences
 // at the same step share their first repeat. It may start at a suspicion, so that its wait and that
 // of the first attempt pass at the same time.
+import { getOrCompute } from '../../append.js';
 import type { PlannedRun } from '../faults/fault.js';
 import type { AttemptResult } from './attempt.js';
 import { signatureOf, type Deviation, type Suspicion } from './deviation.js';
@@ -48,10 +49,9 @@ export class Repeats {
 
   #startOrJoin(planned: PlannedRun, suspicion: Suspicion, timeoutMs: number): Promise<boolean> {
     const signature = signatureOf(suspicion);
-    const repeat =
-      this.#firstBySignature.get(signature) ?? this.#repeat(planned, suspicion, timeoutMs);
-    this.#firstBySignature.set(signature, repeat);
-    return repeat;
+    return getOrCompute(this.#firstBySignature, signature, () =>
+      this.#repeat(planned, suspicion, timeoutMs),
+    );
   }
 
   async #repeat(

@@ -90,7 +90,7 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
   const names = [...paths].map((path) => basename(path));
   const namedFiles = new Set(
     [...oldEntries.keys()]
-      .filter((file) => isKustomizationFile(file) && isFile(file))
+      .filter((file) => isKustomizationFile(file) && isReadable(file))
       .filter((file) => {
         const text = readFileSync(file, 'utf8');
         return names.some((name) => text.includes(name));

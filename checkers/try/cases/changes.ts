@@ -2,7 +2,7 @@
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { resolveLinks } from '../../repository/files/root.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.js';
@@ -58,9 +58,7 @@ export async function hasChangedSettings(
 ): Promise<boolean> {
   const changes = await git.listChanges(base);
   const paths = [...(await pathsReadBy(planned)), ...configuredPathsOf(config, planned.path ?? '')];
-  const realPaths = paths.map((path) =>
-    fallBackOnError(resolve(path), () => realpathSync.native(path)),
-  );
+  const realPaths = paths.map(resolveLinks);
   return realPaths.some((input) => changes.some(({ path }) => overlaps(input, path)));
 }
 

@@ -4,11 +4,11 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { listEntries } from '../../repository/files/find-files.js';
 import { isFile } from '../../repository/model/project-format.js';
 import { isInside, portablePath } from '../../repository/files/root.js';
 import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
 import type { Reading } from '../../repository/files/readings.js';
-import { listEntries } from '../../repository/overlay/build-inputs.js';
 import { readText } from '../../repository/files/source-files.js';
 
 /** Why a file is unchecked. `reason` completes "has changed, but". */

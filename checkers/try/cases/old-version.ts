@@ -6,12 +6,11 @@ import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isWindows } from '../../../runtime/programs.js';
 import { append } from '../../append.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
 import { provides } from '../../repository/helm/dependencies.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import { formatOf, isUrl } from '../../repository/model/project-format.js';
 import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.js';
-import { isInside } from '../../repository/files/root.js';
+import { isInside, resolveLinks } from '../../repository/files/root.js';
 import { valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import { GitFailure, GitRepository, type TreeEntry } from '../../repository/programs/git.js';
@@ -120,7 +119,7 @@ export class OldTree {
     join(this.#git.root, relative(this.#root, copy));
 
   #isInRepository(path: string): boolean {
-    return isInside(this.#git.root, realPathOf(path));
+    return isInside(this.#git.root, resolveLinks(path));
   }
 
   /**
@@ -129,7 +128,7 @@ export class OldTree {
    */
   async #extractWithInputs(path: string): Promise<string | undefined> {
     if (!this.#isInRepository(path)) return undefined;
-    const copy = this.#pathInCopy(realPathOf(path));
+    const copy = this.#pathInCopy(resolveLinks(path));
     const beforeRead = (input: string): Promise<void> =>
       // Flux and Argo CD objects need the whole repository, and never follow a link out of it.
       this.#extract(input, { isWholeRepository: input === this.#root && input !== copy });
@@ -235,7 +234,3 @@ export class OldTree {
     }
   }
 }
-
-/** Falls back to the absolute path, because a values file may be a pipe, which has no real path. */
-const realPathOf = (path: string): string =>
-  fallBackOnError(resolve(path), () => realpathSync.native(path));

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { isRecord } from '../../../runtime/fields.js';
 import { userCacheDir } from '../../../runtime/user-cache-dir.js';
+import { getOrCompute } from '../../append.js';
 import {
   readChartMetadata,
   unpackChart,
@@ -36,9 +37,7 @@ export class ChartStore implements ChartProvider {
   /** It may be called repeatedly and concurrently for one chart. @throws ChartUnavailable */
   resolve(chart: RemoteChart): Promise<PulledChart> {
     const key = JSON.stringify([chartUrlOf(chart), chart.version, chart.isInsecure === true]);
-    const result = this.#results.get(key) ?? this.#findOrPull(chart);
-    this.#results.set(key, result);
-    return result;
+    return getOrCompute(this.#results, key, () => this.#findOrPull(chart));
   }
 
   async findRepositoryUrl(alias: string): Promise<string | undefined> {

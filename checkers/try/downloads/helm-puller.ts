@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { shorten } from '../../../runtime/shorten.js';
+import { getOrCompute } from '../../append.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { RemoteChart } from '../../repository/model/chart.js';
@@ -119,9 +120,7 @@ export class HelmPuller {
 
   #indexOf(chart: RemoteChart, host: string): Promise<Index> {
     const url = repositoryUrlOf(chart);
-    const index = this.#indexes.get(url) ?? this.#downloadIndex(chart, host);
-    this.#indexes.set(url, index);
-    return index;
+    return getOrCompute(this.#indexes, url, () => this.#downloadIndex(chart, host));
   }
 
   /** `helm pull --repo URL` would send no password for the index, so this uses an alias. */

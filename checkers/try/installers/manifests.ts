@@ -18,6 +18,7 @@ import { describeManifestError } from '../../../client/manifests/manifest-errors
 import type { ManifestSet } from '../../../client/manifests/manifests.js';
 import { describeFailure } from '../../../client/describe-failure.js';
 import { findManifestFiles } from '../../../runtime/glob.js';
+import { getOrCompute } from '../../append.js';
 import { toSource, type Rendering } from '../../repository/model/rendering.js';
 import { toApplicable } from '../../repository/overlay/render-overlay.js';
 import { expandFilename } from '../input/sources.js';
@@ -136,8 +137,11 @@ async function applyAll(
   const applierByMode = new Map<string, Applier>();
   const send: ApplyFunction = (object, mode = {}) => {
     const key = JSON.stringify(mode);
-    const applier = applierByMode.get(key) ?? new Applier(client, { ...options, ...mode });
-    applierByMode.set(key, applier);
+    const applier = getOrCompute(
+      applierByMode,
+      key,
+      () => new Applier(client, { ...options, ...mode }),
+    );
     return applier.apply(object);
   };
   const accepted: SourceManifest[] = [];

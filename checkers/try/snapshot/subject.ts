@@ -6,6 +6,7 @@
 // Lookups take a `type`, which is `Secret` for a built-in kind and `Certificate.cert-manager.io`
 // for a custom one.
 import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
+import { getOrCompute } from '../../append.js';
 import { hasPodTemplate, podOf, workloadKinds } from './pods.js';
 import {
   isUserRequest,
@@ -135,8 +136,7 @@ export class Subject {
   pods(namespace: string | undefined): Pod[] {
     if (!this.#keepsRunning) return this.#listPods(namespace);
     const podsByNamespace = currentPods.get(this.snapshot) ?? new Map<string | undefined, Pod[]>();
-    const pods = podsByNamespace.get(namespace) ?? this.#listPods(namespace);
-    podsByNamespace.set(namespace, pods);
+    const pods = getOrCompute(podsByNamespace, namespace, () => this.#listPods(namespace));
     currentPods.set(this.snapshot, podsByNamespace);
     return pods;
   }

@@ -14,11 +14,12 @@ import {
   stringOrEmpty,
   type Json,
 } from '../../../apiserver/apimachinery/kube-object.js';
+import { getOrCompute } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { listEntries } from '../../repository/files/find-files.js';
 import { withValueAt } from '../../repository/helm/set-values.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
-import { listEntries } from '../../repository/overlay/build-inputs.js';
 import { leadsOut, resolveInside } from '../../repository/files/root.js';
 import { parseFields, readText } from '../../repository/files/source-files.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
@@ -73,12 +74,7 @@ export class ClusterReach {
 
   /** Returns the files below a path of the repository, and all that its kustomizations include. */
   #listFiles(path: string): readonly string[] {
-    let files = this.#filesByPath.get(path);
-    if (files === undefined) {
-      files = this.#readDirectory(path);
-      this.#filesByPath.set(path, files);
-    }
-    return files;
+    return getOrCompute(this.#filesByPath, path, () => this.#readDirectory(path));
   }
 
   /** This reads the disk, because a delivery also applies the files that the search has excluded. */

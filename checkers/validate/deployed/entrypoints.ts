@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append, groupBy } from '../../append.js';
+import { append, getOrCompute, groupBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
@@ -103,13 +103,10 @@ export class DataFiles {
 
   has(file: string): boolean {
     if (this.#names.length === 0) return false;
-    let result = this.#results.get(file);
-    if (result === undefined) {
+    return getOrCompute(this.#results, file, () => {
       const text = readText(file);
-      result = definesData.test(text) && this.#names.some((name) => text.includes(name));
-      this.#results.set(file, result);
-    }
-    return result;
+      return definesData.test(text) && this.#names.some((name) => text.includes(name));
+    });
   }
 }
 

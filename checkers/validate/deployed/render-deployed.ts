@@ -2,7 +2,7 @@
 // that have `helmCharts`, and the local charts. A run on a few files renders only what they affect,
 // and what is needed to find that out.
 import { existsSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -133,11 +133,6 @@ class RepositoryRenderer {
     const failures = new ChartFailures(deps, checks);
     this.#charts = new ChartRenderer({ ...deps, survey, run, checks, failures });
     this.#checks = new DeliveryChecks({ ...deps, index, charts: checks, chartFailures: failures });
-  }
-
-  /** Whether `flux bootstrap` has written the start of a cluster here, from which all else is delivered. */
-  get #isBootstrapped(): boolean {
-    return [...this.#survey.gitOps.deliveries].some((file) => basename(file) === 'gotk-sync.yaml');
   }
 
   async render(): Promise<void> {
@@ -283,7 +278,7 @@ class RepositoryRenderer {
     if (omissions.some((it) => it instanceof Unaffected) && locations.length === 0) return;
     if (!this.#isAffected(owner, trees)) return;
     if (locations.length > 0) this.#results.deliveryCount++;
-    const isExample = this.#isBootstrapped && !this.#provenance.isDelivered(owner);
+    const isExample = this.#survey.gitOps.isBootstrapped && !this.#provenance.isDelivered(owner);
     this.#checks.addOmissions(
       { ...delivery, omissions: omissions.filter((it) => !(it instanceof Unaffected)) },
       { isExample },

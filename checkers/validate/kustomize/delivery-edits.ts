@@ -5,10 +5,10 @@ import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
+import { getOrCompute } from '../../append.js';
 import { completingField, variable } from '../../repository/clusters/gitops-files.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import { hasNamedSegment, SourceResolver } from '../../repository/model/source-resolver.js';
 import { isInside } from '../../repository/files/root.js';
 import {
   listDescendants,
@@ -16,6 +16,7 @@ import {
   type SourceField,
   type SourceFiles,
 } from '../../repository/files/source-files.js';
+import { Checkout, hasNamedSegment } from '../../repository/model/checkout.js';
 import type { Survey } from '../host.js';
 import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';
@@ -44,8 +45,11 @@ export function findDeliveryEdits(
   survey: Survey,
   sources: SourceFiles,
 ): DeliveryEdits | undefined {
-  const finder = findersBySurvey.get(survey.gitOps) ?? new EditFinder(survey, sources);
-  findersBySurvey.set(survey.gitOps, finder);
+  const finder = getOrCompute(
+    findersBySurvey,
+    survey.gitOps,
+    () => new EditFinder(survey, sources),
+  );
   return finder.find(path);
 }
 
@@ -97,7 +101,7 @@ class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
   readonly #editsByPath = new Map<string, DeliveryEdits | undefined>();
-  #resolver: SourceResolver | undefined;
+  #checkout: Checkout | undefined;
   #patchesOfDeliveries: SourceField[] | undefined;
 
   constructor(survey: Survey, sources: SourceFiles) {
@@ -106,8 +110,7 @@ class EditFinder {
   }
 
   find(path: string): DeliveryEdits | undefined {
-    if (!this.#editsByPath.has(path)) this.#editsByPath.set(path, this.#search(path));
-    return this.#editsByPath.get(path);
+    return getOrCompute(this.#editsByPath, path, () => this.#search(path));
   }
 
   #search(path: string): DeliveryEdits | undefined {
@@ -152,10 +155,9 @@ class EditFinder {
 
   /** An object without a source is a patch, or gets its source from one. */
   #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
-    const { root } = this.#survey.repository;
-    const resolver = (this.#resolver ??= new SourceResolver(root, { workTree: root }));
+    const checkout = (this.#checkout ??= new Checkout(this.#survey.repository.root));
     const mayBeLocalUrl = (url: string): boolean =>
-      variable.test(url) || resolver.mayBeLocal({ url }, relativePath);
+      variable.test(url) || checkout.confidenceIn({ url }, relativePath) !== 'none';
     const mayBeLocalReference = ({ value }: SourceField): boolean => {
       const [kind, name] = [getString(value, 'kind'), getString(value, 'name')];
       if (kind === 'OCIRepository' || kind === 'Bucket') return false;

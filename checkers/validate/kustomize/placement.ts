@@ -13,6 +13,7 @@ import {
   needsQuotes,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
+import { getOrCompute } from '../../append.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
@@ -173,9 +174,7 @@ export class Placement {
   /** Whether a patch, a replacement or a plugin may add a field to an object, as its file has it. */
   mayComplete(object: JsonObject, file: string): boolean {
     const { completable } = this.#treeEdits;
-    const answer = completable.get(object) ?? this.#isTarget(object, file);
-    completable.set(object, answer);
-    return answer;
+    return getOrCompute(completable, object, () => this.#isTarget(object, file));
   }
 
   #isTarget(object: JsonObject, file: string): boolean {
@@ -252,10 +251,11 @@ export class Placement {
   }
 
   #locatorOf(file: string, document: ParsedDocument): Locator {
-    const locator =
-      this.#locators.get(document) ?? new Locator(this.#nameOf(file), document, () => false);
-    this.#locators.set(document, locator);
-    return locator;
+    return getOrCompute(
+      this.#locators,
+      document,
+      () => new Locator(this.#nameOf(file), document, () => false),
+    );
   }
 }
 

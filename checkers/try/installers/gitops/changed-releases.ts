@@ -8,7 +8,7 @@ import {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
-import { append } from '../../../append.js';
+import { append, closureOf } from '../../../append.js';
 import { groupKindOf, isKind } from '../../../group-kind.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
@@ -22,7 +22,7 @@ import {
   collectDeliveries,
   gitOpsKindOf,
 } from '../../../repository/clusters/collect-deliveries.js';
-import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
+import { definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
 import { previewRelease } from './reconcile/releases.js';
 import { isFluxSource } from '../../../repository/flux/flux-sources.js';
 import type { GitOpsContext } from './trial-context.js';

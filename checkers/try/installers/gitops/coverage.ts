@@ -143,7 +143,7 @@ export function recordCoverage(
 function describeUnknownVariables(all: readonly Delivery[]): string[] {
   const namesBySources = new Map<string, string[]>();
   for (const { absentSources, uses } of all.flatMap(({ variables }) => variables ?? [])) {
-    const sources = absentSources.map((it) => describeObject({ apiVersion: '', ...it })).join(', ');
+    const sources = absentSources.map((it) => describeObject(it)).join(', ');
     for (const { name, value } of uses)
       if (value === 'unknown') append(namesBySources, sources, name);
   }

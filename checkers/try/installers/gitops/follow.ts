@@ -219,8 +219,7 @@ async function deliver(entrypoint: Entrypoint, { old, current }: History): Promi
 
   recordCoverage(all, reconciled, (it) => isUntouched(it, old, assumesBaseWorks), context);
   for (const error of errorsOf(result))
-    if (error.type === 'object')
-      trial.gitOps.failedObjects.add(describeObject({ apiVersion: '', ...error.object }));
+    if (error.type === 'object') trial.gitOps.failedObjects.add(describeObject(error.object));
   const errors = listErrors(errorsOf(result), reconciled);
   const signatures = new Set(errors.flatMap((it) => signaturesOf(it, entrypoint)));
   const byKey = new Map(all.map((it) => [it.key, it]));
@@ -244,14 +243,7 @@ const partialResultOf = (errors: readonly StepError[]): StepResult =>
   errors.length === 0 ? { ok: true } : { ok: false, errors, isPartial: true };
 
 const isUnchanged = (object: KubeObject, { byKey }: Version): boolean => {
-  const { apiVersion, kind, metadata } = object;
-  const key = describeObject({
-    apiVersion,
-    kind,
-    namespace: metadata.namespace,
-    name: metadata.name ?? '',
-  });
-  const earlier = byKey.get(key);
+  const earlier = byKey.get(describeObject(targetOfObject(object)));
   // The Kustomization of `flux bootstrap` may have patched the object, whose file is the same.
   return earlier !== undefined && equalJson(earlier.declared['spec'], object['spec']);
 };

@@ -1,6 +1,7 @@
 // Connects the renderer of deliveries to a trial: its cluster, its settings and its rules.
 import { defaultRelease } from '../../../../apiserver/releases/release.js';
 import { isCrd } from '../../../../client/apply/apply-order.js';
+import { getOrCompute } from '../../../append.js';
 import { findFluxInstallation } from '../../../repository/flux/flux-installation.js';
 import { capabilitiesOfCrd } from '../../../repository/helm/api-versions.js';
 import type {
@@ -54,16 +55,13 @@ const helmByRelease = new WeakMap<Release, HelmRelease>();
 
 /** Returns the object that runs the Helm commands for a release. */
 export function helmOf(release: Release, trial: Trial): HelmRelease {
-  let helm = helmByRelease.get(release);
-  if (helm === undefined) {
+  return getOrCompute(helmByRelease, release, () => {
     const { name, namespace, owner, displayPath, workspace, askedApis, downloads } = release;
     const declaration =
       downloads.chart && trial.origins.sourceOf({ object: trial.nameOfManifest(owner) });
-    helm = new HelmRelease(name, displayPath, workspace, askedApis, {
+    return new HelmRelease(name, displayPath, workspace, askedApis, {
       namespace,
       downloads: { ...downloads, declaration },
     });
-    helmByRelease.set(release, helm);
-  }
-  return helm;
+  });
 }

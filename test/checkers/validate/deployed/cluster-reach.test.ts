@@ -69,6 +69,28 @@ describe('a run on one file', () => {
       },
     ],
     [
+      'a replacement of the whole spec',
+      {
+        cause: 'teams/kustomization.yaml',
+        files: {
+          'teams/model.yaml': {
+            ...kustomization('model', { path: 'apps/one', targetNamespace: 'Wrong' }),
+            apiVersion: 'example.com/v1',
+            kind: 'Model',
+          },
+          'teams/kustomization.yaml': {
+            resources: ['web.yaml', 'model.yaml'],
+            replacements: [
+              {
+                source: { kind: 'Model', fieldPath: 'spec' },
+                targets: [{ select: { name: 'web' }, fieldPaths: ['spec'] }],
+              },
+            ],
+          },
+        },
+      },
+    ],
+    [
       'the default of a variable',
       { top: { postBuild: { substitute: { A: 'b' } } }, web: { path: 'apps/${SITE:=one}' } },
     ],
@@ -128,7 +150,8 @@ describe('a run on one file', () => {
         files: { 'apps/one/kustomization.yaml': 'kind: Component\nresources: [map.yaml]' },
       },
     ],
-  ])('finds the delivery that reaches the file through %s', async (_way, { top, web, files }) => {
+  ])('finds the delivery that reaches the file through %s', async (_way, given) => {
+    const { top, web, files, cause = 'teams/web.yaml' } = given;
     useFiles({
       'cluster/top.yaml': kustomization('top', { path: 'teams', ...top }),
       'cluster/map.yaml': configMap({ SITE: 'one', PATH: 'apps/one' }),
@@ -147,7 +170,7 @@ describe('a run on one file', () => {
       ...files,
     });
     expect(await check({ paths: named, exclude: 'excluded' })).toContain(
-      'teams/web.yaml:1 invalid-value',
+      `${cause}:1 invalid-value`,
     );
   });
 });

@@ -4,8 +4,9 @@
 import { getString } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
-import { append } from '../../../../append.js';
+import { append, closureOf, getOrCompute } from '../../../../append.js';
 import { groupKindOf, type GroupKind } from '../../../../group-kind.js';
+import { describeObject } from '../../../../report.js';
 import type { Target } from '../../../rules/rule.js';
 import type { Delivery } from '../../../../repository/model/delivery.js';
 
@@ -32,21 +33,11 @@ export const targetOfObject = ({ kind, metadata }: KubeObject): Target => ({
   name: metadata.name ?? '',
 });
 
-const keyOfTarget = ({ kind, namespace = '', name }: Target): string =>
-  `${kind} ${namespace}/${name}`;
 const keyOfKind = ({ group, kind }: GroupKind): string => `${group}/${kind}`;
 
 /** The key of a kind has a slash, which that of a Namespace cannot have. */
 const keyOfDefinition = (object: KubeObject): string =>
   isCrd(object) ? keyOfKind(definedKindOf(object)) : (object.metadata.name ?? '');
-
-/** Returns what can be reached from `start`, including `start`. */
-export function closureOf<T>(start: Iterable<T>, next: (item: T) => Iterable<T>): Set<T> {
-  // The loop also visits the items that it adds.
-  const reached = new Set(start);
-  for (const item of reached) for (const other of next(item)) reached.add(other);
-  return reached;
-}
 
 export class DeliveryGraph {
   readonly all: readonly Delivery[];
@@ -58,7 +49,7 @@ export class DeliveryGraph {
 
   constructor(all: readonly Delivery[]) {
     this.all = all;
-    this.#byTarget = new Map(all.map((it) => [keyOfTarget(it.object), it]));
+    this.#byTarget = new Map(all.map((it) => [describeObject(it.object), it]));
     const define = (provider: Delivery, definition: KubeObject): void => {
       append(this.#definitions, keyOfDefinition(definition), { provider, definition });
     };
@@ -75,7 +66,7 @@ export class DeliveryGraph {
 
   /** An object that the project lacks is left out, because the user's cluster may have it. */
   #find(targets: readonly Target[]): Delivery[] {
-    return targets.flatMap((target) => this.#byTarget.get(keyOfTarget(target)) ?? []);
+    return targets.flatMap((target) => this.#byTarget.get(describeObject(target)) ?? []);
   }
 
   dependenciesOf(delivery: Delivery): Delivery[] {
@@ -102,8 +93,9 @@ export class DeliveryGraph {
   /** Whether `first` must be applied before `second`. In a cycle, a delivery precedes itself. */
   precedes(first: Delivery, second: Delivery): boolean {
     const before = (it: Delivery) => [...this.awaitedBy(it), ...(it.parent ? [it.parent] : [])];
-    const predecessors = this.#predecessors.get(second) ?? closureOf(before(second), before);
-    this.#predecessors.set(second, predecessors);
+    const predecessors = getOrCompute(this.#predecessors, second, () =>
+      closureOf(before(second), before),
+    );
     return predecessors.has(first);
   }
 
@@ -123,9 +115,7 @@ export class DeliveryGraph {
 
   /** Returns, for each CRD and Namespace that the delivery needs from others, those that have it. */
   needsOf(delivery: Delivery): Need[][] {
-    const needs = this.#needs.get(delivery) ?? this.#findNeeds(delivery);
-    this.#needs.set(delivery, needs);
-    return needs;
+    return getOrCompute(this.#needs, delivery, () => this.#findNeeds(delivery));
   }
 
   #findNeeds(delivery: Delivery): Need[][] {

@@ -75,9 +75,7 @@ function isStartable(delivery: Delivery, progress: Progress): boolean {
 /** Whether the server has accepted the delivery's own Flux or Argo CD object. */
 function isObjectApplied({ parent, key }: Delivery, { stateOf, projectErrors }: Progress): boolean {
   const isRejectedBy = (errors: readonly StepError[]): boolean =>
-    errors.some(
-      (it) => it.type === 'object' && describeObject({ apiVersion: '', ...it.object }) === key,
-    );
+    errors.some((it) => it.type === 'object' && describeObject(it.object) === key);
   if (parent === undefined) return !isRejectedBy(projectErrors);
   const state = stateOf(parent);
   if (state.type !== 'failed') return state.type === 'applied' || state.type === 'unchanged';
