@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fromRoot } from './scripts/project.mjs';
 import { hidePrograms } from './test/support/jest/hide-programs.mjs';
+import { isResumed } from './test/support/jest/passed-files.mjs';
 import { selectEtcdPrograms } from './test/support/jest/select-etcd.mjs';
 import { groupTestFiles } from './test/tiers.mjs';
 
@@ -44,7 +45,12 @@ export default {
   ],
   testTimeout: 30_000,
   testSequencer: '<rootDir>/test/support/jest/sequencer.mjs',
-  reporters: ['default', '<rootDir>/test/support/jest/plain-summary.mjs'],
+  reporters: [
+    'default',
+    '<rootDir>/test/support/jest/plain-summary.mjs',
+    '<rootDir>/test/support/jest/passed-files.mjs',
+  ],
+  passWithNoTests: isResumed,
   // The extra worker uses the time that the others spend waiting for timers and the disk.
   maxWorkers: Math.min(availableParallelism() + 1, 8),
   // Each concurrent test starts a cluster and its clients. With Jest's default of five on two

@@ -72,7 +72,7 @@ stage_all-tests() {
   need_kubernetes
   need_flux
   export TEST_STALLED_WATCH=1 TEST_ALL_UPGRADES=1 DELETION_KILLS=20
-  export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
+  export PROPERTY_SEED=$seed
   export FIELD_CASES=${FIELD_CASES:-30000}
   export APPLY_HISTORIES=${APPLY_HISTORIES:-30}
   echo "PROPERTY_SEED=$PROPERTY_SEED"

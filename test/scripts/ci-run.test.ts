@@ -1,5 +1,5 @@
 // Runs .ci/run with small stages in place of the real ones.
-import { spawnSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ full_stages=(lint broken first)
 stages_beside_lint=(first)
 stage_lint() { echo 'output of lint'; [ -z "\${LINT_FAILS:-}" ]; }
 stage_first() { echo 'output of first'; }
-stage_broken() { false; echo 'after the failure'; }
+stage_broken() { echo "seed $seed"; false; echo 'after the failure'; }
 `;
 
 let clone;
@@ -68,6 +68,29 @@ describe('.ci/run', () => {
       stdout: '',
       stderr: expect.stringContaining('unknown stage or flag: frist'),
     });
+  });
+
+  it('resumes with the same seed and without the passed stages, only on the same commit', () => {
+    const commit = 'git -c user.name=test -c user.email=test@example.com commit -qm test';
+    execSync(`git init -q && git add . && ${commit}`, { cwd: clone });
+    const resume = () => run(['--full', '--resume']);
+    const [first, second] = [resume(), resume()];
+    expect(second).toMatchObject({ status: 1, results: first.results });
+    expect(second.stdout).not.toContain('output of');
+    expect(second.stdout).toContain(/seed \d+\n/.exec(first.stdout)[0]);
+
+    writeFileSync(join(clone, 'changed'), '');
+    expect(resume().stderr).toContain('commit your changes first');
+    execSync(`git add . && ${commit}`, { cwd: clone });
+    expect(resume().stdout).toContain('output of first');
+  });
+
+  it('skips a test file that a resumed stage has recorded', () => {
+    const env = { ...process.env, TEST_PASSED_FILES: join(clone, 'passed') };
+    const args = ['scripts/test.mjs', 'quick', 'test/tiers.test.ts'];
+    const runJest = () => spawnSync(process.execPath, args, { cwd: root, env, encoding: 'utf8' });
+    expect(runJest()).toMatchObject({ status: 0, stderr: expect.stringContaining('PASS') });
+    expect(runJest()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('PASS') });
   });
 
   it('defines each stage of the two real tiers', () => {

@@ -1,10 +1,11 @@
 // Starts the slowest files first, so that the run does not end with one busy worker. In a fresh
 // clone, Jest has no recorded durations and would go by the size of the files.
 import Sequencer from '@jest/test-sequencer';
+import { hasPassed } from './passed-files.mjs';
 
 /** These take minutes, mostly in other processes. */
 const slowest =
-  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade|recovery|cluster-recovery)\.long\./;
+  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade|recovery|cluster-recovery|leader-election|apply)\.long\./;
 
 /** The contracts and the smoke test are small files, but the slowest ones of `npm test`. */
 const slow = /\.long\.|\/test\/(contracts\/|e2e\/smoke\.)/;
@@ -13,6 +14,7 @@ const rankOf = ({ path }) => Number(slowest.test(path)) + Number(slow.test(path)
 
 export default class SlowestFirst extends Sequencer {
   sort(tests) {
-    return super.sort(tests).toSorted((a, b) => rankOf(b) - rankOf(a));
+    const remaining = tests.filter(({ path }) => !hasPassed(path));
+    return super.sort(remaining).toSorted((a, b) => rankOf(b) - rankOf(a));
   }
 }
