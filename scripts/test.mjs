@@ -5,7 +5,7 @@
 // Jest's own --watch and --coverage need its module loader, so this script provides them.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, watch } from 'node:fs';
+import { readdirSync, readFileSync, mkdtempSync, rmSync, statfsSync, watch } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fromRoot, root, sourceDirectories } from './project.mjs';
@@ -80,6 +80,22 @@ function toRootPath(arg) {
   return file.startsWith('test/') ? file : arg;
 }
 
+/** The quick tier creates, syncs and removes thousands of files, which takes long on some disks. */
+function keepTemporaryFilesInMemory() {
+  if (process.platform !== 'linux' || process.env['TMPDIR'] !== undefined) return;
+  const mount = readFileSync('/proc/mounts', 'utf8')
+    .match(/ \/dev\/shm .*/g)
+    ?.at(-1);
+  if (mount?.includes(' tmpfs rw,') !== true || mount.includes('noexec')) return;
+  const { bavail, bsize } = statfsSync('/dev/shm');
+  if (bavail * bsize < 2 ** 31) return;
+  const directory = mkdtempSync('/dev/shm/frontdesk-');
+  process.env['TMPDIR'] = directory;
+  process.once('exit', () => {
+    rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  });
+}
+
 async function runJest() {
   // Jest is imported here because the build may have just installed it.
   const { buildArgv, run } = await import('jest');
@@ -97,6 +113,7 @@ async function runJest() {
   const startsProcesses = tiers.some((tier) => tier !== 'quick');
   // Jest turns a repeated flag into an array, with which every asynchronous test times out.
   const timeout = startsProcesses && testTimeout === undefined ? ['--testTimeout=120000'] : [];
+  if (!startsProcesses) keepTemporaryFilesInMemory();
   await run([...timeout, ...jestArgs, '--selectProjects', ...tiers]);
 }
 

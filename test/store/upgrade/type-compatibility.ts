@@ -9,6 +9,9 @@ const ts = createRequire(import.meta.url)('typescript');
 /** A `code`, and a report's rules and phases, may gain values, so only members are compared. */
 const mayWiden = new Set(['StoreError', 'tryInstall', 'tryRepository', 'validateManifests']);
 
+/** The standard library and the current declarations are parsed once for all releases. */
+const parsedFiles = new Map();
+
 function declarationFiles(root) {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   return ['.', './store', './testing'].map((entry) => join(root, exports[entry].import.types));
@@ -30,6 +33,12 @@ export function findTypeBreaks(oldRoot, newRoot, runtimeExports) {
   const host = ts.createCompilerHost(options);
   // Each copy of the package has a unique symbol of its own, but a program only ever sees one copy.
   host.readFile = (path) => ts.sys.readFile(path)?.replace('[objectType]?', 'objectType?');
+  const { getSourceFile } = host;
+  host.getSourceFile = (path, ...rest) => {
+    if (path.startsWith(oldRoot)) return getSourceFile(path, ...rest);
+    if (!parsedFiles.has(path)) parsedFiles.set(path, getSourceFile(path, ...rest));
+    return parsedFiles.get(path);
+  };
   const program = ts.createProgram([...oldFiles, ...newFiles], options, host);
   const checker = program.getTypeChecker();
   const exportsOf = (file) =>
