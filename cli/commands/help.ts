@@ -27,10 +27,21 @@ export async function help(name: string | undefined, args: readonly string[]): P
 export const findCommand = (name: string): Command | undefined =>
   Object.hasOwn(commands, name) ? commands[name] : undefined;
 
+/** The commands for the API's verbs and other common words that are not commands themselves. */
+const synonyms: ReadonlyMap<string, string> = new Map([
+  ['list', 'get'],
+  ['ls', 'get'],
+  ['update', 'apply'],
+  ['remove', 'delete'],
+  ['rm', 'delete'],
+]);
+
 function unknownCommandMessage(name: string, args: readonly string[]): string {
   const problem = `unknown command ${JSON.stringify(name)}`;
   if (kubectlCommands.includes(name))
     return `${problem}; ${adviseKubectl(args, process.env['KUBECONFIG'])}`;
+  const synonym = synonyms.get(name);
+  if (synonym !== undefined) return `${problem}; did you mean ${synonym}?`;
   return `${problem}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
 }
 

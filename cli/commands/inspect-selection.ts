@@ -48,12 +48,14 @@ export async function adviseOnPrefix(
   client: ApiClient,
   prefix: string,
 ): Promise<string | undefined> {
-  const [word = ''] = prefix.replace(/^\/?registry\//, '').split('/');
+  const path = `${prefix.replace(/^\/?registry\//, '')}/`;
+  const renamed = Object.entries(kubernetesPaths).find(([, it]) => path.startsWith(`${it}/`));
+  const [word = '', typed = word] = renamed ?? path.split('/', 1);
   const resource = word === '' ? undefined : await findResource(client, word);
   const stored = resource && (await prefixOf(client, resource));
   if (!prefix.startsWith('/'))
     return `keys begin with /registry/, such as ${stored ?? '/registry/pods/'}`;
-  if (stored === undefined || `${prefix}/`.startsWith(stored)) return undefined;
+  if (stored === undefined || stored === `/registry/${typed}/`) return undefined;
   return `the keys of ${word} begin with ${stored}`;
 }
 

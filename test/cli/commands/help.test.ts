@@ -59,6 +59,13 @@ describe('help', () => {
     });
   });
 
+  it('suggests get for the verb list', async () => {
+    expect(await runCli(['list', 'pods'])).toMatchObject({
+      code: 2,
+      stderr: 'frontdesk: unknown command "list"; did you mean get?\n',
+    });
+  });
+
   it('suggests a similar command for a typo', async () => {
     expect(await runCommand(['servr'])).toMatchObject({
       code: 2,

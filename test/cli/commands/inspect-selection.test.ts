@@ -26,6 +26,11 @@ it.each([
   ['/registry/deploy/web', 'frontdesk: the keys of deploy begin with /registry/deployments/\n'],
   ['/registry/pod/', 'frontdesk: the keys of pod begin with /registry/pods/\n'],
   ['deploy', 'frontdesk: keys begin with /registry/, such as /registry/deployments/\n'],
+  [
+    '/registry/services/specs/default',
+    'frontdesk: the keys of services begin with /registry/services/\n',
+  ],
+  ['/registry/minions/', 'frontdesk: the keys of nodes begin with /registry/nodes/\n'],
   ['/registry/pods/', ''],
 ])('inspect %s finds no key, and says which prefix has them', async (prefix, stderr) => {
   expect(await cli.run('inspect', prefix)).toMatchObject({ code: 0, stderr });
