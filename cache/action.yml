@@ -1,3 +1,4 @@
+# This directory is a GitHub action, not build output. Workflows refer to it by its path.
 name: frontdesk cache
 description: Keeps frontdesk's build and the pulled charts in the cache of GitHub Actions.
 
