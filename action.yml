@@ -4,7 +4,7 @@ description: Validates charts and manifests, or installs, upgrades and uninstall
 # Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
 inputs:
   command:
-    description: try or validate. validate takes path, each-values, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
+    description: try or validate. validate takes path, each-values, all-templates, fail-on-unchecked, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
     default: try
   path:
     description: Charts, kustomizations or manifests, with one path or glob on each line. For validate, the default is the working directory.
@@ -36,6 +36,10 @@ inputs:
     description: The Kubernetes release to check against, in quotes, such as '1.30'.
   fail-on-warning:
     description: Whether a warning fails the step, true or false.
+  all-templates:
+    description: Whether validate also renders charts with generated values, true or false.
+  fail-on-unchecked:
+    description: Whether validate fails for a chart, root or delivery that was not rendered, true or false.
   args:
     description: Further arguments, one on each line, such as --namespace=shop. No shell reads them.
   output:
@@ -79,6 +83,8 @@ runs:
         TRY_CHART_CACHE: ${{ inputs.chart-cache }}
         TRY_KUBERNETES_VERSION: ${{ inputs.kubernetes-version }}
         TRY_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
+        TRY_ALL_TEMPLATES: ${{ inputs.all-templates }}
+        TRY_FAIL_ON_UNCHECKED: ${{ inputs.fail-on-unchecked }}
         TRY_ARGS: ${{ inputs.args }}
         TRY_OUTPUT: ${{ inputs.output }}
         TRY_OUTPUT_FILE: ${{ inputs.output-file }}
@@ -123,6 +129,12 @@ runs:
         add_for_try download "$TRY_DOWNLOAD"
         add_for_try download-from "$TRY_DOWNLOAD_FROM"
         add_for_try chart-cache "$TRY_CHART_CACHE"
+        if [[ $TRY_COMMAND != validate && -n $TRY_ALL_TEMPLATES$TRY_FAIL_ON_UNCHECKED ]]; then
+          echo '::error::The inputs all-templates and fail-on-unchecked apply only to the command validate.'
+          exit 2
+        fi
+        add --all-templates= "$TRY_ALL_TEMPLATES"
+        add --fail-on-unchecked= "$TRY_FAIL_ON_UNCHECKED"
         add --each-values= "$TRY_EACH_VALUES"
         add --kubernetes-version= "$TRY_KUBERNETES_VERSION"
         add --fail-on-warning= "$TRY_FAIL_ON_WARNING"

@@ -8,7 +8,7 @@ import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { KnownSecrets } from '../repository/secrets/known-secrets.js';
 import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
-import type { FileRoles } from './file-roles.js';
+import { hasWholeObjects, type FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import {
   fileInput,
@@ -233,7 +233,7 @@ export async function findManifests(path: string, mayRunGit: boolean): Promise<s
     const key = realPathOf(file);
     const uses = trees.flatMap(({ tree }) => tree.roles.get(key) ?? []);
     if (uses.length > 0) return uses.includes('resource');
-    return roles.of(file) === 'manifest' && !unlistedPatches.has(key);
+    return hasWholeObjects(roles.of(file)) && !unlistedPatches.has(key);
   });
 }
 
@@ -261,10 +261,18 @@ function inputOf(
     return skippedInput(file, role === 'chart-template' ? role : 'other');
   }
   if (role === 'other') return skippedInput(file, role);
+  // Helm keeps no copy of an object in an annotation.
+  if (role === 'chart-crd')
+    return fileInput(
+      file,
+      { isOverridden: ({ code }) => code === 'too-large-to-apply' },
+      unsavedText,
+    );
   const patchInput = (incompleteReason: string): Input => ({
     ...fileInput(file, { completeness: 'patch' }, unsavedText),
     incompleteReason,
   });
+  if (role === 'chart-data') return patchInput('a template of its chart reads this file');
   if (role === 'patch') return patchInput('this file is a patch for kubeadm');
   if (unlistedPatches.has(key))
     return asUnlistedPatch(patchInput('no kustomization uses this patch'));

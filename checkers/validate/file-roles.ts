@@ -1,9 +1,23 @@
-// Finds out from its path what a file that no kustomization lists is used for.
-import { existsSync } from 'node:fs';
+// Finds out what a file that no kustomization lists is used for.
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { getOrCompute } from '../append.js';
+import { fallBackOnError } from '../fall-back-on-error.js';
+import { isInside } from '../repository/files/root.js';
+import { readText } from '../repository/files/source-files.js';
+import { mentionsFile } from '../repository/helm/chart-file.js';
 
-export type FileRole = 'manifest' | 'patch' | 'chart-template' | 'chart-values' | 'other';
+export type FileRole =
+  | 'manifest'
+  | 'patch'
+  | 'chart-template'
+  | 'chart-values'
+  | 'chart-data'
+  | 'chart-crd'
+  | 'other';
+
+export const hasWholeObjects = (role: FileRole): boolean =>
+  role === 'manifest' || role === 'chart-crd';
 
 /** kubeadm finds the patches of its control plane Pods by their file names. */
 const kubeadmPatch =
@@ -28,16 +42,44 @@ function isChartValues(path: string): boolean {
   return isChart(basename(directory) === 'ci' ? dirname(directory) : directory);
 }
 
+function readTemplateTexts(chart: string): string[] {
+  const directory = join(chart, 'templates');
+  const names = fallBackOnError([], () =>
+    readdirSync(directory, { recursive: true, encoding: 'utf8' }),
+  );
+  return names.map((name) => readText(join(directory, name)));
+}
+
 export class FileRoles {
   /** Whether each visited directory is in the templates of a chart. */
   readonly #directories = new Map<string, boolean>();
+  /** The nearest chart of each visited directory. */
+  readonly #charts = new Map<string, string | undefined>();
+  readonly #templateTexts = new Map<string, string[]>();
 
   of(file: string): FileRole {
     const path = resolve(file);
     if (this.#isInTemplates(dirname(path))) return 'chart-template';
     if (isChartValues(path)) return 'chart-values';
     if (otherTemplate.test(path)) return 'other';
-    return kubeadmPatch.test(path) ? 'patch' : 'manifest';
+    return kubeadmPatch.test(path) ? 'patch' : this.#findRoleInChart(path);
+  }
+
+  #findRoleInChart(path: string): FileRole {
+    const directory = dirname(path);
+    if (!this.#charts.has(directory)) this.#charts.set(directory, listChartsAround(directory)[0]);
+    const chart = this.#charts.get(directory);
+    if (chart === undefined || basename(path) === 'Chart.yaml') return 'manifest';
+    if (isInside(join(chart, 'crds'), path)) return 'chart-crd';
+    const templates = getOrCompute(this.#templateTexts, chart, () => readTemplateTexts(chart));
+    // A template may compute the name that it gives to `.Files`.
+    const isRead = (text: string): boolean =>
+      mentionsFile(text, { path, chart, text: '' }) ||
+      (text.includes('.Files') && isInside(join(chart, 'files'), path));
+    if (!templates.some(isRead)) return 'manifest';
+    const text = readText(path);
+    if (text.includes('{{')) return 'chart-template';
+    return text.includes('CustomResourceDefinition') ? 'chart-crd' : 'chart-data';
   }
 
   #isInTemplates(directory: string): boolean {

@@ -6,7 +6,7 @@ import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { findFiles, type ExcludeMatcher } from '../repository/files/find-files.js';
 import { readText } from '../repository/files/source-files.js';
 import { pathNameOf } from '../repository/files/working-directory.js';
-import { FileRoles } from './file-roles.js';
+import { FileRoles, hasWholeObjects } from './file-roles.js';
 import type { Host } from './host.js';
 
 export const mentionsCrd = (text: string): boolean => text.includes('CustomResourceDefinition');
@@ -47,7 +47,7 @@ export class FolderCrds {
     const roles = new FileRoles();
     for (const file of files.map((it) => resolve(it))) {
       const text = this.#read(file);
-      if (mentionsCrd(text) && roles.of(file) === 'manifest')
+      if (mentionsCrd(text) && hasWholeObjects(roles.of(file)))
         found.set(file, new Set(Array.from(text.matchAll(definedGroup), ([, name = '']) => name)));
     }
     return found;

@@ -35,6 +35,7 @@ export const validateOptionTable = {
     ),
     parseEach: nonEmpty,
   },
+  allTemplates: onOrOff('Also render charts with generated values that enable more templates.'),
   exclude: {
     ...repeatable('GLOB', 'Files to leave out, as a pattern of .gitignore.'),
     parseEach: nonEmpty,
@@ -72,5 +73,6 @@ export const validateOptionTable = {
   },
   ignoreMissingSchemas: onOrOff('Do not warn about a kind without a schema.'),
   failOnWarning: onOrOff('Exit with code 1 if there is a warning.'),
+  failOnUnchecked: onOrOff('Exit with code 1 if a chart, root or delivery was not rendered.'),
   signal: { type: aSignal },
 } satisfies OptionTable<ValidateOptions>;

@@ -27,10 +27,11 @@ import { applySettings, applySettingsOf } from './settings.js';
 import {
   countResults,
   dropExplainedBuilds,
-  keepDiagnostics,
   hasObjects,
+  keepDiagnostics,
   listDiagnostics,
   selectResults,
+  withUncheckedAsErrors,
   type Results,
 } from './summarize.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
@@ -136,8 +137,9 @@ export async function reportOn(
     .finally(inputs.close);
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
+  const selected = selectResults(checked.results, inputs, catalog);
   const { kept, ignoredCount, unused } = applyIgnore(
-    selectResults(checked.results, inputs, catalog),
+    options.failOnUnchecked === true ? withUncheckedAsErrors(selected, notRendered) : selected,
     inputs,
     settings.ignore,
     {
@@ -151,6 +153,9 @@ export async function reportOn(
     options,
   );
   const { unusedValuesFiles } = inputs;
+  const unrenderedTemplates = inputs.deployed
+    .flatMap((it) => it.listUnrenderedTemplates())
+    .filter((it) => !inputs.isExcluded(it));
   const unlistedFiles = inputs.unlisted
     .filter((input) => hasObjects(results.get(input)))
     .map(({ name }) => name);
@@ -173,6 +178,7 @@ export async function reportOn(
     files: listFiles(results, diagnostics),
     counts: { ...countResults(results, inputs), ignoredDiagnostics: ignoredCount },
     ...(notRendered.length > 0 && { notRendered }),
+    ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
   };

@@ -92,6 +92,7 @@ export function mergeReports(
   ];
   const notRendered = all.flatMap((it) => it.notRendered ?? []);
   const unusedValuesFiles = all.flatMap((it) => it.unusedValuesFiles ?? []);
+  const unrenderedTemplates = all.flatMap((it) => it.unrenderedTemplates ?? []);
   const unlistedFiles = all.flatMap((it) => it.unlistedFiles ?? []);
   return {
     ok: errors.length === 0 && all.every(({ ok }) => ok),
@@ -106,6 +107,7 @@ export function mergeReports(
     files: [...files],
     counts: all.map(({ counts }) => counts).reduce(addCounts),
     ...(notRendered.length > 0 && { notRendered }),
+    ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
   };

@@ -5,8 +5,9 @@ import { isError } from '../../client/diagnostics/problem.js';
 import { compareAscending } from '../../runtime/compare.js';
 import { groupBy } from '../append.js';
 import type { Inputs } from './collect-inputs.js';
-import type { Input } from './input.js';
-import type { Diagnostic, DiagnosticCode, ValidateCounts } from './types.js';
+import { resultOf, type Input } from './input.js';
+import { findingInput } from './kustomize/tree-inputs.js';
+import type { Diagnostic, DiagnosticCode, NotRenderedSource, ValidateCounts } from './types.js';
 
 export type Results = ReadonlyMap<Input, FileResult>;
 
@@ -44,12 +45,36 @@ export function selectResults(
     // A failed or a missing build concerns each file of its root.
     if (input.role === 'kustomize' && input.root !== undefined) return true;
     if (diagnostic.code === 'not-built') return true;
-    if (!isExcluded(diagnostic.file)) return isError(diagnostic) || selected.has(diagnostic.file);
+    // A generated value can show a mistake in a helper, which no search selects.
+    const isGenerated = diagnostic.command !== undefined;
+    if (!isExcluded(diagnostic.file))
+      return isError(diagnostic) || isGenerated || selected.has(diagnostic.file);
     return isError(diagnostic) && isCausedByBuild(diagnostic, input);
   });
   for (const [input, { diagnostics }] of wanted)
     if (diagnostics.length === 0 && isExcluded(input.name)) wanted.delete(input);
   return wanted;
+}
+
+/** Gives each chart, root and delivery that was not rendered an error, in place of any warning. */
+export function withUncheckedAsErrors(
+  results: Results,
+  sources: readonly NotRenderedSource[],
+): Results {
+  const isGap = ({ code }: Diagnostic): boolean => code === 'not-built';
+  const warnings = listFound(results).filter(({ diagnostic }) => isGap(diagnostic));
+  const failed = keepDiagnostics(results, (it) => !isGap(it));
+  const add = (diagnostic: Omit<Diagnostic, 'severity'>, root?: string): void => {
+    const error = { ...diagnostic, severity: 'error' } as const;
+    failed.set(findingInput(error, root), resultOf([error]));
+  };
+  for (const { diagnostic, input } of warnings) add(diagnostic, input.root);
+  for (const { type, name, file, reason } of sources) {
+    if (warnings.some(({ diagnostic }) => diagnostic.file === file)) continue;
+    const message = `${type === 'chart' ? 'the chart ' : ''}${name} was not fully checked, because ${reason}`;
+    add({ file, code: 'not-built', message });
+  }
+  return failed;
 }
 
 /** Removes each failed build that another error explains. */

@@ -20,6 +20,8 @@ export interface ValidateOptions {
   readonly kustomize?: Strings;
   /** Values files, relative to each chart's directory. Each is a case of its own. */
   readonly eachValues?: Strings;
+  /** Also renders each chart with generated values that switch on its other templates. Default: false. */
+  readonly allTemplates?: boolean | undefined;
   /** A release such as `1.32`. Default: the one that the server has by default. */
   readonly kubernetesVersion?: string | undefined;
   /** Items such as `ImageVolume=true`. */
@@ -41,6 +43,8 @@ export interface ValidateOptions {
   readonly ignore?: Strings;
   /** Whether a warning fails the check. Default: false. */
   readonly failOnWarning?: boolean | undefined;
+  /** Whether a chart, root or delivery that was not rendered is an error. Default: false. */
+  readonly failOnUnchecked?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -58,6 +62,8 @@ export interface ValidateReport {
   readonly counts: ValidateCounts;
   /** The charts and deliveries whose objects were not checked, or only in part. Absent if none. */
   readonly notRendered?: readonly NotRenderedSource[];
+  /** The templates and packed subcharts of the rendered charts that yielded no object. Absent if none. */
+  readonly unrenderedTemplates?: readonly string[];
   /** The manifests beside a kustomization that none lists. Each was checked alone. Absent if none. */
   readonly unlistedFiles?: readonly string[];
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */

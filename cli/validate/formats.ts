@@ -21,7 +21,7 @@ import { defuseCommands, formatAnnotation } from '../output/github.js';
 import { formatSarifLog } from '../output/sarif.js';
 import { plainScreen } from '../output/screen.js';
 import { summarizeNotRendered } from './not-rendered.js';
-import { formatText, summarizeUnusedFiles } from './text-report.js';
+import { formatText, summarizeTemplates, summarizeUnusedFiles } from './text-report.js';
 
 type Format = (report: ValidateReport, options: FailOptions) => string;
 
@@ -39,9 +39,11 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
         summary: summaries[code] ?? 'An input could not be checked.',
         help: 'Run `frontdesk validate` on the file to see the excerpt.',
       }),
-      [...summarizeNotRendered(report.notRendered), ...summarizeUnusedFiles(report)].map(
-        (it) => `Not checked: ${it}`,
-      ),
+      [
+        ...summarizeNotRendered(report.notRendered),
+        ...summarizeTemplates(report),
+        ...summarizeUnusedFiles(report),
+      ].map((it) => `Not checked: ${it}`),
     ),
   github: (report) =>
     defuseCommands(formatText(report, plainScreen)) +
@@ -81,6 +83,7 @@ function listCases(
     diagnostics,
     errors,
     notRendered = [],
+    unrenderedTemplates = [],
     unlistedFiles = [],
     unusedValuesFiles = [],
   }: ValidateReport,
@@ -102,6 +105,10 @@ function listCases(
     ...notRendered.map(({ name, reason }): JUnitCase => ({
       name,
       outcome: { type: 'skipped', message: `not rendered, because ${reason}` },
+    })),
+    ...unrenderedTemplates.map((name): JUnitCase => ({
+      name,
+      outcome: { type: 'skipped', message: 'no case renders an object from it' },
     })),
     ...unusedValuesFiles.map((name): JUnitCase => ({
       name,

@@ -31,6 +31,13 @@ const listFirst = (files: readonly string[]): string =>
 const gap = (count: number, noun: string, describe: (things: string) => string): string[] =>
   count === 0 ? [] : [describe(pluralize(count, noun))];
 
+export const summarizeTemplates = ({ unrenderedTemplates: files = [] }: ValidateReport): string[] =>
+  gap(
+    files.length,
+    'template',
+    (it) => `${it} without output (${listFirst(files)}); use --all-templates, or values in ci/`,
+  );
+
 export const summarizeUnusedFiles = ({
   unlistedFiles = [],
   unusedValuesFiles = [],
@@ -61,6 +68,7 @@ function formatGaps(report: ValidateReport): string {
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
     ),
     summarizeNotRendered(notRendered),
+    summarizeTemplates(report),
     summarizeUnusedFiles(report),
     gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),

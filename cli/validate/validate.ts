@@ -12,7 +12,7 @@ import { stdoutScreen } from '../output/screen.js';
 import { validateFlags } from './flags.js';
 import { summarizeNotRendered } from './not-rendered.js';
 import { ProgressLine } from './progress-line.js';
-import { formatText } from './text-report.js';
+import { formatText, summarizeTemplates } from './text-report.js';
 import { tuneCompiler } from './tune-compiler.js';
 
 /**
@@ -62,7 +62,10 @@ export async function validate(argv: readonly string[]): Promise<number> {
   }
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);
   // Editors parse each line of the short format as a mistake.
-  const gaps = output === 'short' ? summarizeNotRendered(report.notRendered) : [];
+  const gaps =
+    output === 'short'
+      ? [...summarizeNotRendered(report.notRendered), ...summarizeTemplates(report)]
+      : [];
   for (const line of [...gaps.map((it) => `not checked: ${it}`), ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));
   if (report.errors.length > 0) return 2;

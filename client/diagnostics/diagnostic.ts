@@ -16,13 +16,14 @@ export const diagnosticCodes = {
   'duplicate-value': 'A value that must be unique is used twice.',
   'forbidden-field': 'The field may not be set here.',
   'cel-rule': 'The object breaks a CEL rule of its CRD.',
-  'duplicate-object': 'A file has the same object twice, so the second replaces the first.',
+  'duplicate-object': 'A file or a chart has the same object twice.',
   'too-large-to-apply': 'The object is too large for the annotation of a client-side apply.',
   'missing-file': 'A kustomization or a delivery names a file or a directory that does not exist.',
   'build-failed': 'Kustomize, Helm or a substitution of Flux fails.',
   'load-restriction': 'A kustomization names a file outside its own directory.',
   'not-built': 'A kustomization or a chart was not rendered, so a mistake may go unnoticed.',
-  'no-effect': 'A patch, a replacement or an entry of images matches nothing.',
+  'no-effect':
+    'A patch, a replacement or an entry of images matches nothing, or Helm ignores a value or a hook.',
   'generated-name-not-used': 'A reference lacks the hash that a generator adds to the name.',
   'literal-env-value': 'Quotes or a comment in an env file become part of the value.',
   'dropped-field': 'The API server drops the field, because its feature gate is off.',
@@ -70,6 +71,8 @@ export interface Diagnostic {
   readonly cases?: readonly string[] | undefined;
   /** For a mistake in a chart's values, the template that puts the value into the object. */
   readonly through?: { readonly file: string; readonly line?: number | undefined } | undefined;
+  /** For a mistake that only generated values show, the `helm template` that reproduces it. */
+  readonly command?: string | undefined;
   /** The source lines to show. They have no control characters and no values of a Secret. */
   readonly excerpt?: readonly ExcerptLine[] | undefined;
 }

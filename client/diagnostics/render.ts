@@ -33,7 +33,7 @@ function listSome(names: readonly string[]): string {
 }
 
 /** Returns phrases such as `in overlays/prod`. The file or its own directory would say nothing. */
-function describeContext({ file, roots = [], cases = [], through }: Diagnostic): string[] {
+function describeContext({ file, roots = [], cases = [], through, command }: Diagnostic): string[] {
   const path = file.replaceAll('\\', '/');
   const directory = path.replace(/\/?[^/]*$/, '') || '.';
   const phrases: string[] = [];
@@ -41,6 +41,7 @@ function describeContext({ file, roots = [], cases = [], through }: Diagnostic):
     phrases.push(`through ${[through.file, through.line ?? []].flat().join(':')}`);
   if (roots.some((root) => root !== directory)) phrases.push(`in ${listSome(roots)}`);
   if (cases.some((name) => name !== path)) phrases.push(`with ${listSome(cases)}`);
+  if (command !== undefined) phrases.push(`to reproduce: ${command}`);
   return phrases;
 }
 

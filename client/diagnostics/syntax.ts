@@ -76,6 +76,11 @@ const obstacles = [
     message: 'this is a template that has not been rendered',
     hint: 'render it first, as with `helm template`, or put it in quotes if it is text',
   },
+  {
+    pattern: /\{ \{-? [^:{}]+ \} \}/,
+    message: 'the braces of a template have spaces between them',
+    hint: 'write "{{" and "}}", and keep formatters away from this file',
+  },
 ];
 
 function findObstacle(

@@ -93,6 +93,9 @@ describe('action.yml', () => {
 
   it.each([
     [{ command: 'validate', base: 'main' }, 'The input base applies only to the command try'],
+    [{ 'all-templates': 'true' }, 'apply only to the command validate'],
+    [{ command: 'validate', 'all-templates': 'maybe' }, '--all-templates'],
+    [{ command: 'validate', 'fail-on-unchecked': 'maybe' }, '--fail-on-unchecked'],
     [{ command: 'apply' }, 'must be try or validate'],
   ])('rejects %j', (inputs, message) => {
     enterRepository({});

@@ -42,7 +42,7 @@ export const inapplicableTests: KnownFailure[] = [
   },
   {
     title: /has a setting for each option that does not choose the inputs/,
-    message: /Expected {2}- 0\n[^]*\+ +"eachValues"/,
+    message: /Expected {2}- 0\n[^]*\+ +"(?:eachValues|allTemplates)"/,
     reason: "it compares the release's internal table of options with the current schema",
   },
   {
@@ -192,7 +192,21 @@ const deletesServiceInVain: Exception = {
 
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
-  '8d5ad49d': [deletesServiceInVain],
+  '8d5ad49d': [
+    deletesServiceInVain,
+    {
+      file: 'test/checkers/validate/charts/charts.test.ts',
+      title: /that the schema finds is at its value|fails for a case that lacks a required value/,
+      message: /\+ .*"web\/values\.yaml/,
+      reason: 'a file in ci/ hid the invalid defaults of its chart',
+    },
+    {
+      file: 'test/checkers/validate/charts/charts.test.ts',
+      title: /do not stand for a values file that no case uses/,
+      message: /Received: undefined/,
+      reason: 'an invalid values-prod.yaml passed, because it was no case',
+    },
+  ],
   '12faba05': [deletesServiceInVain],
   '31766d5b': [
     refusesHelmCharts,

@@ -27,6 +27,7 @@ export interface ChartDependency {
   /** A version or a range. */
   readonly version: string;
   readonly repository: string;
+  readonly condition: string;
   /** The absolute path of a dependency whose repository is `file://PATH`. */
   readonly directory: string | undefined;
   /** The file that declares it, and its index in that file's list. */
@@ -43,6 +44,7 @@ const readDependencies = (chart: string, name: string): ChartDependency[] =>
       alias: getString(dependency, 'alias'),
       version: getText(dependency, 'version'),
       repository,
+      condition: getString(dependency, 'condition'),
       directory: path === undefined ? undefined : resolve(chart, path),
       file: join(chart, name),
       index,

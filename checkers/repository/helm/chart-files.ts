@@ -6,11 +6,13 @@ import { cp, mkdtemp, readdir, readFile, realpath, rm, unlink } from 'node:fs/pr
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
+import ignore from 'ignore';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isInside } from '../files/root.js';
+import { isInside, portablePath } from '../files/root.js';
+import { readText } from '../files/source-files.js';
 import type { ChartValues } from '../model/chart.js';
 import type { ReleaseWorkspace } from '../model/delivery.js';
 import { isArchive, isFile } from '../model/project-format.js';
@@ -104,11 +106,15 @@ export function listChartFiles(directory: string, parents: readonly string[] = [
 }
 
 /** Helm follows links, so the copy has their targets. */
-export const copyChart = (from: string, to: string): Promise<void> =>
+export const copyChart = (
+  from: string,
+  to: string,
+  isIgnored?: (path: string) => boolean,
+): Promise<void> =>
   cp(from, to, {
     recursive: true,
     dereference: true,
-    filter: (path) => basename(path) !== '.git' && existsSync(path),
+    filter: (path) => basename(path) !== '.git' && existsSync(path) && isIgnored?.(path) !== true,
   });
 
 export const inlineValuesPrefix = 'INLINE-VALUES-';
@@ -144,3 +150,12 @@ export const hasChangedSince = (chart: string, timeMs: number): boolean =>
       (name) => Math.floor(statSync(join(chart, name)).ctimeMs) > timeMs,
     ),
   );
+
+/** Returns a test for the paths that a chart's .helmignore leaves out. */
+export function readHelmIgnore(chart: string): (path: string) => boolean {
+  const patterns = ignore({ ignorecase: false }).add(readText(join(chart, '.helmignore')));
+  return (path) => {
+    const name = portablePath(chart, path);
+    return name !== '' && patterns.ignores(name);
+  };
+}

@@ -2,7 +2,7 @@
 // write to the project, refresh all of the user's repositories, and contact any URL.
 // https://helm.sh/docs/topics/charts/#chart-dependencies
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { ChartProvider, CompleteChart, OutdatedDependency } from '../model/chart.js';
@@ -19,7 +19,7 @@ import {
   type Subchart,
 } from './chart-dependencies.js';
 import { isInside } from '../files/root.js';
-import { copyChart } from './chart-files.js';
+import { copyChart, readHelmIgnore } from './chart-files.js';
 import { ChartUnavailable, isInRange, parseVersion } from './remote-chart.js';
 
 export interface DependencyContext {
@@ -28,6 +28,10 @@ export interface DependencyContext {
   readonly directory: string;
   /** Throws if the directory of a `file://` dependency must not be read. */
   readonly confine?: (directory: string) => void;
+  /** Whether a file is absent from a fresh clone. */
+  readonly isLocalOnly?: ((file: string) => boolean) | undefined;
+  /** Whether an empty chart takes the place of a missing dependency. */
+  readonly omitsMissing?: boolean;
 }
 
 export const unchanged = (path: string): CompleteChart => ({
@@ -78,23 +82,31 @@ export async function addDependencies(
   const hasUnknownArchive = subcharts.some(
     ({ path, name }) => isArchive(path) && !declared.some((it) => it.name === name),
   );
+  // An ignored archive of a local dependency is left from an earlier build, and may have its old text.
+  const isLeftover = ({ path, name }: Subchart): boolean =>
+    isArchive(path) &&
+    declared.some((it) => it.name === name && it.directory !== undefined) &&
+    context.isLocalOnly?.(path) === true;
+  const isCurrent = (subchart: Subchart, dependency: ChartDependency): boolean =>
+    provides(subchart, dependency) && !isLeftover(subchart);
   for (const dependency of declared) {
     const { name } = dependency;
     const present = subcharts.filter((it) => it.name === name);
     // A directory in `charts/` is the project's own code, whatever its version.
-    if (present.some((it) => provides(it, dependency) || !isArchive(it.path))) continue;
+    if (present.some((it) => isCurrent(it, dependency) || !isArchive(it.path))) continue;
     try {
       added.push({ name, found: await findDependency(dependency, context, chain) });
       const description = describeRefusal(dependency);
       if (description !== undefined)
-        outdated.push({ description, position: positionOfDependency(dependency) });
+        outdated.push({ description, position: positionOfDependency(dependency), isRefused: true });
     } catch (error) {
       if (!(error instanceof ChartUnavailable)) throw error;
       const missing =
         error instanceof MissingDependency ? error : new MissingDependency(dependency, error);
       // Helm installs whichever version is in `charts/`.
       if (present.length > 0) outdated.push(describeOutdatedArchive(dependency, missing));
-      else if (!hasUnknownArchive) throw missing;
+      else if (!hasUnknownArchive)
+        added.push({ name, found: await omit(dependency, missing, context) });
     }
   }
   if (added.length === 0) return { ...unchanged(chart), outdated };
@@ -104,7 +116,7 @@ export async function addDependencies(
   await mkdir(join(copy, 'charts'), { recursive: true });
   const isOutdated = (subchart: Subchart): boolean =>
     added.some(({ name }) => name === subchart.name) &&
-    !declared.some((dependency) => provides(subchart, dependency));
+    !declared.some((dependency) => isCurrent(subchart, dependency));
   for (const { path } of subcharts.filter(isOutdated))
     await rm(join(copy, 'charts', basename(path)), { recursive: true, force: true });
   // Two aliases of one chart share a subchart, unless their versions differ.
@@ -112,14 +124,42 @@ export async function addDependencies(
     const isRepeat = added.slice(0, index).some((it) => it.found.path === found.path);
     if (isRepeat) continue;
     const target = join(copy, 'charts', `${name}-added-${index}`);
-    await copyChart(found.path, isArchive(found.path) ? `${target}.tgz` : target);
+    if (isArchive(found.path)) await copyChart(found.path, `${target}.tgz`);
+    else await copyChart(found.path, target, readHelmIgnore(found.path));
   }
   return {
     path: copy,
     dependencies: added.flatMap(({ found }) => found.dependencies),
     outdated: [...outdated, ...added.flatMap(({ found }) => found.outdated)],
+    omitted: added.flatMap(({ found }) => found.omitted ?? []),
   };
 }
+
+/** Resolves to an empty chart. @throws MissingDependency unless the context permits that. */
+async function omit(
+  dependency: ChartDependency,
+  missing: MissingDependency,
+  context: DependencyContext,
+): Promise<CompleteChart> {
+  const { name, condition, directory, repository } = dependency;
+  if (context.omitsMissing !== true || missing.isUnpublished || !safeFileName.test(name))
+    throw missing;
+  const path = await mkdtemp(join(context.directory, 'chart-'));
+  await writeFile(
+    join(path, 'Chart.yaml'),
+    JSON.stringify({ apiVersion: 'v2', name, version: '0.0.0' }),
+  );
+  const description = `${refusalOf(name)}: ${repository} does not exist`;
+  const isRefused = directory !== undefined && !existsSync(directory);
+  return {
+    ...unchanged(path),
+    outdated: isRefused ? [{ description, position: missing.position, isRefused }] : [],
+    omitted: [{ reason: missing.message, condition }],
+  };
+}
+
+const refusalOf = (name: string): string =>
+  `the dependency ${name}, which helm dependency build refuses`;
 
 function describeOutdatedArchive(
   { name, version, repository }: ChartDependency,
@@ -139,7 +179,7 @@ function describeOutdatedArchive(
 /** Says why `helm dependency build` would refuse a dependency that has been found. */
 function describeRefusal(dependency: ChartDependency): string | undefined {
   const { name, version: range, directory } = dependency;
-  const refused = `the dependency ${name}, which helm dependency build refuses`;
+  const refused = refusalOf(name);
   const local = directory && getText(readYamlOrEmpty(join(directory, 'Chart.yaml')), 'version');
   if (local !== undefined && parseVersion(local).type === 'exact' && !isInRange(local, range))
     return `${refused}: its version ${local} is not in the range ${range}`;
@@ -169,7 +209,10 @@ async function findDependency(
   if (parents.includes(realDirectory)) throw new ChartUnavailable('its dependencies form a cycle');
   if (isInside(realDirectory, context.directory))
     throw new ChartUnavailable(`${dependency.repository} contains the temporary directory`);
-  return addDependencies(directory, context, parents);
+  const complete = await addDependencies(directory, context, parents);
+  // The condition of a nested dependency is no path in the parent's values.
+  const { condition } = dependency;
+  return { ...complete, omitted: (complete.omitted ?? []).map((it) => ({ ...it, condition })) };
 }
 
 /** `@NAME` and `alias:NAME` stand for a repository of `helm repo add`. */

@@ -5,7 +5,6 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { apiVersionOf, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { apiVersions } from '../../../apiserver/kinds/objects.js';
 import { groupBy, uniqueBy } from '../../append.js';
 import type { Capabilities } from '../model/chart.js';
 import { NotRendered } from '../model/not-rendered.js';

@@ -76,3 +76,10 @@ export function parseTemplateOutput(
   }
   return { manifests, directoryCrds, documents, readErrors, templateFiles };
 }
+
+/** Helm 3 logs `skipping unknown hook: "x"`, and Helm 4 `msg="skipping unknown hooks" hookTypes=x`. */
+export const listUnknownHooks = (stderr: string): string[] =>
+  Array.from(
+    stderr.matchAll(/skipping unknown hook(?:: |s" hookTypes=)"?([^"\n]*)/g),
+    ([, hook = '']) => hook,
+  );

@@ -6,7 +6,6 @@ import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-envi
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram } from '../../../runtime/programs.js';
 import type { CommandEnd } from '../../command.js';
-import type { Source } from '../../report.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { RepositoryReader } from '../model/reader.js';
@@ -14,7 +13,7 @@ import type { HelmResult, HelmRun } from '../model/rendering.js';
 import { runRenderer } from '../programs/run-renderer.js';
 import { portableNameOf } from '../files/working-directory.js';
 import { noLoopback, startDiscoveryServer } from './discovery-server.js';
-import { errorOf } from './helm-output.js';
+import { errorOf, listUnknownHooks } from './helm-output.js';
 
 export interface HelmContext extends Pick<RenderContext, 'directory' | 'signal'> {
   /** The default has no cluster and no plugins. */
@@ -68,7 +67,8 @@ export async function runHelmTemplate(
     if (end.type === 'timed-out' || end.exitCode > 1)
       return { stdout: '', error: `helm ${end.description}`, isAborted: true };
     const stdout = discovery ? insertWrittenFiles(end.stdout, directory) : end.stdout;
-    if (end.exitCode === 0) return { stdout, error: undefined };
+    if (end.exitCode === 0)
+      return { stdout, error: undefined, unknownHooks: listUnknownHooks(end.stderr) };
     const error = copies.reduce(
       (text, { copy, name }) => text.replaceAll(copy, name),
       errorOf(end.stderr).trim(),

@@ -10,7 +10,7 @@ import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.j
 import { isArchive, isFile } from '../model/project-format.js';
 import { portableNameOf } from '../files/working-directory.js';
 import { RepositoryReader } from '../model/reader.js';
-import { addDependencies, unchanged } from './dependencies.js';
+import { addDependencies, unchanged, type DependencyContext } from './dependencies.js';
 import { findAskedApis } from './asked-apis.js';
 import { getText, readYamlOrEmpty } from './chart-dependencies.js';
 import {
@@ -132,7 +132,7 @@ const replacesValues = ({ replacesDefaultValues = false, files }: ChartSource): 
 /** @throws NotRendered */
 export async function prepareChart(
   request: ChartSource,
-  context: ProjectContext,
+  context: ProjectContext & Pick<DependencyContext, 'omitsMissing'>,
 ): Promise<PreparedChart> {
   const { path, pulled } = request;
   const { directory, repository } = context;

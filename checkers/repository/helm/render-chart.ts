@@ -41,7 +41,7 @@ export interface ChartInput extends Pick<HelmRun, 'chart' | 'values'> {
   readonly digest?: string | undefined;
 }
 
-export interface ChartRendering extends TemplateOutput, Omit<HelmResult, 'stdout'> {
+export interface ChartRendering extends TemplateOutput, HelmResult {
   readonly run: HelmRun;
 }
 

@@ -33,9 +33,12 @@ export function withValueAt(parent: Json | undefined, path: FieldPath, value: Js
 }
 
 export function parseSetFlag(flag: string): { path: FieldPath; value: Json } | undefined {
-  const [, isString, key, text = ''] = /^--set(-string)?=([^=]+)=(.*)/s.exec(flag) ?? [];
+  const [, type, key, text = ''] = /^--set(-string|-json)?=([^=]+)=(.*)/s.exec(flag) ?? [];
   if (key === undefined) return undefined;
-  return { path: parseValuePath(key), value: isString === undefined ? parseScalar(text) : text };
+  const path = parseValuePath(key);
+  // Safe because JSON.parse returns JSON.
+  if (type === '-json') return { path, value: JSON.parse(text) as Json };
+  return { path, value: type === undefined ? parseScalar(text) : text };
 }
 
 export const parseSetFlags = (args: readonly string[]): Json =>

@@ -42,6 +42,15 @@ export interface CompleteChart {
   readonly path: string;
   readonly dependencies: readonly PulledChart[];
   readonly outdated: readonly OutdatedDependency[];
+  readonly omitted?: readonly OmittedDependency[];
+}
+
+/** A missing dependency, for which the copy has an empty chart. */
+export interface OmittedDependency {
+  /** It completes "not rendered, because". */
+  readonly reason: string;
+  /** The paths of the values that can switch it off, separated by commas. */
+  readonly condition: string;
 }
 
 /** A dependency with which the chart was rendered, although `helm dependency build` would not give it. */
@@ -50,6 +59,8 @@ export interface OutdatedDependency {
   readonly description: string;
   readonly position: FilePosition;
   readonly isUnpublished?: boolean;
+  /** Whether that command would fail. */
+  readonly isRefused?: boolean;
 }
 
 export interface AskedApis {

@@ -93,6 +93,7 @@ export class RenderCache {
     this.builds = (kept ?? new BuildCache()).builds;
     // `try` must get the same random values again, so it may lose no output of Helm.
     this.templates = kept?.templates ?? new Outputs();
+    // oxlint-disable-next-line frontdesk/deterministic -- It is compared with the times of files.
     this.keptSinceMs = kept && Date.now();
   }
 }

@@ -121,4 +121,6 @@ export interface HelmResult {
   readonly error: string | undefined;
   /** Whether Helm was ended before it could name a cause. */
   readonly isAborted?: boolean;
+  /** The values of `helm.sh/hook` for which Helm has dropped an object. */
+  readonly unknownHooks?: readonly string[];
 }

@@ -21,6 +21,7 @@ const fixedFields: ReadonlySet<string> = new Set([
   'severity',
   'type',
   'unlistedFiles',
+  'unrenderedTemplates',
   'unusedValuesFiles',
 ]);
 
@@ -31,8 +32,11 @@ export function hideSecrets<Report extends object>(report: Report, secrets: Know
     if (Array.isArray(value)) return value.map(hide);
     if (typeof value !== 'object' || value === null) return value;
     const keepsMessage = isDiagnostic(value) && matchesOnlyInWording(value, secrets);
+    // A diagnostic's command has only paths, keys and generated values.
     const isKept = (key: string): boolean =>
-      fixedFields.has(key) || (keepsMessage && key === 'message');
+      fixedFields.has(key) ||
+      (key === 'command' && isDiagnostic(value)) ||
+      (key === 'message' && keepsMessage);
     const entries = Object.entries(
       isDiagnostic(value) ? withoutRevealingParts(value, secrets) : value,
     );

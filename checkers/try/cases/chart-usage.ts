@@ -5,6 +5,13 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../../repository/files/find-files.js';
+import {
+  mentionsFile,
+  nameInChart,
+  roleInChart,
+  withoutComments,
+  type ChartFile,
+} from '../../repository/helm/chart-file.js';
 import { isFile } from '../../repository/model/project-format.js';
 import { isInside, portablePath } from '../../repository/files/root.js';
 import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
@@ -17,83 +24,25 @@ export interface Gap {
   readonly advice: string;
 }
 
-export interface ChartFile {
-  readonly path: string;
-  /** The directory of the nearest Chart.yaml. */
-  readonly chart: string;
-  /** For a deleted file, this is its old text. */
-  readonly text: string;
-}
-
 const documentOrLock =
   /\.md(\.gotmpl)?$|^(README|CHANGELOG|LICENSE|OWNERS)(\.\w+)?$|^NOTES\.txt$|^(Chart|requirements)\.lock$/;
 const testDirectory = /^(templates\/)?(unit-?)?tests?\//;
 const testHook = /helm\.sh\/hook["']?: *["']?test(-success|-failure)?["']? *$/m;
 
-const nameOf = ({ chart, path }: ChartFile): string => portablePath(chart, path);
-
 /** Whether the file is documentation, a test or a lock, which no installation applies. */
 export const isAuxiliary = (file: ChartFile): boolean =>
   documentOrLock.test(basename(file.path)) ||
-  testDirectory.test(nameOf(file)) ||
+  testDirectory.test(nameInChart(file)) ||
   (testHook.test(file.text) && (file.text.match(/^kind:/gm) ?? []).length <= 1);
-
-const withoutComments = (text: string): string =>
-  text.replace(/\{\{-? *\/\*.*?\*\/ *-?\}\}/gs, '').replace(/^\s*#.*/gm, '');
-
-const listDefinitions = (text: string): string[] =>
-  [...text.matchAll(/\bdefine +("[^"]+")/g)].map(([, name = '']) => name);
-
-/** Matches the call of a helper such as "web.validateValues", but not "web.validatingWebhook". */
-const validationCall = /\b(?:include|template) +"(?![^"]*(?:webhook|admission))[^"]*valid/i;
-
-/** Whether a template prints a helper or structured values before its own definitions. */
-function printsObject(text: string): boolean {
-  const actions = text.replace(/\bdefine +".*/s, '').match(/\{\{.*?\}\}/gs) ?? [];
-  return actions.some(
-    (action) =>
-      /^\{\{-?\s*(?:include|template|tpl|toYaml|toJson)\b|\| *to(?:Yaml|Json)\b/.test(action) &&
-      !/:=|\bfail\b/.test(action) &&
-      !validationCall.test(action),
-  );
-}
-
-type Role = 'template' | 'helper' | 'validation' | 'defaults' | 'data';
-
-function roleOf(file: ChartFile): Role {
-  const name = nameOf(file);
-  if (name === 'values.yaml' || name === 'values.schema.json') return 'defaults';
-  if (/^crds\/.*\.(ya?ml|json)$/.test(name) && file.text.includes('kind')) return 'template';
-  if (!name.startsWith('templates/')) return 'data';
-  if (basename(name).startsWith('_')) return 'helper';
-  const text = withoutComments(file.text);
-  if (/\bkind"?:/.test(text) || printsObject(text)) return 'template';
-  if (listDefinitions(text).length > 0) return 'helper';
-  // Such a file runs in each rendering, and never has any output.
-  return text.trim() === '' || /\b(fail|required)\b/.test(text) || validationCall.test(text)
-    ? 'validation'
-    : 'template';
-}
 
 /** A values file has a telling name, or the chart's own values have at least half of its keys. */
 function isValuesFile(file: ChartFile): boolean {
-  if (!/\.ya?ml$/.test(file.path) || nameOf(file) === 'Chart.yaml') return false;
-  if (/values[^/]*$|(^|\/)values\/|^ci\//i.test(nameOf(file))) return true;
+  if (!/\.ya?ml$/.test(file.path) || nameInChart(file) === 'Chart.yaml') return false;
+  if (/values[^/]*$|(^|\/)values\/|^ci\//i.test(nameInChart(file))) return true;
   const keys = Object.keys(readYamlOrEmpty(file.path));
   const defaults = readYamlOrEmpty(join(file.chart, 'values.yaml'));
   const known = keys.filter((key) => key === 'global' || Object.hasOwn(defaults, key));
   return known.length > 0 && known.length >= keys.length / 2;
-}
-
-/** Whether a template's text includes a helper, or reads a data file by its name or a glob. */
-function mentions(text: string, file: ChartFile): boolean {
-  const name = nameOf(file);
-  if (name.startsWith('templates/'))
-    return [...listDefinitions(file.text), `/${basename(name)}"`].some((it) => text.includes(it));
-  if (!text.includes('.Files')) return false;
-  // This compares only the fixed prefix of a pattern such as "files/*.json" or "files/%s".
-  const prefixes = [...text.matchAll(/"([^"\s*?[{%]+)[*?[{%]/g)].map(([, start = '']) => start);
-  return text.includes(`"${name}"`) || prefixes.some((it) => name.startsWith(it));
 }
 
 /** Returns the values that a condition around the whole template requires, if it is that plain. */
@@ -142,7 +91,7 @@ export class ChartUsage {
 
   /** Returns undefined if the file of a loaded chart has been checked, or cannot affect a release. */
   findGap(file: ChartFile): Gap | undefined {
-    const role = roleOf(file);
+    const role = roleInChart(file);
     if (role === 'template')
       return this.#rendered.has(file.path)
         ? undefined
@@ -155,10 +104,10 @@ export class ChartUsage {
         : { reason: 'no case enables its subchart', advice: this.#adviseOnValues(undefined) };
     const users = this.#listUsers(file);
     if (users.some((it) => this.#runs(it))) return undefined;
-    const template = users.find((it) => roleOf(it) === 'template');
+    const template = users.find((it) => roleInChart(it) === 'template');
     if (template !== undefined)
       return {
-        reason: `no case renders ${nameOf(template)}, which uses it`,
+        reason: `no case renders ${nameInChart(template)}, which uses it`,
         advice: this.#adviseOnValues(template),
       };
     return role === 'data' && isValuesFile(file)
@@ -184,16 +133,19 @@ export class ChartUsage {
     // The loop also visits the helpers that it adds.
     const found = new Map([[file.path, file]]);
     for (const used of found.values()) {
-      if (used !== file && roleOf(used) !== 'helper') continue;
+      if (used !== file && roleInChart(used) !== 'helper') continue;
       for (const source of this.#listSources())
-        if (!found.has(source.path) && mentions(source.text, used)) found.set(source.path, source);
+        if (!found.has(source.path) && mentionsFile(source.text, used))
+          found.set(source.path, source);
     }
     return [...found.values()].slice(1);
   }
 
   /** Default values count, because a template can evaluate them with `tpl`. */
   #runs(source: ChartFile): boolean {
-    return this.#rendered.has(source.path) || ['validation', 'defaults'].includes(roleOf(source));
+    return (
+      this.#rendered.has(source.path) || ['validation', 'defaults'].includes(roleInChart(source))
+    );
   }
 
   /** A library chart has no templates of objects, so nothing shows that it is disabled. */
@@ -201,7 +153,7 @@ export class ChartUsage {
     return (
       this.#releases.has(chart) ||
       [...this.#rendered].some((it) => isInside(chart, it)) ||
-      !this.#listSources().some((it) => it.chart === chart && roleOf(it) === 'template')
+      !this.#listSources().some((it) => it.chart === chart && roleInChart(it) === 'template')
     );
   }
 }

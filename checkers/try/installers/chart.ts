@@ -46,15 +46,7 @@ export async function loadChart(
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
   const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
-  const charts = await unpackWithSubcharts(complete.path, workspace.directory).catch(
-    (error: unknown) => {
-      if (settings.isConfined) throw error;
-      // Helm reports an archive that cannot be read.
-      return [complete.path];
-    },
-  );
-  const refusal = settings.isConfined ? describeUnsafeChart(charts) : undefined;
-  if (refusal !== undefined) throw new UsageError(refusal);
+  const charts = await listCharts(complete.path, settings, workspace);
   const chart = settings.isConfined ? await confineChart(complete.path, workspace) : complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = findAskedApis(charts);
@@ -119,6 +111,16 @@ function completeChart(
     if (error instanceof MissingDependency) return error;
     throw error;
   });
+}
+
+/** Resolves to the directories of a chart and of its subcharts. @throws UsageError if one is unsafe. */
+async function listCharts(chart: string, { isConfined }: TrySettings, { directory }: Workspace) {
+  // Helm reports an archive that cannot be read.
+  if (!isConfined) return unpackWithSubcharts(chart, directory).catch(() => [chart]);
+  const charts = await unpackWithSubcharts(chart, directory);
+  const refusal = describeUnsafeChart(charts);
+  if (refusal !== undefined) throw new UsageError(refusal);
+  return charts;
 }
 
 /** Resolves to the directory to give to Helm, which would otherwise let a template read `.git`. */

@@ -113,7 +113,16 @@ export class CaseValues {
 
   /** Returns the maps, lists and scalars of all sources, those with the highest precedence first. */
   list(): ChartValue[] {
-    const all = this.#sources.flatMap((source) =>
+    return this.#listIn(this.#sources);
+  }
+
+  /** Like `list`, without the defaults. */
+  listGiven(): ChartValue[] {
+    return this.#listIn(this.#sources.filter(({ isDefault }) => !isDefault));
+  }
+
+  #listIn(sources: readonly ValuesSource[]): ChartValue[] {
+    const all = sources.flatMap((source) =>
       listDescendants(source.content).map((field) => this.#toValue(source, field)),
     );
     return uniqueBy(all, ({ path }) => path.join('\n'));
@@ -123,6 +132,12 @@ export class CaseValues {
     const path = [...prefix, ...field.path];
     const locate = (): SourceField | undefined => (isInline ? this.#findInline(path) : field);
     return { path, value: field.value ?? null, isDefault, locate };
+  }
+
+  /** Whether the `condition` of a dependency is false. Its first path with a boolean decides. */
+  disables(condition: string): boolean {
+    const values = condition.split(',').map((path) => this.find(path.trim().split('.'))?.value);
+    return values.find((it) => typeof it === 'boolean') === false;
   }
 
   /** Returns the run with another value at a path. */
@@ -175,7 +190,7 @@ interface Scope {
   readonly prefix: FieldPath;
 }
 
-function listScopes(chart: string, prefix: FieldPath): Scope[] {
+export function listScopes(chart: string, prefix: FieldPath): Scope[] {
   const dependencies = dependenciesOf(chart);
   const subcharts = [
     ...listSubcharts(chart).filter(({ path }) => !isArchive(path)),

@@ -16,6 +16,12 @@ export interface ChartCase {
   readonly hasUnknownValues?: boolean;
   /** Whether the user has asked for this chart, so that each gap in its check is a warning. */
   readonly isRequested: boolean;
+  /** Whether the values may be one layer of several, as the defaults and a `values-prod.yaml` may. */
+  readonly isPartial?: boolean;
+  /** Whether other cases stand for the chart if this one needs values. */
+  readonly isOptional?: boolean;
+  /** Whether a helper or a value may come from a chart that is absent: a dependency, or the parent. */
+  readonly lacksChart?: boolean;
 }
 
 /** The defaults of a chart are incomplete on purpose. */

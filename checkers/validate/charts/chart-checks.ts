@@ -5,15 +5,16 @@ import type { ParsedDocument } from '../../../apiserver/apimachinery/document-st
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { checkDocument } from '../../../client/diagnostics/check-file.js';
+import { checkDocument, checkFile } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { listWithDependencies } from '../../repository/helm/chart-dependencies.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
+import type { CompleteChart } from '../../repository/model/chart.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
-import type { NotRendered } from '../../repository/model/not-rendered.js';
+import { LacksDependency, type NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import {
@@ -37,8 +38,9 @@ import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
 import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
+import { findRefusedDependencies } from './case-warnings.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
-import { atTemplate, atValue, findLiteralLine } from './chart-diagnostics.js';
+import { atTemplate, atValue, findLiteralLine, mistakeKeyOf } from './chart-diagnostics.js';
 import { ChartPlacement, type Cause } from './chart-placement.js';
 import { MarkedChart } from './marked-chart.js';
 
@@ -50,7 +52,10 @@ export interface ChartChecksDeps {
 }
 
 /** The fields of a case that are available before Helm runs. */
-type ChartRequest = Pick<ChartCase, 'isRequested'>;
+type ChartRequest = Pick<ChartCase, 'isRequested' | 'isOptional'> &
+  Partial<Pick<ChartCase, 'name'>>;
+
+type InputAdapter = (input: Input, written: SourceField) => Input | undefined;
 
 /** One object of a case. */
 interface ChartObject {
@@ -67,6 +72,8 @@ export class ChartChecks {
   readonly #deps: ChartChecksDeps;
   readonly #placements = new Map<HelmRun, ChartPlacement>();
   readonly #markedCharts = new Map<string, Promise<MarkedChart>>();
+  /** Has the `mistakeKeyOf` each mistake that a case's output has. */
+  readonly foundMistakes = new Set<string>();
   /** The results of the built-in objects without a mistake, by their text. Cases share most objects. */
   readonly #validObjects = new Map<string, FileResult>();
 
@@ -78,10 +85,16 @@ export class ChartChecks {
     return this.#deps.context.repository.kustomizations.sources;
   }
 
-  addDocuments(chartCase: ChartCase, documents: readonly SourceField[]): void {
+  /** @param adapt Lets the caller change each input. */
+  addDocuments(
+    chartCase: ChartCase,
+    documents: readonly SourceField[],
+    adapt?: InputAdapter,
+  ): void {
     this.#markRendered(chartCase);
     this.#addObjects(
       documents.map((written) => ({ chartCase, written, document: written.document })),
+      adapt,
     );
   }
 
@@ -143,12 +156,13 @@ export class ChartChecks {
     return { run, name, owner, tree, isRequested: this.#deps.selected.isNamed(run.chart) };
   }
 
-  #addObjects(objects: readonly ChartObject[]): void {
+  #addObjects(objects: readonly ChartObject[], adapt?: InputAdapter): void {
     const { results, selected } = this.#deps;
     const counts = new Map<string, number>();
     for (const each of objects) {
       const { chartCase, written, document } = each;
       this.#markRendered(chartCase);
+      results.usedTemplates.add(realPathOf(written.file));
       // The same object has another name in each release.
       const key = `${written.file}\n${getString(written.value, 'kind')}`;
       counts.set(key, (counts.get(key) ?? 0) + 1);
@@ -159,9 +173,16 @@ export class ChartChecks {
         role: 'complete',
         chartCase: chartCase.name,
         objectId: `${key}\n${counts.get(key) ?? 0}`,
-        check: (catalog, options) => this.#check(name, document, catalog, options, problems),
-        place: async (result) => {
-          const wanted = result.diagnostics.filter((it) => appliesTo(chartCase, it));
+        check: (catalog, options) => {
+          const result = this.#check(name, document, catalog, options, problems);
+          if (adapt === undefined)
+            for (const it of result.diagnostics) this.foundMistakes.add(mistakeKeyOf(it));
+          return result;
+        },
+        place: async (result, catalog) => {
+          const wanted = result.diagnostics.filter(
+            (it) => appliesTo(chartCase, it) && !dependsOnReleaseName(it, each, catalog),
+          );
           const placed = await Promise.all(
             wanted.map((it) => this.#place(it, problems.get(it), each)),
           );
@@ -171,12 +192,14 @@ export class ChartChecks {
           );
         },
       };
-      results.addInput(input, [chartCase.run.chart]);
+      const adapted = adapt === undefined ? input : adapt(input, written);
+      if (adapted !== undefined) results.addInput(adapted, [chartCase.run.chart]);
     }
   }
 
   #markRendered({ run }: ChartCase): void {
     const { results } = this.#deps;
+    for (const { file } of run.values) if (file) results.usedValues.add(file);
     if (results.charts.has(run.chart)) return;
     results.charts.add(run.chart);
     for (const directory of listWithDependencies(run.chart)) results.markRendered(directory);
@@ -244,7 +267,7 @@ export class ChartChecks {
       problem,
     });
     if (cause.input === 'unknown') return undefined;
-    if (chartCase.name === undefined && awaitsValue(cause, chartCase))
+    if (awaitsValue(cause, chartCase))
       return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
@@ -266,9 +289,15 @@ export class ChartChecks {
     for (const written of outputs) {
       const { document } = written;
       const problems = new Map<Diagnostic, Problem>();
-      const first = this.#check(file, document, catalog, {}, problems).diagnostics.find(
+      const found = this.#check(file, document, catalog, {}, problems).diagnostics.filter(
         (it) => isError(it) && ['syntax', 'wrong-type', 'not-an-object'].includes(it.code),
       );
+      // Any other mistake is that of a guessed repair, which may be wrong.
+      const syntax = found.filter(({ code }) => code === 'syntax');
+      const first =
+        syntax.findLast(({ range }) => range?.line === document.error?.line) ??
+        syntax[0] ??
+        found[0];
       if (first === undefined) continue;
       const placed = await this.#place(first, problems.get(first), {
         chartCase,
@@ -309,6 +338,28 @@ export class ChartChecks {
       .find(({ value }) => value !== undefined);
   }
 
+  addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
+    const input = { ...findingInput(diagnostic, undefined), chartCase: chartCase.name };
+    this.#deps.results.addInput({ ...input, ...(place && { place }) }, [chartCase.run.chart]);
+  }
+
+  /** @param rendered It is undefined if the case has failed, perhaps for lack of a disabled dependency. */
+  addDependencyGaps(
+    chart: string,
+    { omitted = [], outdated }: CompleteChart,
+    rendered: ChartCase | undefined,
+    request: ChartRequest,
+  ): void {
+    const needed = omitted.find(
+      ({ condition }) =>
+        rendered === undefined || !this.placementOf(rendered).values.disables(condition),
+    );
+    if (needed !== undefined)
+      this.addNotRendered(chart, new LacksDependency(needed.reason), request);
+    for (const warning of findRefusedDependencies(outdated, this.#deps.selected.nameOf))
+      this.#deps.results.addInput(findingInput(warning, undefined), [chart]);
+  }
+
   addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
     const warning = this.#recordGap(chart, reason, request);
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
@@ -318,7 +369,11 @@ export class ChartChecks {
 
   /** Returns a warning only for a chart that the user has asked for. */
   #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic | undefined {
-    const name = portableNameOf(chart) || '.';
+    const needsValues = reason instanceof NeedsValues;
+    if (needsValues && request.isOptional === true) return undefined;
+    const values = needsValues && request.name !== undefined ? ` with ${request.name}` : '';
+    const name = (portableNameOf(chart) || '.') + values;
+    const extent = reason instanceof LacksDependency ? 'not fully' : 'not';
     const file = join(chart, 'Chart.yaml');
     this.#deps.results.addNotRendered('chart', name, file, reason);
     if (!request.isRequested) return undefined;
@@ -327,9 +382,8 @@ export class ChartChecks {
       range: { line: 1, column: 1, endColumn: 2 },
       severity: 'warning',
       code: 'not-built',
-      message: `the chart ${name} was not checked, because ${reason.message}`,
-      hint:
-        reason instanceof NeedsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
+      message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
+      hint: needsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
     };
   }
 }
@@ -337,10 +391,27 @@ export class ChartChecks {
 /** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
 const dummyValue = /^<.*>$|(?:change|replace)[ _-]?me|^todo$/i;
 
-/** Whether a mistake with a chart's defaults comes from a value that each deployment replaces. */
-const awaitsValue = ({ input, value }: Cause, { hasUnknownValues = false }: ChartCase): boolean =>
-  input === 'empty' ||
-  (value !== undefined && (hasUnknownValues || dummyValue.test(stringOrEmpty(value.value))));
+/** Whether a mistake comes from a value that another layer, or an absent chart, would supply. */
+function awaitsValue({ input, value }: Cause, chartCase: ChartCase): boolean {
+  const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
+  if (input === 'empty') return isPartial || lacksChart;
+  if (!isPartial || value === undefined) return false;
+  return (hasUnknownValues && value.isDefault) || dummyValue.test(stringOrEmpty(value.value));
+}
+
+/** Whether a name is too long only because of the release name that `helm template` invents. */
+function dependsOnReleaseName(
+  { code, field }: Diagnostic,
+  { chartCase, document }: ChartObject,
+  catalog: KindCatalog,
+): boolean {
+  if (code !== 'invalid-value' || (chartCase.owner ?? chartCase.tree) !== undefined) return false;
+  const text = document.text.replaceAll(/release-name-(?=[a-z])/g, '');
+  return (
+    text !== document.text &&
+    !checkFile('', text, catalog).diagnostics.some((it) => it.field === field)
+  );
+}
 
 function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {
   return {

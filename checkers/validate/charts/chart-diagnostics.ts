@@ -11,7 +11,7 @@ import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
 import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
 import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
-type Namer = (file: string) => string;
+export type Namer = (file: string) => string;
 
 /** Returns the parts of a diagnostic that do not depend on its place. */
 function withoutPlace({ severity, code, message, hint, object, field }: Diagnostic) {
@@ -93,3 +93,7 @@ export function findLiteralLine(file: string, output = ''): TemplateLine | undef
   const lines = template.lines.flatMap((text, index) => (text.startsWith(start) ? index + 1 : []));
   return lines.length === 1 ? template.at(lines[0] ?? 1) : undefined;
 }
+
+/** Identifies a mistake in the output of a template, whatever the values and the item of a list. */
+export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
+  [file, code, object?.kind, field.replaceAll(/\[\d+\]/g, '')].join('\n');

@@ -16,11 +16,10 @@ import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderError } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import { resultOf, type Input } from '../input.js';
-import { findingInput } from '../kustomize/tree-inputs.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
 import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
 import { atTemplate, atValue } from './chart-diagnostics.js';
-import { explainHelmFailure } from './helm-failure.js';
+import { explainHelmFailure, mayNeedOtherChart } from './helm-failure.js';
 
 export class ChartFailures {
   readonly #deps: ChartChecksDeps;
@@ -50,7 +49,7 @@ export class ChartFailures {
       this.#deps.context.repository.kustomizations.sources,
     );
     const add = (diagnostic: Diagnostic, place?: Input['place']): void => {
-      this.#addFinding(chartCase, diagnostic, place);
+      this.#checks.addFinding(chartCase, diagnostic, place);
     };
     switch (explanation.type) {
       case 'not-rendered':
@@ -81,7 +80,13 @@ export class ChartFailures {
         return;
       }
       case 'failed':
-        if (explanation.lacksValue === true && !isAborted && chartCase.name === undefined)
+        // The caller reports a missing dependency, and a parent has cases of its own.
+        if (chartCase.lacksChart === true && mayNeedOtherChart(error)) return;
+        if (
+          explanation.lacksValue === true &&
+          !isAborted &&
+          (chartCase.isPartial === true || chartCase.lacksChart === true)
+        )
           this.#checks.addNotRendered(run.chart, new NeedsValues(), chartCase);
         else add(this.#placeFailure(explanation, run));
     }
@@ -102,7 +107,10 @@ export class ChartFailures {
 
   addPostRenderFailure(chartCase: ChartCase, { message }: RenderError): void {
     const mistake = { code: 'build-failed', message } as const;
-    this.#addFinding(chartCase, this.#atOwner(chartCase, ['spec', 'postRenderers'], mistake));
+    this.#checks.addFinding(
+      chartCase,
+      this.#atOwner(chartCase, ['spec', 'postRenderers'], mistake),
+    );
   }
 
   addMissingValues(chartCase: ChartCase, file: string): void {
@@ -113,7 +121,7 @@ export class ChartFailures {
     if (isIgnoredByGit(file) || hasPlaceholder(file) || hasPinnedSource(chartCase.owner ?? {}))
       this.#checks.addNotRendered(chartCase.run.chart, new NotRendered(message), chartCase);
     else
-      this.#addFinding(
+      this.#checks.addFinding(
         chartCase,
         this.#atOwner(chartCase, path, { code: 'missing-file', message }),
       );
@@ -128,12 +136,5 @@ export class ChartFailures {
     return owner === undefined
       ? { ...mistake, file: selected.nameOf(run.chart), severity: 'error' }
       : provenance.place(owner, path, mistake);
-  }
-
-  #addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
-    const input = findingInput(diagnostic, undefined);
-    this.#deps.results.addInput({ ...input, chartCase: chartCase.name, ...(place && { place }) }, [
-      chartCase.run.chart,
-    ]);
   }
 }

@@ -2,7 +2,7 @@
 // template. A value is suspected because it resembles the faulty field, and is blamed only if a
 // rendering with another value changes that field.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
+import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   isWithin,
@@ -12,6 +12,7 @@ import {
   type FieldPath,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
+import { withValueAt } from '../../repository/helm/set-values.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import type { SourceField } from '../../repository/files/source-files.js';
@@ -102,11 +103,39 @@ export class ChartPlacement {
     const action = findInsertingAction(output);
     if (action !== undefined && isMisindented(action, output, problem)) return { line: action };
     const line = own ?? action;
-    const input = line && this.#classifyInput(line, own === undefined, mistake);
+    const suspected = line && this.#classifyInput(line, own === undefined, mistake);
+    const isRefuted =
+      suspected === 'empty' &&
+      line !== undefined &&
+      (await this.#survivesValues(line, output, mistake));
+    const input = isRefuted ? undefined : suspected;
     const value =
       line && (this.#findRetyped(line) ?? (await this.#findGuiltyValue(mistake, output, line)));
     if (value !== undefined || own === undefined) return { line, value, input };
     return { line: findGuiltyHelper(own, built, chart.templates) ?? own, input };
+  }
+
+  /** Whether the faulty line stays as it is after each empty value that it reads has been supplied. */
+  async #survivesValues(
+    line: TemplateLine,
+    { document, index }: OutputLine,
+    { written, problem }: OutputMistake,
+  ): Promise<boolean> {
+    // The content of an empty field may come from the lines below it.
+    if (problem !== undefined && looksEmpty(memberAt(written.value, problem.path))) return false;
+    if (++this.#trialCount > maxTrialsPerCase) return false;
+    const supplied = this.values
+      .listPathsIn(textOf(line), line.template)
+      .reduce<Json>((all, path) => {
+        const value = this.values.find(path)?.value ?? null;
+        return isEmpty(value) ? withValueAt(all, path, sampleLike(value)) : all;
+      }, {});
+    const { chart } = await this.renderMarked();
+    const values = [...this.#run.values, { content: Buffer.from(stringifyJson(supplied)) }];
+    const documents = await chart.render({ ...this.#run, values });
+    return documents.some(
+      ({ file, lines }) => file === document.file && lines.includes(document.lines[index] ?? ''),
+    );
   }
 
   /** Finds a value of the line that the case gives another type than the defaults do. */
@@ -136,6 +165,12 @@ export class ChartPlacement {
     const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
     if (readsEmpty && !/\bdefault\b/.test(textOf(line))) return 'empty';
     if (problem === undefined || !looksEmpty(built) || !text.includes('{{')) return undefined;
+    // No value can fill an action such as `.Chart.name`.
+    if (
+      !/\.(?:Values|Files|Chart\.AppVersion)\b|\blookup\b/.test(text) &&
+      !indirectInput.test(text)
+    )
+      return undefined;
     // A text such as `web-` is no sign of an empty value if all that the line reads is known.
     if (!isEmpty(built ?? null) && !readsEmpty && !indirectInput.test(text)) return undefined;
     // A key that the template never writes is missing whatever the values are.
@@ -179,6 +214,11 @@ export class ChartPlacement {
       lines.filter((it) => it === document.lines[index]).length;
     return changed.length > 0 && count(changed) < count(linesOf(documents));
   }
+}
+
+function sampleLike(empty: Json): Json {
+  if (Array.isArray(empty)) return ['sample'];
+  return isJsonObject(empty) ? { sample: 'sample' } : 'sample';
 }
 
 function otherThan(value: Json, text: string): Json {

@@ -1,7 +1,9 @@
 // Finds the cases of a repository's charts, and renders them with the user's `helm template`.
 import { existsSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { compareAscending } from '../../../runtime/compare.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
+import { append } from '../../append.js';
 import { describeObject } from '../../report.js';
 import { isPartOfSync } from '../../repository/argo/argo-sync.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -11,14 +13,12 @@ import { readValuesCopies } from '../../repository/helm/chart-files.js';
 import type { TemplateOutput } from '../../repository/helm/helm-output.js';
 import { requireHelm } from '../../repository/helm/helm-template.js';
 import { renderChart, type ChartInput, type Deployer } from '../../repository/helm/render-chart.js';
-import { expandPathPattern } from '../../repository/files/path-pattern.js';
 import { prepareChart } from '../../repository/helm/prepare-release.js';
-import type { Capabilities } from '../../repository/model/chart.js';
+import type { Capabilities, PreparedChart } from '../../repository/model/chart.js';
 import type { FluxRelease, Release, RenderContext } from '../../repository/model/delivery.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { RenderedManifest, Rendering } from '../../repository/model/rendering.js';
-import { isFile } from '../../repository/model/project-format.js';
-import { isInside, leadsOut } from '../../repository/files/root.js';
+import { isInside } from '../../repository/files/root.js';
 import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
@@ -27,10 +27,14 @@ import type { SelectedFiles } from '../deployed/selected-files.js';
 import type { Survey } from '../host.js';
 import type { Run } from '../prepare-run.js';
 import { realPathOf } from '../survey.js';
+import { AllTemplates, type RenderedCase } from './all-templates.js';
+import { findRepeatedObjects, findUnknownHooks } from './case-warnings.js';
 import type { ChartCase } from './chart-case.js';
 import type { ChartChecks } from './chart-checks.js';
 import type { ChartFailures } from './chart-failures.js';
 import { findCapabilities } from './cluster-apis.js';
+import { findUnreadValues } from './unread-values.js';
+import { findValuesFiles } from './values-files.js';
 
 export interface ChartRendererDeps {
   readonly context: RenderContext;
@@ -43,14 +47,20 @@ export interface ChartRendererDeps {
   readonly failures: ChartFailures;
 }
 
-/** The chart-testing tool installs a chart once with each of these files. */
-const ciValues = 'ci/*-values.yaml';
-
 /** The other flags of a HelmRelease concern the cluster, and an older Helm lacks some of them. */
 const renderingFlags = ['--no-hooks', '--skip-schema-validation'];
 
 type Output = Pick<TemplateOutput, 'manifests' | 'directoryCrds' | 'documents'>;
 const noOutput: Output = { manifests: [], directoryCrds: [], documents: [] };
+
+const inputOf = (chart: string, prepared: PreparedChart, file: string | undefined): ChartInput => ({
+  chart,
+  prepared,
+  name: 'release-name',
+  namespace: 'default',
+  values: file === undefined ? [] : [{ content: Buffer.from(readText(file)), file }],
+  digest: prepared.digest,
+});
 
 export class ChartRenderer {
   readonly capabilities: Capabilities;
@@ -59,6 +69,10 @@ export class ChartRenderer {
   readonly #declared = new Set<string>();
   /** The charts whose own cases have been rendered. */
   readonly #done = new Set<string>();
+
+  /** The cases of each chart that have been rendered, if `allTemplates` is set. */
+  readonly #starts = new Map<string, RenderedCase[]>();
+  #localDependencies: ReadonlySet<string> | undefined;
 
   constructor(deps: ChartRendererDeps) {
     this.#deps = deps;
@@ -158,76 +172,106 @@ export class ChartRenderer {
       await this.#renderOwnCases(chart, { isNeeded: false });
     };
     await inParallel(pending, render, maxParallelRenderers);
+    if (this.#deps.run.options.allTemplates !== true) return;
+    const selected = charts.filter((chart) => !isSubchart(chart) && this.isSelected(chart));
+    await inParallel(selected, (chart) => this.#renderAllTemplates(chart), maxParallelRenderers);
+  }
+
+  /** Starts from the defaults if those render, because a command can repeat them. */
+  async #renderAllTemplates(chart: string): Promise<void> {
+    const { context, run, results } = this.#deps;
+    run.onProgress?.(`rendering all templates of ${portableNameOf(chart)}`);
+    const starts = this.#starts.get(chart) ?? [];
+    if (this.#declared.has(chart) && results.charts.has(chart)) {
+      const input = inputOf(chart, await this.#prepare(chart), undefined);
+      const output = await renderChart(input, 'helm', {
+        ...context,
+        capabilities: this.capabilities,
+      });
+      const chartCase = { run: output.run, name: undefined, isRequested: false };
+      if (output.error === undefined) starts.push({ chartCase, input, documents: [] });
+    }
+    const [start] = starts.sort((a, b) =>
+      compareAscending(a.chartCase.name ?? '', b.chartCase.name ?? ''),
+    );
+    if (start !== undefined) await new AllTemplates(start, this.capabilities, this.#deps).check();
+  }
+
+  /** @throws NotRendered */
+  #prepare(chart: string): Promise<PreparedChart> {
+    const { context } = this.#deps;
+    requireHelm();
+    return context.cache.charts.get(`own cases of ${chart}`, () =>
+      prepareChart(
+        { path: chart, pulled: undefined, files: [] },
+        { ...context, omitsMissing: true },
+      ),
+    );
+  }
+
+  #isLocalDependency(chart: string): boolean {
+    this.#localDependencies ??= new Set(
+      this.#deps.survey.charts.flatMap((it) => listWithDependencies(it).slice(1)),
+    );
+    return this.#localDependencies.has(chart);
   }
 
   /** @param isNeeded Whether the cases are rendered even if no selected file affects them. */
   async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
     const { context, selected, checks, survey } = this.#deps;
     this.#done.add(chart);
-    const { files, isRequested } = await this.#listValuesFiles(chart);
+    // A default password or user name often equals the name of its chart.
+    context.secrets.addPublicWords([basename(chart)]);
+    const { complete, layers, hasRequested, refusedPatterns } = await findValuesFiles(
+      chart,
+      this.#deps,
+    );
+    const isRequested = hasRequested || selected.isNamed(chart);
     const isSelected = this.isSelected(chart);
+    for (const pattern of isSelected ? refusedPatterns : []) {
+      const reason = `one of the values files ${pattern} leads out of the repository`;
+      checks.addNotRendered(chart, new NotRendered(reason), { isRequested: true });
+    }
     const isAffected = (file: string | undefined): boolean =>
       isSelected || (file !== undefined && selected.has(file));
-    const usesDefaults = files.length === 0 && !this.#declared.has(chart);
-    const cases = (usesDefaults ? [undefined] : files).filter((it) => isNeeded || isAffected(it));
+    const isDeclared = this.#declared.has(chart);
+    const defaults = hasRequested || isDeclared ? [] : [undefined];
+    const clusters: readonly (string | undefined)[] = complete.length > 0 ? complete : defaults;
+    const cases = [...defaults, ...complete, ...layers].filter(
+      (it) => (isNeeded && clusters.includes(it)) || isAffected(it),
+    );
     if (cases.length === 0) return [];
     const hasUnknownValues =
-      survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
+      isDeclared || survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
+    const isDependency = this.#isLocalDependency(chart);
     try {
       const metadata = readYamlOrEmpty(context.repository.confine(join(chart, 'Chart.yaml')));
       if (metadata['type'] === 'library') return [];
-      requireHelm();
-      const prepared = await context.cache.charts.get(chart, () =>
-        prepareChart({ path: chart, pulled: undefined, files: [] }, context),
-      );
-      const render = async (file: string | undefined): Promise<Output> => {
-        const values = file === undefined ? [] : [{ content: Buffer.from(readText(file)), file }];
-        const input = {
-          chart,
-          prepared,
-          name: 'release-name',
-          namespace: 'default',
-          values,
-          digest: prepared.digest,
+      const prepared = await this.#prepare(chart);
+      const { omitted = [] } = prepared.complete;
+      const render = async (file: string | undefined): Promise<Output[]> => {
+        const input = inputOf(chart, prepared, file);
+        const given = {
+          name: file && portableNameOf(file),
+          isRequested,
+          hasUnknownValues,
+          isPartial: file === undefined || layers.includes(file),
+          isOptional: file === undefined && (cases.length > 1 || isDependency),
+          lacksChart: omitted.length > 0 || (isDependency && file === undefined),
         };
-        const given = { name: file && portableNameOf(file), isRequested, hasUnknownValues };
         const { chartCase, output } = await this.#renderCase(given, input, 'helm', {
           isChecked: isAffected(file),
         });
         if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
-        return output;
+        if (isAffected(file)) checks.addDependencyGaps(chart, prepared.complete, chartCase, given);
+        return clusters.includes(file) ? [output] : [];
       };
-      return await Promise.all(cases.map(render));
+      return (await Promise.all(cases.map(render))).flat();
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
       if (cases.some(isAffected)) checks.addNotRendered(chart, error, { isRequested });
       return [];
     }
-  }
-
-  async #listValuesFiles(chart: string): Promise<{ files: string[]; isRequested: boolean }> {
-    const { run, selected, results, survey, checks } = this.#deps;
-    const match = async (pattern: string): Promise<string[]> =>
-      (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(
-        isFile,
-      );
-    const isInRepository = (file: string): boolean => !leadsOut(survey.repository.root, file);
-    // A pull request can change the settings, but not a flag.
-    const isFromFlag = run.bounds?.eachValues === undefined;
-    const requested: string[] = [];
-    for (const pattern of run.settings.eachValues) {
-      for (const file of await match(pattern)) {
-        results.usedPatterns.add(pattern);
-        if (isFromFlag || isInRepository(file)) requested.push(file);
-        else if (this.isSelected(chart)) {
-          const reason = `one of the values files ${pattern} leads out of the repository`;
-          checks.addNotRendered(chart, new NotRendered(reason), { isRequested: true });
-        }
-      }
-    }
-    const ciFiles = (await match(ciValues)).filter(isInRepository);
-    const files = [...new Set([...ciFiles, ...requested].map(realPathOf))];
-    return { files, isRequested: requested.length > 0 || selected.isNamed(chart) };
   }
 
   /** Runs Helm, and reports a failure. */
@@ -250,6 +294,18 @@ export class ChartRenderer {
       if (isChecked) failures.addFailedCase(chartCase, { ...result, error: result.error });
       return { output: noOutput };
     }
-    return { ...(isChecked && { chartCase }), output: result };
+    if (!isChecked) return { output: result };
+    const rendered = { chartCase, input, documents: result.documents };
+    if (this.#deps.run.options.allTemplates === true) append(this.#starts, input.chart, rendered);
+    const { checks, selected } = this.#deps;
+    const warnings = [
+      ...findRepeatedObjects(result, selected.nameOf),
+      ...findUnknownHooks(result, selected.nameOf),
+      ...(input.values.length === 0
+        ? []
+        : await findUnreadValues(result, checks.placementOf(chartCase).values, this.#deps)),
+    ];
+    for (const warning of warnings) checks.addFinding(chartCase, warning);
+    return { chartCase, output: result };
   }
 }

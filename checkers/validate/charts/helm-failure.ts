@@ -32,6 +32,8 @@ export type Explanation =
       readonly at?: SourceField | undefined;
       /** Whether the chart asks for a value that the case lacks. */
       readonly lacksValue?: boolean;
+      /** Whether the template reads a missing key that resembles one of the values. */
+      readonly isMisspelled?: boolean;
     };
 
 const maxMessageLength = 300;
@@ -142,22 +144,40 @@ const builtInObjects = [
   'Subcharts',
 ];
 
-/** An action such as `.Releas.Name` meets nil whatever the values are. */
-function misspellsBuiltInObject(error: string): boolean {
-  const [, name] = /^\$?\.([A-Z]\w+)\./.exec(failedAction.exec(error)?.[1] ?? '') ?? [];
-  return (
-    name !== undefined &&
-    !builtInObjects.includes(name) &&
-    findMisspelled(name, builtInObjects) !== undefined
-  );
+/** `nil pointer evaluating interface {}.image`, or `can't evaluate field Values in type string` */
+const failedMember =
+  /nil pointer evaluating interface \{\}\.(\w+)|can't evaluate field (\w+) in type/;
+/** `template: no template "web.name" associated with template "gotpl"`, or `template "web.name" not defined` */
+export const unknownHelper = /no template "|template "[^"]*" not defined/;
+
+/** Whether an action fails whatever the values are, as `.Releas.Name` does, or `.Values` inside `range`. */
+export function missesBuiltInObject(error: string, values?: CaseValues): boolean {
+  const keys =
+    /^\$?((?:\.\w+)+)$/
+      .exec(failedAction.exec(error)?.[1] ?? '')?.[1]
+      ?.split('.')
+      .slice(1) ?? [];
+  const [, ofNil, ofOtherType = ''] = failedMember.exec(error) ?? [];
+  if (ofNil === undefined) return builtInObjects.includes(ofOtherType);
+  const nilIndex = keys.lastIndexOf(ofNil) - 1;
+  const name = keys[nilIndex] ?? '';
+  if (keys.slice(0, nilIndex).includes('Values')) return false;
+  if (builtInObjects.includes(name)) return true;
+  if (nilIndex !== 0 || findMisspelled(name, builtInObjects) === undefined) return false;
+  // A key such as `values` or `release` may also be a member of the value of a `with`.
+  return /^[A-Z]/.test(name) || /^[A-Z]/.test(ofNil) || values?.find([ofNil]) !== undefined;
 }
+
+/** Whether the helpers or the defaults of another chart could cure an error. */
+export const mayNeedOtherChart = (error: string): boolean =>
+  unknownHelper.test(error) || (missingInTemplate.test(error) && !missesBuiltInObject(error));
 
 function explainTemplateFailure(text: string, line: TemplateLine, values: CaseValues): Explanation {
   const reason = text
     .replace(failedAction, '$1: ')
     .replace(/^(?:parse|execution) error at \S+ /, '');
   const failure = { type: 'failed', message: toMessage(reason), line } as const;
-  if (text.includes('parse error at') || misspellsBuiltInObject(text)) return failure;
+  if (text.includes('parse error at') || missesBuiltInObject(text, values)) return failure;
   // Without a cluster, `lookup` finds nothing.
   const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
   const paths = values.listPathsIn(
@@ -184,7 +204,11 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
     const isRepeated =
       uses.filter((path) => values.findIntended(path)?.path.join() === intended.path.join())
         .length > 1;
-    return { ...failure, at: isRepeated && !isValueUsed ? intended.locate() : undefined };
+    return {
+      ...failure,
+      at: isRepeated && !isValueUsed ? intended.locate() : undefined,
+      isMisspelled: isMissing,
+    };
   }
   const given = paths.map((path) => values.find(path)).find((it) => it?.isDefault === false);
   return { ...failure, at: isDeliberate ? given?.locate() : undefined, lacksValue: isMissing };

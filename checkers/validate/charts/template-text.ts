@@ -1,6 +1,8 @@
 // Reads the text of a Go template as far as placing a mistake needs it. No verdict that an object is
 // valid depends on this file.
+import { join } from 'node:path';
 import type { FieldPath } from '../../../client/diagnostics/problem.js';
+import { readText } from '../../repository/files/source-files.js';
 import { listChartFiles } from '../../repository/helm/chart-files.js';
 
 /** Returns the templates of a chart and of its unpacked subcharts, relative to its directory. */
@@ -23,6 +25,7 @@ export const indentOf = (text: string): number => /^ */.exec(text)?.[0].length ?
 export class TemplateText {
   /** The real path of the user's file. */
   readonly file: string;
+  readonly text: string;
   readonly lines: readonly string[];
   /** The lines with each action replaced by as many `\0`, so that only their literal text is left. */
   readonly literals: readonly string[];
@@ -30,6 +33,7 @@ export class TemplateText {
   constructor(file: string, content: string) {
     const text = content.replaceAll('\r\n', '\n');
     this.file = file;
+    this.text = text;
     this.lines = text.split('\n');
     this.literals = text.replaceAll(action, (it) => it.replaceAll(/[^\n]/g, '\0')).split('\n');
   }
@@ -77,3 +81,9 @@ export const listValuePaths = (text: string): FieldPath[] =>
 
 export const listIncludedNames = (text: string): string[] =>
   Array.from(text.matchAll(/\b(?:include|template)\s+"([^"]+)"/g), ([, name = '']) => name);
+
+/** Reads the templates of a chart and of its unpacked subcharts. */
+export const readTemplates = (chart: string): TemplateText[] =>
+  listTemplates(chart)
+    .map((name) => join(chart, name))
+    .map((file) => new TemplateText(file, readText(file)));

@@ -8,8 +8,9 @@ import { append } from '../../append.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { NotRendered } from '../../repository/model/not-rendered.js';
 import { LacksDependency, RemoteSource } from '../../repository/model/not-rendered.js';
-import { withParents } from '../../repository/files/root.js';
+import { isInside, withParents } from '../../repository/files/root.js';
 import { NeedsValues } from '../charts/chart-case.js';
+import { listUnrenderedTemplates } from '../charts/unrendered-templates.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
@@ -24,6 +25,8 @@ export class DeployedResults implements Deployed {
   readonly inputs: Input[] = [];
   readonly charts = new Set<string>();
   readonly usedValues = new Set<string>();
+  /** The real paths of the templates and archives that have yielded an object. */
+  readonly usedTemplates = new Set<string>();
   readonly usedPatterns = new Set<string>();
   /** The directory for temporary files. */
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));
@@ -94,6 +97,13 @@ export class DeployedResults implements Deployed {
 
   listNotRendered(): NotRenderedSource[] {
     return [...this.#notRendered].sort(([a], [b]) => compareAscending(a, b)).map(([, it]) => it);
+  }
+
+  listUnrenderedTemplates(): string[] {
+    const all = [...this.charts].flatMap((it) => listUnrenderedTemplates(it, this.usedTemplates));
+    const files = all.filter((file) => isInside(this.#root, file)).sort();
+    const named = files.filter((file) => this.#selected.isNamed(file));
+    return [...new Set([...named, ...files])].map(this.#selected.nameOf);
   }
 
   replaces({ top }: Tree): boolean {

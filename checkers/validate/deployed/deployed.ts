@@ -28,6 +28,8 @@ export interface Deployed {
   inputsFor(files: readonly string[]): Input[];
   /** Only after the check is it known which charts need values. */
   listNotRendered(): NotRenderedSource[];
+  /** Those that the user has named come first. */
+  listUnrenderedTemplates(): string[];
   /** Removes the temporary files. */
   close(): void;
 }

@@ -79,6 +79,7 @@ function findOmission({
   const isWithoutPrograms = isUnsaved || !isTrusted;
   const isOfChart = role === 'chart-template' || role === 'chart-values' || isInChart(file, file);
   if (isOfChart && isWithoutPrograms) return 'the chart is not rendered';
+  if (report.unrenderedTemplates?.includes(file) === true) return 'this template is not checked';
   if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';
   if (inputs.listPostponedRoles(file).some((it) => it !== 'resource'))
     return 'the kustomization is not built';
@@ -109,11 +110,12 @@ const findIncomplete = (file: string, { all }: Inputs): Input | undefined =>
     (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
   );
 
-function explain({ file, inputs, isUnsaved, isTrusted }: CheckedFile): string {
+function explain({ file, inputs, report, isUnsaved, isTrusted }: CheckedFile): string {
   if (!isTrusted) return ', because the workspace is not trusted';
   if (isUnsaved) return ' while this file is unsaved';
   if (inputs.listPostponedRoles(file).length > 0) return ' while a file of its root is unsaved';
   if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
+  if (report.unrenderedTemplates?.includes(file) === true) return ', because no case enables it';
   const reason = findIncomplete(file, inputs)?.incompleteReason;
   return `, because ${reason ?? 'the delivery of this file is not rendered'}`;
 }

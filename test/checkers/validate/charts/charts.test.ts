@@ -40,6 +40,10 @@ describe('a mistake in a chart', () => {
     [helpers, '.Release.Name', '.Releas.Name', 2, 'build-failed'],
     [pod, '.Values.image.tag', '.Values.imgae.tag', 10, 'build-failed'],
     [pod, '      env:', '       env:', 11, 'syntax'],
+    [pod, '.Values.image.tag', '.values.image.tag', 10, 'build-failed'],
+    [pod, 'toYaml .', 'toYaml .Values.resources', 16, 'build-failed'],
+    [pod, 'nindent 4', 'indent 4', 5, 'syntax'],
+    [service, '{{ .Values.type }}', '{ { .Values.type } }', 6, 'syntax'],
     [helpers, 'tier: front', 'tier: front end', 6, 'invalid-value'],
     [values, 'type: ClusterIP', 'type: Loadbalancer', 5, 'invalid-value'],
     [values, 'memory: 1Gi', 'memory: 1GB', 9, 'invalid-value'],
@@ -80,7 +84,7 @@ describe('a mistake in a chart', () => {
   });
 
   it('that the schema finds is at its value, which stays hidden if it is a credential', async () => {
-    const schema = { properties: { password: { pattern: '^\\d+$' } } };
+    const schema = { properties: { password: { pattern: 'horse$' } } };
     useFiles({ ...chart, 'web/values.schema.json': schema, [ci]: 'password: battery-staple' });
     const report = await validate();
     expect(report.diagnostics).toMatchObject([{ file: ci, code: 'build-failed' }]);
@@ -275,7 +279,7 @@ describe('a chart with ${NAME} or a dash', () => {
       'name: {{ required "no host" .Values.host }}',
     );
     useFiles({ ...files, [ci]: 'host: ""' });
-    expect(await check()).toEqual([`${ci}:1 build-failed`]);
+    expect(await check()).toEqual([`${ci}:1 build-failed`, `${values}:8 invalid-value`]);
   });
 
   it.each(['{{ .Values.host }}', '{{ .Release.Name }}-'])(
@@ -320,8 +324,8 @@ describe('the defaults of a chart', () => {
   });
 
   it('do not stand for a values file that no case uses', async () => {
-    useFiles({ ...chart, 'web/values-prod.yaml': 'type: Loadbalancer' });
-    expect((await validate()).unusedValuesFiles).toEqual(['web/values-prod.yaml']);
-    expect((await validate({ eachValues: 'values-*.yaml' })).unusedValuesFiles).toBeUndefined();
+    useFiles({ ...chart, 'web/prod-values.yaml': 'type: Loadbalancer' });
+    expect((await validate()).unusedValuesFiles).toEqual(['web/prod-values.yaml']);
+    expect((await validate({ eachValues: '*-values.yaml' })).unusedValuesFiles).toBeUndefined();
   });
 });

@@ -1,0 +1,274 @@
+// Renders one chart with generated values. No user may ever give those, so each finding is a warning,
+// and only mistakes that a sample value cannot cause are reported.
+import { join } from 'node:path';
+import { checkDocument } from '../../../client/diagnostics/check-file.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { isError, isWithin } from '../../../client/diagnostics/problem.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
+import type { SourceField } from '../../repository/files/source-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
+import {
+  renderChart,
+  type ChartInput,
+  type ChartRendering,
+} from '../../repository/helm/render-chart.js';
+import { TemplateFiles } from '../../repository/helm/template-files.js';
+import type { Capabilities } from '../../repository/model/chart.js';
+import type { Position } from '../../repository/model/rendering.js';
+import { resultOf, type Input } from '../input.js';
+import type { ChartCase } from './chart-case.js';
+import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
+import { atTemplate, mistakeKeyOf } from './chart-diagnostics.js';
+import {
+  listValueEdits,
+  rounds,
+  sampleText,
+  toSetFlag,
+  type ValueEdit,
+} from './generated-values.js';
+import {
+  explainHelmFailure,
+  mayNeedOtherChart,
+  missesBuiltInObject,
+  unknownHelper,
+} from './helm-failure.js';
+import { listValuePaths, readTemplates, type TemplateText } from './template-text.js';
+
+/** A case that Helm has rendered. */
+export interface RenderedCase {
+  readonly chartCase: ChartCase;
+  readonly input: ChartInput;
+  /** The documents that are checked already. */
+  readonly documents: readonly SourceField[];
+}
+
+type Deps = ChartChecksDeps & { readonly checks: ChartChecks };
+type Edits = readonly ValueEdit[];
+
+const maxRenderingsPerRound = 20;
+const reportedCodes = ['unknown-field', 'wrong-type', 'unknown-kind', 'not-an-object'];
+
+/** An invalid value with a correction, such as `tcp` for `TCP`, is wrong whatever the other fields are. */
+const isReportable = ({ code, fixes }: Diagnostic): boolean =>
+  reportedCodes.includes(code) || (code === 'invalid-value' && fixes !== undefined);
+
+/** Whether the chart itself has the faulty value, in its values or as the literal text of a template. */
+const isWrittenOut = ({ excerpt = [] }: Diagnostic): boolean =>
+  excerpt.some(({ mark, text }) => mark !== undefined && !text.includes('{{'));
+
+export class AllTemplates {
+  readonly #start: RenderedCase;
+  readonly #capabilities: Capabilities;
+  readonly #deps: Deps;
+  readonly #templates: readonly TemplateText[];
+  readonly #renderings = new Map<string, Promise<ChartRendering>>();
+  readonly #checkedTexts: Set<string>;
+
+  constructor(start: RenderedCase, capabilities: Capabilities, deps: Deps) {
+    this.#start = start;
+    // A template such as a ServiceMonitor also needs the API that it asks for.
+    this.#capabilities = { ...capabilities, hasCrd: () => true };
+    this.#deps = deps;
+    this.#templates = readTemplates(start.input.chart);
+    this.#checkedTexts = new Set(start.documents.map(({ document }) => document.text));
+    deps.context.secrets.addPublicWords([sampleText]);
+  }
+
+  async check(): Promise<void> {
+    const { chartCase, input } = this.#start;
+    const { values } = this.#deps.checks.placementOf(chartCase);
+    let kept: Edits = [];
+    for (const round of rounds) {
+      const edits = listValueEdits(round, input.chart, values, this.#templates);
+      kept = await this.#keepRenderable(kept, edits, this.#renderings.size + maxRenderingsPerRound);
+      if (kept.length + input.prepared.askedApis.names.length > 0)
+        this.#addObjects(await this.#render(kept), kept);
+    }
+  }
+
+  #render(edits: Edits): Promise<ChartRendering> {
+    const { input } = this.#start;
+    const flags = [...(input.flags ?? []), ...edits.map((it) => toSetFlag(it).join('=')).sort()];
+    const key = flags.join('\n');
+    const context = { ...this.#deps.context, capabilities: this.#capabilities };
+    const rendering =
+      this.#renderings.get(key) ?? renderChart({ ...input, flags }, 'helm', context);
+    this.#renderings.set(key, rendering);
+    return rendering;
+  }
+
+  /** Resolves to `kept` and those of `edits` with which the chart still renders. */
+  async #keepRenderable(kept: Edits, edits: Edits, maxRenderings: number): Promise<Edits> {
+    if (edits.length === 0 || this.#renderings.size >= maxRenderings) return kept;
+    const all = [...kept, ...edits];
+    const { error, isAborted = false } = await this.#render(all);
+    if (error === undefined) return all;
+    if (isAborted) return kept;
+    if (edits.length === 1) {
+      await this.#addFailure(error, kept, edits);
+      return kept;
+    }
+    // The edits that the failing template does not read can usually be kept in one step.
+    const suspects =
+      this.#listNarrowings(edits, this.#locate(error)).find(
+        (it) => it.length > 0 && it.length < edits.length,
+      ) ?? edits.slice(edits.length >> 1);
+    const others = edits.filter((it) => !suspects.includes(it));
+    return this.#keepRenderable(
+      await this.#keepRenderable(kept, others, maxRenderings),
+      suspects,
+      maxRenderings,
+    );
+  }
+
+  #locate(error: string): Position | undefined {
+    return new TemplateFiles(this.#start.input.chart).locateError(error);
+  }
+
+  /** Returns the edits that a place in a template is likely to depend on, the boldest guess first. */
+  #listNarrowings(edits: Edits, at: Position | undefined): Edits[] {
+    const { text = '', lines = [] } = this.#templates.find(({ file }) => file === at?.file) ?? {};
+    const readIn = (part: string): Edits => {
+      const paths = listValuePaths(part);
+      return edits.filter(({ path }) => paths.some((it) => isWithin(path, it)));
+    };
+    // The first condition switches on the whole template, and the nearest ones the line.
+    const line = at?.line ?? 0;
+    const near = [
+      lines.find((it) => /\{\{-?\s*if\b/.test(it)),
+      ...lines.slice(Math.max(0, line - 3), line + 1),
+    ];
+    const nearEdits = readIn(near.join('\n'));
+    const withSwitches = readIn(text).filter((it) => it.value === true || nearEdits.includes(it));
+    return [nearEdits, withSwitches, readIn(text)];
+  }
+
+  #caseOf({ run }: ChartRendering): ChartCase {
+    return {
+      run,
+      name: this.#start.chartCase.name,
+      isRequested: false,
+      isPartial: true,
+      isOptional: true,
+    };
+  }
+
+  /** @param culprit The edit that has turned a rendering with `kept` into the error. */
+  async #addFailure(error: string, kept: Edits, culprit: Edits): Promise<void> {
+    const { checks, context, selected } = this.#deps;
+    const all = [...kept, ...culprit];
+    const chartCase = this.#caseOf(await this.#render(all));
+    const { values } = checks.placementOf(chartCase);
+    const explanation = explainHelmFailure(
+      error,
+      chartCase.run,
+      values,
+      context.repository.kustomizations.sources,
+    );
+    if (this.#start.chartCase.lacksChart === true && mayNeedOtherChart(error)) return;
+    const isCertain = missesBuiltInObject(error, values) || unknownHelper.test(error);
+    if (
+      explanation.type !== 'bad-output' &&
+      !(explanation.type === 'failed' && (isCertain || explanation.isMisspelled === true))
+    )
+      return;
+    const at = this.#locate(error);
+    const guesses = this.#listNarrowings(kept, at).map((it) => [...it, ...culprit]);
+    // The line in Helm's output depends on the other values.
+    const withoutNumbers = (text = ''): string => text.replaceAll(/\d+/g, '');
+    const command = await this.#findCommand(
+      guesses,
+      all,
+      (it) => withoutNumbers(it.error) === withoutNumbers(error),
+    );
+    const file = at?.file ?? join(chartCase.run.chart, 'Chart.yaml');
+    const line = explanation.type === 'failed' ? explanation.line : undefined;
+    const failure = atTemplate(
+      { file, severity: 'warning', code: 'build-failed', message: explanation.message },
+      file,
+      line,
+      selected.nameOf,
+    );
+    checks.addFinding(chartCase, failure, async (_, catalog) => {
+      const found =
+        explanation.type === 'bad-output'
+          ? await checks.findUnreadable(chartCase, explanation.file, catalog)
+          : undefined;
+      return resultOf((found ?? [failure]).map((it) => ({ ...it, severity: 'warning', command })));
+    });
+  }
+
+  #addObjects(rendering: ChartRendering, edits: Edits): void {
+    if (rendering.error !== undefined) return;
+    this.#deps.checks.addDocuments(
+      this.#caseOf(rendering),
+      rendering.documents,
+      (input, written) => {
+        const { text } = written.document;
+        if (this.#checkedTexts.has(text)) return undefined;
+        this.#checkedTexts.add(text);
+        const place: Input['place'] = async (result, catalog) => {
+          const diagnostics: Diagnostic[] = [];
+          for (const found of result.diagnostics.filter((it) => this.#claim(it))) {
+            const [placed] =
+              (await input.place?.({ ...result, diagnostics: [found] }, catalog))?.diagnostics ??
+              [];
+            if (placed === undefined || (found.code === 'invalid-value' && !isWrittenOut(placed)))
+              continue;
+            const hasMistake = ({ file, document }: SourceField): boolean =>
+              file === written.file &&
+              checkDocument(input.name, document, catalog, { isListed: true }).diagnostics.some(
+                (it) => mistakeKeyOf(it) === mistakeKeyOf(found),
+              );
+            const line = placed.through?.line ?? placed.range?.line ?? 0;
+            const guesses = this.#listNarrowings(edits, { file: written.file, line });
+            const command = await this.#findCommand(guesses, edits, (it) =>
+              it.documents.some(hasMistake),
+            );
+            diagnostics.push({ ...placed, severity: 'warning', command });
+          }
+          return { ...result, diagnostics, invalidObjects: 0 };
+        };
+        return { ...input, place };
+      },
+    );
+  }
+
+  /** Returns true once for each mistake that is worth reporting, and that no case has. */
+  #claim(found: Diagnostic): boolean {
+    const { foundMistakes } = this.#deps.checks;
+    // Both entries of a sample have the same mistake.
+    const key = mistakeKeyOf(found).replace(/sample-\w/, '');
+    if (!isError(found) || !isReportable(found) || foundMistakes.has(key)) return false;
+    foundMistakes.add(key);
+    return true;
+  }
+
+  /** Returns the command for the first guess with which Helm confirms the mistake, or else for all edits. */
+  async #findCommand(
+    guesses: readonly Edits[],
+    all: Edits,
+    hasMistake: (rendering: ChartRendering) => boolean,
+  ): Promise<string> {
+    for (const edits of guesses)
+      if (hasMistake(await this.#render(edits))) return this.#formatCommand(edits);
+    return this.#formatCommand(all);
+  }
+
+  /** The inline values of a delivery are left out, because they may come from a Secret. */
+  #formatCommand(edits: Edits): string {
+    const { chart, values, prepared } = this.#start.input;
+    const { names } = prepared.askedApis;
+    const args = [
+      portableNameOf(chart) || '.',
+      '--kube-version',
+      this.#capabilities.kubeVersion ?? '',
+      ...(names.length === 0 ? [] : ['--api-versions', names.join()]),
+      ...values.flatMap(({ file }) =>
+        file === undefined ? [] : ['--values', portableNameOf(file)],
+      ),
+      ...edits.flatMap(toSetFlag),
+    ];
+    return `helm template ${args.map(quoteArgument).join(' ')}`;
+  }
+}

@@ -1,0 +1,84 @@
+// Finds a key of a case's values that the chart cannot read, and that resembles one that it can.
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { isWithin, parentOf, type FieldPath } from '../../../client/diagnostics/problem.js';
+import { findMisspelled } from '../../../client/diagnostics/wording.js';
+import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
+import { listChartFiles } from '../../repository/helm/chart-files.js';
+import { runHelmTemplate } from '../../repository/helm/helm-template.js';
+import type { ChartRendering } from '../../repository/helm/render-chart.js';
+import { isArchive } from '../../repository/model/project-format.js';
+import type { CaseValues } from './case-values.js';
+import type { ChartChecksDeps } from './chart-checks.js';
+import { atValue } from './chart-diagnostics.js';
+import { listValuePaths, readTemplates } from './template-text.js';
+
+/** Each costs up to two renderings. */
+const maxSuspects = 5;
+const probe = 'zqprobe-of-an-unusual-length';
+
+export async function findUnreadValues(
+  { run, stdout }: ChartRendering,
+  values: CaseValues,
+  { context, selected }: ChartChecksDeps,
+): Promise<Diagnostic[]> {
+  const suspects = values.listGiven().flatMap((value) => {
+    const intended = findIntendedKey(value.path, values);
+    return intended === undefined ? [] : { value, intended };
+  });
+  if (suspects.length === 0 || isArchive(run.path)) return [];
+  // A value can read another one, through `tpl`.
+  const text = [...readTemplates(run.path), ...values.files.map((it) => it.document)]
+    .map((it) => it.text)
+    .join('\n');
+  const words = new Set(text.match(/(?<=[."])\w[\w-]*/g));
+  const hasUnreadText = listChartFiles(run.path).some(
+    (it) => isArchive(it) || it.startsWith('files'),
+  );
+  const dependencies = dependenciesOf(run.chart).map(({ name, alias }) => alias || name);
+  const changesOutput = async (path: FieldPath): Promise<boolean> => {
+    const changed = await runHelmTemplate(values.withValue(path, probe), context);
+    // Random values differ in each rendering, but keep their length.
+    return changed.stdout.length !== stdout.length || changed.stdout.includes(probe);
+  };
+  const warnings: Diagnostic[] = [];
+  const unread = suspects.filter(({ value }) => !words.has(String(value.path.at(-1))));
+  for (const {
+    value: { path, locate },
+    intended,
+  } of unread.slice(0, maxSuspects)) {
+    const at = locate();
+    if (at === undefined || (await changesOutput(path))) continue;
+    // A template that is switched off may copy the whole map, unless the intended key has an effect.
+    const mayBeCopied =
+      hasUnreadText ||
+      ['global', ...dependencies].includes(String(path[0])) ||
+      listValuePaths(text).some((it) => isWithin(path, it));
+    if (mayBeCopied && !(await changesOutput([...parentOf(path), intended]))) continue;
+    const mistake = {
+      code: 'no-effect',
+      message: `no template reads the value ${path.join('.')}`,
+      hint: `did you mean "${intended}"?`,
+    } as const;
+    warnings.push(
+      atValue(
+        { ...mistake, file: at.file, severity: 'warning' },
+        { ...mistake, path, isAtKey: true },
+        at,
+        undefined,
+        selected.nameOf,
+      ),
+    );
+  }
+  return warnings;
+}
+
+/** Returns a similar key of the defaults that the case does not set, if the defaults lack the path. */
+function findIntendedKey(path: FieldPath, values: CaseValues): string | undefined {
+  if (values.find(path, { isDefault: true }) !== undefined) return undefined;
+  const parent = parentOf(path);
+  const defaults = values.find(parent, { isDefault: true })?.value;
+  if (!isJsonObject(defaults)) return undefined;
+  const unset = Object.keys(defaults).filter((key) => values.find([...parent, key])?.isDefault);
+  return findMisspelled(String(path.at(-1)), unset);
+}

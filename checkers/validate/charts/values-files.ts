@@ -1,0 +1,65 @@
+// Finds the values files that are cases of a chart without any delivery.
+import { basename, isAbsolute, join } from 'node:path';
+import { expandPathPattern } from '../../repository/files/path-pattern.js';
+import { leadsOut } from '../../repository/files/root.js';
+import { parseFields, readText } from '../../repository/files/source-files.js';
+import { pathNameOf } from '../../repository/files/working-directory.js';
+import { isFile } from '../../repository/model/project-format.js';
+import type { DeployedResults } from '../deployed/deployed-results.js';
+import type { Survey } from '../host.js';
+import type { Run } from '../prepare-run.js';
+import { realPathOf } from '../survey.js';
+
+/** The chart-testing tool installs a chart once with each of these files. */
+const ciValues = 'ci/*-values.yaml';
+const layerName = /^values[-.](?!schema\.).+\.ya?ml$/;
+const encrypted = /^\0GITCRYPT|^\$ANSIBLE_VAULT|^sops:/m;
+const unquotedAction = /(?:^|[:-] ) *\{[{%]/m;
+
+export interface ValuesFiles {
+  /** Each has all the values of an installation. */
+  readonly complete: readonly string[];
+  /** Files such as `values-prod.yaml`, which may need others. */
+  readonly layers: readonly string[];
+  /** Whether `eachValues` matches a file. */
+  readonly hasRequested: boolean;
+  /** The patterns of the settings with a match outside the repository. */
+  readonly refusedPatterns: readonly string[];
+}
+
+/** Whether another tool must decrypt or render the file before Helm can read it. */
+function needsOtherTool(file: string): boolean {
+  const text = readText(file);
+  if (encrypted.test(text)) return true;
+  return (
+    unquotedAction.test(text) && parseFields(file, text).some(({ document }) => document.error)
+  );
+}
+
+export async function findValuesFiles(
+  chart: string,
+  { run, results, survey }: { run: Run; results: DeployedResults; survey: Survey },
+): Promise<ValuesFiles> {
+  const match = async (pattern: string): Promise<string[]> =>
+    (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(isFile);
+  const isInRepository = (file: string): boolean => !leadsOut(survey.repository.root, file);
+  // A pull request can change the settings, but not a flag.
+  const isFromFlag = run.bounds?.eachValues === undefined;
+  const requested: string[] = [];
+  const refusedPatterns: string[] = [];
+  for (const pattern of run.settings.eachValues) {
+    for (const file of await match(pattern)) {
+      results.usedPatterns.add(pattern);
+      if (isFromFlag || isInRepository(file)) requested.push(file);
+      else refusedPatterns.push(pattern);
+    }
+  }
+  const ciFiles = (await match(ciValues)).filter(isInRepository);
+  const complete = [...new Set([...ciFiles, ...requested].map(realPathOf))];
+  const layers = (await match('values*'))
+    .filter((file) => layerName.test(basename(file)) && isInRepository(file))
+    .filter((file) => !run.matchesExclude(pathNameOf(file), '.') && !needsOtherTool(file))
+    .map(realPathOf)
+    .filter((file) => !complete.includes(file) && !results.usedValues.has(file));
+  return { complete, layers, hasRequested: requested.length > 0, refusedPatterns };
+}

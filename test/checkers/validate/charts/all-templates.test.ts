@@ -1,0 +1,78 @@
+import { execSync } from 'node:child_process';
+import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../../cli/in-process.js';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { chart, check, edit, validate } from '../check.js';
+
+putProgramsOnPath();
+
+const extra = 'web/templates/extra.yaml';
+const files = {
+  ...chart,
+  'web/values.yaml': `${chart['web/values.yaml']}extra: {enabled: false, labels: {}, useToken: false}\ndb: {enabled: false}`,
+  [extra]: `{{- if .Values.extra.enabled }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: extra
+  {{- with .Values.extra.labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  ports: [{port: 80, protocol: TCP}]
+  {{- if .Values.extra.useToken }}
+  sessionAffinity: None
+  {{- end }}
+{{- end }}`,
+};
+
+it.each(['text', 'short', 'json', 'junit', 'sarif'])(
+  'the format %s names a template that is switched off',
+  async (format) => {
+    useFiles(files);
+    const { code, stdout, stderr } = await runCli(['validate', extra, '-o', format]);
+    expect([code, stdout + stderr]).toEqual([0, expect.stringContaining(extra)]);
+  },
+);
+
+describe('allTemplates', () => {
+  it.each([
+    ['v1', 'apps/v1beta1', 2, 'unknown-kind'],
+    ['nindent 4', 'nindent 2', 8, 'unknown-field'],
+    ['nindent 4', 'indent 4', 7, 'syntax'],
+    ['toYaml .', 'toYaml .Values.image', 8, 'build-failed'],
+    ['TCP', 'tcp', 11, 'invalid-value'],
+  ])('warns about "%s" as "%s"', async (from, to, line, code) => {
+    useFiles(edit(files, extra, from, to));
+    expect(await check({ allTemplates: true })).toEqual([`${extra}:${line} ${code} warning`]);
+  });
+
+  it('gives a command with only the values that show the mistake', async () => {
+    useFiles(edit(files, extra, 'sessionAffinity', 'afinity'));
+    const [{ command }] = (await validate({ allTemplates: true })).diagnostics;
+    expect(command.match(/[\w.]+(?==)/g)).toEqual(['extra.enabled', 'extra.useToken']);
+    expect(execSync(command, { env: process.env }).toString()).toContain('afinity');
+  });
+
+  it('names a template that needs further values, and renders the others', async () => {
+    const db = 'web/templates/db.yaml';
+    useFiles({
+      ...files,
+      [db]: '{{ if .Values.db.enabled }}kind: {{ .Values.db.server.kind }}{{ end }}',
+    });
+    expect(await validate({ allTemplates: true })).toMatchObject({
+      diagnostics: [],
+      unrenderedTemplates: [db],
+    });
+  });
+
+  it("does not repeat a case's error", async () => {
+    useFiles({
+      ...edit(files, extra, '  ports', '  typ: NodePort\n  ports'),
+      'web/ci/a-values.yaml': 'extra: {enabled: true}',
+    });
+    expect(await check({ allTemplates: true })).toEqual([`${extra}:11 unknown-field`]);
+  });
+});

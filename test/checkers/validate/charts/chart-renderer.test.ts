@@ -1,0 +1,159 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { chart, check, edit, validate } from '../check.js';
+
+putProgramsOnPath();
+
+const service = 'web/templates/service.yaml';
+const prod = 'web/values-prod.yaml';
+const needsHost = edit(chart, service, 'web', '{{ required "no host" .Values.host }}');
+const account = (name: string) =>
+  `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n`;
+const dependingOn = (fields: string) => ({
+  ...chart,
+  'web/Chart.yaml': `${chart['web/Chart.yaml']}dependencies: [{name: db, version: 1.0.0, ${fields}}]`,
+});
+
+describe('a values file beside Chart.yaml', () => {
+  it.each([
+    ['type: Wrong', [`${prod}:1 invalid-value`]],
+    ['port: 80: 80', [`${prod}:1 syntax`]],
+    ['resource: {limits: {}}', [`${prod}:1 no-effect warning`]],
+    ['resources: {limit: {}}', [`${prod}:1 unknown-field`]],
+    ['\0GITCRYPT\0: :', []],
+    ['type: {{ env "TYPE" }}', []],
+  ])('with %j has the findings %j', async (text, found) => {
+    useFiles({ ...chart, [prod]: text });
+    expect(await check()).toEqual(found);
+  });
+
+  it('may lack a value that another layer has', async () => {
+    useFiles({ ...needsHost, [prod]: 'port: 81', 'web/values.eu.yaml': 'host: eu' });
+    expect(await validate()).toMatchObject({
+      ok: true,
+      notRendered: [{ name: `web with ${prod}`, cause: 'needs-values' }],
+    });
+  });
+});
+
+it.each([
+  [
+    'a wrong default that ci/ overrides',
+    {
+      ...edit(chart, 'web/values.yaml', 'ClusterIP', 'Wrong'),
+      'web/ci/a-values.yaml': 'type: NodePort',
+    },
+    ['web/values.yaml:5 invalid-value'],
+  ],
+  [
+    'a file for tpl',
+    {
+      'web/files/a.yaml': account('{{ .Release.Name }}'),
+      'web/templates/a.yaml': '{{ tpl (.Files.Get "files/a.yaml") . }}',
+    },
+    [],
+  ],
+  [
+    'an object twice',
+    { 'web/templates/twin.yaml': chart[service] },
+    ['web/templates/twin.yaml:4 duplicate-object warning'],
+  ],
+  [
+    'an unknown hook',
+    { 'web/templates/a.yaml': `${account('a')}  annotations: {helm.sh/hook: pre-update}` },
+    ['web/templates/a.yaml:5 no-effect warning'],
+  ],
+  [
+    'a name that fits a short release name',
+    edit(chart, service, 'web', `{{ .Release.Name }}-${'a'.repeat(55)}`),
+    [],
+  ],
+  [
+    'a name that fits no release name',
+    edit(chart, service, 'web', `{{ .Release.Name }}-${'a'.repeat(64)}`),
+    [`${service}:4 invalid-value`],
+  ],
+  [
+    'a large object in crds/',
+    {
+      'web/crds/a.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: ${'a'.repeat(270_000)}}`,
+    },
+    [],
+  ],
+])('validate judges a chart with %s', async (_, files, found) => {
+  useFiles({ ...chart, ...files });
+  expect(await check()).toEqual(found);
+});
+
+describe('a missing dependency', () => {
+  const files = dependingOn('repository: "@other", condition: db.enabled');
+
+  it.each([
+    [true, ['missing-dependency']],
+    [false, []],
+  ])('that is enabled: %s leaves the chart checked', async (isEnabled, causes) => {
+    useFiles(edit(files, 'web/values.yaml', 'ClusterIP', `Wrong\ndb: {enabled: ${isEnabled}}`));
+    const { diagnostics, notRendered = [] } = await validate();
+    expect(diagnostics).toMatchObject([{ code: 'invalid-value' }]);
+    expect(notRendered.map(({ cause }) => cause)).toEqual(causes);
+  });
+
+  it('may have a helper that the chart includes', async () => {
+    useFiles(edit(files, service, 'web', '{{ include "db.name" . }}'));
+    expect(await validate()).toMatchObject({
+      diagnostics: [],
+      notRendered: [{ cause: 'missing-dependency' }],
+    });
+  });
+});
+
+describe('a file:// dependency', () => {
+  const template = 'db/templates/a.yaml';
+  const files = {
+    ...dependingOn('repository: "file://../db"'),
+    'db/Chart.yaml': 'apiVersion: v2\nname: db\nversion: 1.0.0',
+    [template]: account('{{ include "web.name" . }}'),
+  };
+
+  it("may use its parent's helper, and has its own .helmignore", async () => {
+    useFiles({ ...files, 'db/.helmignore': '*.draft', 'db/templates/b.draft': '{{ if }}' });
+    expect(await check({ failOnUnchecked: true })).toEqual([]);
+  });
+
+  it.each([
+    ['1.0.0,', '0.9.0,'],
+    ['../db', '../none'],
+  ])('gets a warning with %s as %s', async (from, to) => {
+    useFiles(edit({ ...files, [template]: '' }, 'web/Chart.yaml', from, to));
+    expect(await check()).toEqual(['web/Chart.yaml:4 build-failed warning']);
+  });
+
+  it('takes precedence over its ignored archive', async () => {
+    useFiles({ ...files, '.gitignore': '*.tgz' });
+    execFileSync('helm', ['package', 'db', '-d', 'web/charts']);
+    writeFileSync(template, `${files[template]}dta: {}`);
+    expect(await check()).toEqual([`${template}:5 unknown-field`]);
+  });
+});
+
+it('failOnUnchecked fails for a chart, a root and a delivery, unless they are ignored', async () => {
+  useFiles({
+    ...needsHost,
+    '.frontdesk.yaml': 'validate: {failOnUnchecked: true}',
+    'root/kustomization.yaml': 'resources: ["https://git.invalid/base"]',
+    'apps/a.yaml':
+      'apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {source: {repoURL: "https://charts.invalid", chart: a, targetRevision: 1.0.0}}',
+  });
+  expect((await validate()).diagnostics).toMatchObject(
+    ['apps/a.yaml', 'root/kustomization.yaml', 'web/Chart.yaml'].map((file) => ({
+      file,
+      code: 'not-built',
+      severity: 'error',
+    })),
+  );
+  expect(await check({ ignore: 'not-built:web,not-built:root,not-built:apps' })).toEqual([]);
+  expect(await validate({ failOnUnchecked: false })).toMatchObject({ ok: true });
+});
