@@ -1,7 +1,8 @@
 // Tests the WAL on the simulated disk, with a power loss at any of its operations.
 import { describe, expect, it } from '@jest/globals';
-import type { Entry } from '../../store/consensus/raft/message.js';
-import { Wal } from '../../store/consensus/wal/wal.js';
+import { isDeepStrictEqual } from 'node:util';
+import type { Entry, HardState } from '../../store/consensus/raft/message.js';
+import { Wal, type SaveBatch } from '../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from './disk.js';
 import { Process } from './process.js';
 import type { Random } from './random.js';
@@ -31,15 +32,17 @@ class LogMachine {
   open(): Wal {
     this.process = this.#newProcess();
     const identity = { clusterId: 1n, memberId: 1n };
-    return new Wal(this.disk.mount(this.process), { identity, start: bootstrap });
+    return new Wal(this.disk.mount(this.process), {
+      identity,
+      start: bootstrap,
+      segmentBytes: 4096,
+    });
   }
 
-  /** Returns false if power was lost before the save completed. */
-  async save(log: Wal, entries: readonly Entry[], term: number): Promise<boolean> {
+  /** Returns false if a fault kept the save from completing. */
+  async save(log: Wal, batch: SaveBatch): Promise<boolean> {
     const outcome = { isSaved: false };
-    // Like a follower that receives the commit index along with the entries.
-    const commit = entries.at(-1)!.index;
-    const saved = log.save({ entries, hardState: { term, vote: 1n, commit } }).then(
+    const saved = log.save(batch).then(
       () => {
         outcome.isSaved = true;
       },
@@ -55,33 +58,89 @@ class LogMachine {
   }
 }
 
-describe('the WAL after a power loss', () => {
-  it('recovers every saved entry, with a commit index within the log', async () => {
-    for (let seed = 1; seed <= 60; seed++) {
-      const machine = new LogMachine(seed);
-      let savedIndex = bootstrap.index;
-      for (let life = 1; life <= 4; life++) {
-        const log = machine.open();
-        expect({ seed, has: log.lastIndex >= savedIndex }).toEqual({ seed, has: true });
-        const { commit } = log.hardState;
-        expect({ seed, life, within: commit <= log.lastIndex }).toEqual({
-          seed,
-          life,
-          within: true,
-        });
-        machine.disk.plan('power', 30);
-        for (;;) {
-          const count = 1 + machine.random.integer(4);
-          const entries = Array.from({ length: count }, (_, i): Entry => {
-            const data = Buffer.alloc(machine.random.integer(3_000), life);
-            return { index: log.lastIndex + 1 + i, term: life, type: 'normal', data };
-          });
-          if (!(await machine.save(log, entries, life))) break;
-          savedIndex = log.lastIndex;
-        }
-      }
-    }
+/** What Raft requires to survive a crash (Figure 2). */
+interface Model {
+  readonly hardState: HardState;
+  /** The log may have been compacted up to this index. */
+  readonly floor: number;
+  readonly entries: readonly Entry[];
+}
+
+/** Returns a vote, an append, an overwrite, or a snapshot before or after the end of the log. */
+function randomBatch(random: Random, { floor, entries }: Model, term: number): SaveBatch {
+  const kept = random.chance(0.3) ? random.integer(entries.length + 1) : entries.length;
+  const snapshot = random.chance(0.15)
+    ? { ...bootstrap, index: floor + kept + 1, term }
+    : undefined;
+  const previous = snapshot?.index ?? floor + kept;
+  const added = Array.from({ length: random.integer(4) }, (_, i): Entry => {
+    const data = Buffer.alloc(random.integer(3_000), term);
+    return { index: previous + 1 + i, term, type: 'normal', data };
   });
+  const hardState = { term, vote: BigInt(random.integer(4)), commit: previous + added.length };
+  return { snapshot, entries: added, hardState: random.chance(0.4) ? hardState : undefined };
+}
+
+function withBatch(model: Model, { hardState, snapshot, entries }: SaveBatch): Model {
+  const end = entries[0]?.index ?? Infinity;
+  const kept = snapshot ? [] : model.entries.filter(({ index }) => index < end);
+  return {
+    hardState: hardState ?? model.hardState,
+    floor: snapshot?.index ?? model.floor,
+    entries: [...kept, ...entries],
+  };
+}
+
+function matches(log: Wal, model: Model): boolean {
+  const { floor } = model;
+  if (log.firstIndex > floor + 1 || log.lastIndex < floor) return false;
+  const entries = log.entries(floor + 1, log.lastIndex + 1, Infinity);
+  return isDeepStrictEqual({ hardState: log.hardState, floor, entries }, model);
+}
+
+/** Saves and compacts until a save fails. Returns the states with and without that save. */
+async function runUntilFault(machine: LogMachine, log: Wal, start: Model): Promise<Model[]> {
+  const { random } = machine;
+  let model = start;
+  machine.disk.plan(random.pick(['power', 'power', 'sync-error', 'full'] as const)!, 20);
+  for (let step = 0; step < 25; step++) {
+    const last = random.pick(model.entries);
+    if (last && random.chance(0.3)) {
+      log.compactTo({ ...bootstrap, index: last.index, term: last.term });
+      model = {
+        ...model,
+        floor: last.index,
+        entries: model.entries.slice(last.index - model.floor),
+      };
+    }
+    const batch = randomBatch(random, model, log.term(log.lastIndex) + 1);
+    if (!(await machine.save(log, batch))) return [withBatch(model, batch), model];
+    model = withBatch(model, batch);
+  }
+  return [model];
+}
+
+const seeds = Array.from({ length: Number(process.env['RUNS'] ?? 60) }, (_, i) => i + 1);
+
+describe('the WAL after a power loss', () => {
+  it.each(seeds)(
+    'has every completed save, and all or none of the last (seed %i)',
+    async (seed) => {
+      const machine = new LogMachine(seed);
+      let log = machine.open();
+      let model: Model = { hardState: log.hardState, floor: bootstrap.index, entries: [] };
+      for (let life = 1; life <= 4; life++) {
+        const allowed = await runUntilFault(machine, log, model);
+        machine.process.kill();
+        machine.disk.heal();
+        log = machine.open();
+        const recovered = allowed.filter((state) => matches(log, state));
+        expect(recovered).not.toEqual([]);
+        // A lost snapshot can look like a saved one, so the state without it takes precedence.
+        model = recovered.at(-1)!;
+      }
+    },
+  );
 
   it('reports only durable entries, even after a kill left a write in the page cache', () => {
     for (let seed = 1; seed <= 100; seed++) {

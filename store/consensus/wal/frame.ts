@@ -187,7 +187,7 @@ interface Tail {
  * Scans the bytes after the last valid frame. They are usually zeros, which memcmp skips quickly.
  */
 function scanTail(file: WalFile, next: NextFrame): Tail {
-  const zeros = Buffer.alloc(scanChunkBytes);
+  const zeros = Buffer.alloc(Math.min(scanChunkBytes, file.sizeBytes));
   let isZero = true;
   for (let base = next.offset; base < file.sizeBytes; base += scanChunkBytes) {
     const chunk = file.read(base, scanChunkBytes);

@@ -18,7 +18,7 @@ import { decodeRecords, encodeRecord, type WalRecord } from './record.js';
 
 interface Segment {
   readonly name: string;
-  /** The highest entry index in this segment or any earlier one. */
+  /** The log's last index at the end of this segment. */
   lastIndex: number;
 }
 

@@ -111,10 +111,12 @@ export class Wal implements StableLog {
       { type: 'snapshot', metadata: this.#snapshot },
       { type: 'hard-state', hardState: this.#hardState },
     ];
+    // A replay starts from the header's snapshot, so it needs every segment with later entries.
+    const coveredIndex = this.#snapshot.index;
     this.#updateMemory(batch);
     if (!this.#segments) return;
     const isRolled = await this.#segments.append(toRecords(batch), this.lastIndex, header);
-    if (isRolled) this.#segments.dropCovered(this.#snapshot.index);
+    if (isRolled) this.#segments.dropCovered(coveredIndex);
   }
 
   /**
@@ -211,20 +213,15 @@ export class Wal implements StableLog {
       case 'hard-state':
         this.#hardState = record.hardState;
         return;
-      case 'snapshot': {
-        const { metadata } = record;
-        if (metadata.index <= this.#snapshot.index) return;
-        if (metadata.index <= this.lastIndex && this.term(metadata.index) === metadata.term)
-          this.compactTo(metadata);
-        else this.#updateMemory({ entries: [], snapshot: metadata });
-        return;
-      }
+      case 'snapshot':
       case 'seed':
+        // No header has a later snapshot than the newest, from which the replay started.
         return;
       case 'entry':
-        // The backend already has this entry. Its segment was retained for later entries.
-        if (record.entry.index <= this.#snapshot.index) return;
-        this.#updateMemory({ entries: [record.entry] });
+        if (record.entry.index > this.#snapshot.index)
+          this.#updateMemory({ entries: [record.entry] });
+        // The backend already has this entry, but it still overwrites those after it (Raft §5.3).
+        else this.#updateMemory({ entries: [], snapshot: this.#snapshot });
     }
   }
 }

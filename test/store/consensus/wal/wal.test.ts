@@ -304,3 +304,62 @@ describe('Wal', () => {
     );
   });
 });
+
+describe('Wal without a disk', () => {
+  /** Returns a log of the entries 3 to 6, of ten bytes each. */
+  async function openFilled(): Promise<Wal> {
+    const log = new Wal(undefined, { ...options, start: { ...start, index: 2, term: 1 } });
+    await log.save({ entries: [3, 4, 5, 6].map((index) => entry(index, 2, 'x'.repeat(10))) });
+    return log;
+  }
+
+  it('starts without a term or a vote', () => {
+    const log = new Wal(undefined, options);
+    expect(log.hardState).toEqual({ term: 0, vote: 0n, commit: 0 });
+    log.close();
+  });
+
+  it.each([
+    [4, 6, Infinity, [4, 5]],
+    [4, 7, 20, [4, 5]],
+    [4, 7, 19, [4]],
+    [4, 7, 0, [4]],
+    [4, 4, 99, []],
+  ])('reads from %i to %i within %d bytes as %j', async (from, to, maxBytes, indexes) => {
+    expect((await openFilled()).entries(from, to, maxBytes).map(({ index }) => index)).toEqual(
+      indexes,
+    );
+  });
+
+  it.each([
+    [5, 1, 99, 4],
+    [9, 1, 99, 5],
+    [6, 9, 99, 2],
+    [6, 9, 20, 4],
+    [6, 9, 19, 5],
+    [6, 9, 9, 6],
+  ])(
+    'retains, up to index %i, %i entries or %i bytes after index %i',
+    async (limit, count, bytes, index) => {
+      expect((await openFilled()).findCompactionIndex(limit, count, bytes)).toBe(index);
+    },
+  );
+
+  it('ignores a compaction that is not ahead of its snapshot', async () => {
+    const log = await openFilled();
+    for (const index of [1, 2]) log.compactTo({ ...start, index });
+    expect([log.firstIndex, log.lastIndex, log.term(2)]).toEqual([3, 6, 1]);
+  });
+
+  it('aborts at an index outside the log', async () => {
+    const log = await openFilled();
+    expect(() => log.entries(2, 4, 99)).toThrow('range is in the log');
+    expect(() => log.entries(3, 8, 99)).toThrow('range is in the log');
+    expect(() => log.term(7)).toThrow('entry 7');
+    expect(() => {
+      log.compactTo({ ...start, index: 7 });
+    }).toThrow('only entries that exist');
+    await expect(log.save({ entries: [entry(2, 3)] })).rejects.toThrow('never overwritten');
+    await expect(log.save({ entries: [entry(8, 3)] })).rejects.toThrow('no holes');
+  });
+});
