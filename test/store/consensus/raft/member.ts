@@ -144,6 +144,9 @@ export const defaultSettings: Settings = {
   random: () => 0.5,
 };
 
+/** Jest cannot time out a synchronous loop. */
+const maxReadies = 1_000;
+
 export class Member {
   readonly raft: Raft;
   readonly disk: MemoryDisk;
@@ -186,8 +189,10 @@ export class Member {
   /** Processes every available Ready and returns the messages that can be sent immediately. */
   collect(): Packet[] {
     const outgoing: Packet[] = [];
+    let count = 0;
     if (!this.defersCommit) this.raft.announceCommit(this.raft.commit);
     for (let ready = this.raft.takeReady(); ready; ready = this.raft.takeReady()) {
+      if (++count > maxReadies) throw new Error('the core does not stop emitting Readies');
       this.onReady(ready);
       outgoing.push(...ready.send.map((message) => this.pack(message)));
       for (const entry of ready.apply) this.apply(entry);

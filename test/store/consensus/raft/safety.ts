@@ -32,8 +32,8 @@ export class SafetyChecker {
       // Leader Completeness. A candidate's whole log is on disk when it requests votes.
       for (const entry of this.committed) {
         if (entry.index < disk.firstIndex) continue;
-        assert(
-          entry.index <= disk.lastIndex && disk.term(entry.index) === entry.term,
+        if (entry.index <= disk.lastIndex && disk.term(entry.index) === entry.term) continue;
+        assert.fail(
           `leader ${String(raft.id)} of term ${String(state.term)} lacks committed ${entryText(entry)}`,
         );
       }
@@ -65,6 +65,7 @@ export class SafetyChecker {
   private noteEntry(entry: Entry): void {
     const key = `${String(entry.term)}/${String(entry.index)}`;
     const known = this.entries.get(key);
+    if (known?.entry === entry) return;
     if (known) assert.deepEqual(known.entry, entry, 'index and term name one entry');
     else this.entries.set(key, { entry, previousTerm: -1 });
   }
@@ -82,6 +83,7 @@ export class SafetyChecker {
   /** State Machine Safety: no two members apply different entries at the same index. */
   private noteApplied(id: MemberId, entry: Entry): void {
     const known = this.committed[entry.index - startIndex - 1];
+    if (known === entry) return;
     if (known) {
       assert.deepEqual(entry, known, `member ${String(id)} applied another entry`);
       return;
