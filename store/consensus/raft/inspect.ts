@@ -19,7 +19,7 @@ export const describeState = (
   leader: core.leader === noMember ? undefined : core.leader,
   commit: core.log.commit,
   log: lastRunsOf(core.log),
-  progress: progress.filter(({ member }) => member !== core.id),
+  progress,
 });
 
 function lastRunsOf(log: ReplicatedLog): TermRun[] {

@@ -218,7 +218,7 @@ export class Raft {
   transferLeader(to: MemberId): void {
     const { core } = this;
     if (this.#current instanceof Leader) this.#current.transfer(to);
-    else if (core.leader !== 0n && core.leader !== core.id)
+    else if (core.leader !== 0n)
       core.sendNow(core.leader, { type: 'transfer-leader', transferee: to });
   }
 

@@ -64,6 +64,12 @@ describe('a candidate', () => {
     }
   });
 
+  it('does not count a vote of a later term, but enters that term', () => {
+    const member = startCandidate();
+    member.deliver(2n, voteReply('vote-reply', true), 7);
+    expect(member.raft).toMatchObject({ id: 1n, role: 'follower', term: 7 });
+  });
+
   it('drops reads', () => {
     const member = startCandidate();
     member.read(7n);

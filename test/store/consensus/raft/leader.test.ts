@@ -86,6 +86,27 @@ describe('a leader', () => {
     expect(leader.raft.hasDeferredCommit).toBe(false);
   });
 
+  it('appends an empty entry of its term, and then the proposals (Raft §8)', () => {
+    const leader = startLeader();
+    leader.propose(3);
+    expect(leader.disk.entries(2, 4, Infinity)).toEqual([entry(2, 6), entry(3, 6, 3)]);
+  });
+
+  it('probes an unreachable follower even if there is nothing new to send', () => {
+    const leader = startLeader();
+    leader.raft.reportUnreachable(2n);
+    expect(leader.settle()).toMatchObject([{ to: 2n, ...append(2, 6, [], 2) }]);
+  });
+
+  it('probes at the end of its log if the previous probe has been compacted', () => {
+    const leader = startNewLeader();
+    leader.deliver(3n, acceptance(2));
+    leader.saveCheckpoint();
+    leader.disk.compact(2);
+    leader.tick();
+    expect(leader.deliver(2n, heartbeatReply())[0]).toMatchObject({ to: 2n, prevIndex: 2 });
+  });
+
   it('probes below a rejected index, whatever the hint says', () => {
     const leader = startNewLeader({ entries: [entry(2, 2), entry(3, 2)] });
     expect(leader.deliver(2n, rejection(3, 4, 6))).toMatchObject([{ prevIndex: 2 }]);

@@ -65,6 +65,7 @@ describe.each([0, 1, 2, 3, 5])('a log with %i of 5 entries saved', (savedCount) 
       const log = openLog(savedCount);
       log.takeUnsaved();
       log.accept([entry(index, 7)]);
+      expect(log.stableIndex).toBe(Math.min(1 + savedCount, index - 1));
       expect(log.takeUnsaved().entries).toEqual([entry(index, 7)]);
       log.saveFinished();
       expect([log.stableIndex, log.lastIndex, log.lastTerm]).toEqual([index - 1, index, 7]);

@@ -107,6 +107,13 @@ describe('nodeDisk', () => {
     ]);
   });
 
+  it('lists files by name, whatever order the system returns', () => {
+    const { disk } = createFile(0);
+    const calls: { readdirSync: (path: string) => string[] } = fs;
+    jest.spyOn(calls, 'readdirSync').mockReturnValueOnce(['b', 'c', 'a']);
+    expect(disk.list()).toEqual(['a', 'b', 'c']);
+  });
+
   it('returns different random numbers', () => {
     const { disk } = createFile(0);
     expect(new Set([1, 2, 3].map(() => disk.randomUint32())).size).toBeGreaterThan(1);

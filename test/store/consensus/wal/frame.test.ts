@@ -1,6 +1,6 @@
 // Tests the format of frames, and how recovery tells a torn write from corruption.
 import { crc32 } from 'node:zlib';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { WalFile } from '../../../../store/consensus/wal/disk.js';
 import {
   defaultSeed,
@@ -62,6 +62,13 @@ describe('generateSeed', () => {
 });
 
 describe('scanFrames', () => {
+  it('does not read each small frame with a call of its own', () => {
+    const file = fileOf(Buffer.concat(Array.from({ length: 100 }, (_, at) => frameOf(at + 1, 8))));
+    const read = jest.spyOn(file, 'read');
+    expect(scanFrames(file, 'a.wal', 1, () => undefined).nextSequence).toBe(101);
+    expect(read.mock.calls.length).toBeLessThan(10);
+  });
+
   it('reads frames of any size, while their sequence numbers wrap around', () => {
     const lengths = [1, 16, 700_000, 400_000, 17, 1_100_000, 0];
     const start = 2 ** 32 - 2;
