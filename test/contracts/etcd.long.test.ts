@@ -72,6 +72,7 @@ describeWithEtcd('a real etcd', () => {
   keyValueStoreContract('the client of an etcd', open, {
     exceptions: isOld ? exceptionsOf34 : minor >= 7 ? exceptionsOf37 : new Map(),
     randomRuns: 8,
+    isRealEtcd: true,
     isOldEtcd: isOld,
   });
 });

@@ -27,13 +27,19 @@ export interface ContractOptions {
   /** The number of random histories. Default 60. */
   readonly randomRuns?: number;
   /** See RandomOptions. */
+  readonly isRealEtcd?: boolean;
   readonly isOldEtcd?: boolean;
 }
 
 export function keyValueStoreContract(
   name: string,
   open: OpenStore,
-  { exceptions = new Map(), randomRuns = 60, isOldEtcd = false }: ContractOptions = {},
+  {
+    exceptions = new Map(),
+    randomRuns = 60,
+    isRealEtcd = false,
+    isOldEtcd = false,
+  }: ContractOptions = {},
 ): void {
   const register: RegisterCase = (title, run) => {
     const exception = exceptions.get(title);
@@ -68,7 +74,7 @@ export function keyValueStoreContract(
       compactionAndLeaseCases(current, register);
     });
     describe('random operations', () => {
-      randomCases(open, register, { numRuns: randomRuns, isOldEtcd });
+      randomCases(open, register, { numRuns: randomRuns, isRealEtcd, isOldEtcd });
     });
   });
 }

@@ -3,9 +3,9 @@
 import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { StoreError } from '../../store/index.js';
-import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn } from '../../store/index.js';
+import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn, TxnResult } from '../../store/index.js';
 import { ModelStore } from './model-store.js';
-import { all, bytes, collect, plainBatch, plainRange, plainTxn, put } from './operations.js';
+import { all, bytes, collect, plainBatch, plainRange, plainTxn, put, txnOf } from './operations.js';
 import type { RegisterCase } from './register-case.js';
 
 export type Step =
@@ -18,8 +18,12 @@ const key = fc.constantFrom('a', 'aa', 'ab', 'b', 'b/1', 'b/2', 'c', '\xff', '\0
 const end = fc.constantFrom('\0', 'a', 'ab', 'b', 'b0', 'c', '\xff', '').map(bytes);
 const value = fc.constantFrom('', 'x', 'y', '\0\xff').map(bytes);
 const lease = fc.constantFrom(0n, 0n, 0n, 1n, 2n, -3n);
-const revision = fc.integer({ min: -1, max: 40 });
+const revision = fc.oneof(fc.integer({ min: -1, max: 8 }), fc.integer({ min: -1, max: 40 }));
 const flag = fc.option(fc.boolean(), { nil: undefined });
+
+/** Generates mostly undefined. The `freq` of fc.option() has the opposite meaning. */
+const onceIn = <T>(times: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
+  fc.oneof({ arbitrary: fc.constant(undefined), weight: times - 1 }, { arbitrary, weight: 1 });
 
 /** Drops keys whose value is undefined: optional fields are absent, not undefined. */
 function compact<T extends object>(fields: T): { [K in keyof T]: Exclude<T[K], undefined> } {
@@ -36,9 +40,9 @@ const query = fc
   .record({
     keys,
     limit: fc.option(fc.integer({ min: -1, max: 4 }), { nil: undefined }),
-    revision: fc.option(revision, { nil: undefined }),
+    revision: onceIn(3, revision),
     keysOnly: flag,
-    countOnly: fc.option(fc.constant(true), { nil: undefined, freq: 6 }),
+    countOnly: onceIn(6, fc.constant(true)),
     sort: fc.option(
       fc.record({
         target: fc.constantFrom('key', 'version', 'create', 'mod', 'value' as const),
@@ -46,10 +50,10 @@ const query = fc
       }),
       { nil: undefined },
     ),
-    minModRevision: fc.option(revision, { nil: undefined, freq: 5 }),
-    maxModRevision: fc.option(revision, { nil: undefined, freq: 5 }),
-    minCreateRevision: fc.option(revision, { nil: undefined, freq: 5 }),
-    maxCreateRevision: fc.option(revision, { nil: undefined, freq: 5 }),
+    minModRevision: onceIn(5, revision),
+    maxModRevision: onceIn(5, revision),
+    minCreateRevision: onceIn(5, revision),
+    maxCreateRevision: onceIn(5, revision),
   })
   .map(({ keys: range, ...rest }): RangeQuery => ({ ...range, ...compact(rest) }));
 
@@ -73,10 +77,10 @@ const putOp = fc
   .record({
     key,
     value,
-    lease,
+    lease: onceIn(2, lease),
     prevKv: flag,
-    ignoreValue: fc.option(fc.constant(true), { nil: undefined, freq: 8 }),
-    ignoreLease: fc.option(fc.constant(true), { nil: undefined, freq: 8 }),
+    ignoreValue: onceIn(8, fc.constant(true)),
+    ignoreLease: onceIn(8, fc.constant(true)),
   })
   .map((fields): Op => ({ type: 'put', ...compact(fields) }));
 const deleteOp = fc
@@ -84,7 +88,7 @@ const deleteOp = fc
   .map(({ keys: range, ...rest }): Op => ({ type: 'delete', ...range, ...compact(rest) }));
 const rangeOp = query.map((fields): Op => ({ type: 'range', ...fields }));
 
-const { txn } = fc.letrec<{ txn: Txn; op: Op }>((tie) => ({
+const { txn: anyTxn } = fc.letrec<{ txn: Txn; op: Op }>((tie) => ({
   op: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },
     { arbitrary: putOp, weight: 5 },
@@ -99,6 +103,10 @@ const { txn } = fc.letrec<{ txn: Txn; op: Op }>((tie) => ({
   }),
 }));
 
+/** Most arbitrary transactions write nothing, so plain puts provide the data for them. */
+const plainPut = fc.record({ key, value }).map((fields) => txnOf([{ type: 'put', ...fields }]));
+const txn = fc.oneof({ arbitrary: anyTxn, weight: 2 }, { arbitrary: plainPut, weight: 1 });
+
 export const step: fc.Arbitrary<Step> = fc.oneof(
   { arbitrary: txn.map((of): Step => ({ type: 'txn', txn: of })), weight: 12 },
   { arbitrary: query.map((of): Step => ({ type: 'range', query: of })), weight: 4 },
@@ -112,11 +120,41 @@ export const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-async function run(store: KeyValueStore, step: Step): Promise<unknown> {
+/** In etcd's protocol, the response of a nested transaction has no revision. */
+const withoutNestedRevisions = (outer: TxnResult): TxnResult => ({
+  ...outer,
+  responses: outer.responses.map((inner) =>
+    inner.type === 'txn' ? { ...withoutNestedRevisions(inner), type: 'txn', revision: 0 } : inner,
+  ),
+});
+
+/** Returns true if an operation can reach a difference that docs/guides/work-with-etcd.md lists. */
+function mayDifferFromEtcd(op: Op, depth = 0): boolean {
+  switch (op.type) {
+    case 'range':
+      return op.keysOnly === true || (depth > 0 && (op.revision ?? 0) < 0);
+    case 'put':
+      return Boolean(op.ignoreValue && op.lease);
+    case 'delete':
+      // Only a nested delete can change a key for the second time in one revision.
+      return depth > 1 || op.end?.[0] === 0;
+    case 'txn':
+      return [...op.txn.success, ...op.txn.failure].some((inner) =>
+        mayDifferFromEtcd(inner, depth + 1),
+      );
+  }
+}
+
+function isSameInEtcd(of: Step): boolean {
+  if (of.type === 'range') return !mayDifferFromEtcd({ type: 'range', ...of.query });
+  return of.type !== 'txn' || !mayDifferFromEtcd(of);
+}
+
+export async function runStep(store: KeyValueStore, step: Step): Promise<unknown> {
   try {
     switch (step.type) {
       case 'txn':
-        return plainTxn(await store.txn(step.txn));
+        return plainTxn(withoutNestedRevisions(await store.txn(step.txn)));
       case 'range':
         return plainRange(await store.range(step.query));
       case 'compact':
@@ -136,6 +174,8 @@ async function run(store: KeyValueStore, step: Step): Promise<unknown> {
 
 export interface RandomOptions {
   readonly numRuns: number;
+  /** Leaves out the operations for which a real etcd is known to differ. */
+  readonly isRealEtcd: boolean;
   /**
    * etcd 3.4 drops deletes at the compaction revision and reports txn errors in a different order.
    */
@@ -158,15 +198,19 @@ function histories(store: KeyValueStore, from: number, last: number): Promise<un
 export function randomCases(
   open: () => Promise<KeyValueStore>,
   it: RegisterCase,
-  { numRuns, isOldEtcd }: RandomOptions,
+  { numRuns, isRealEtcd, isOldEtcd }: RandomOptions,
 ): void {
+  const isUsable = (of: Step): boolean => !isRealEtcd || isSameInEtcd(of);
+  const usableStep = step.filter(isUsable);
+  const usableTxn = txn.filter((of) => isUsable({ type: 'txn', txn: of }));
+
   it('matches the model on random histories', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 40 }), async (steps) => {
+      fc.asyncProperty(fc.array(usableStep, { minLength: 1, maxLength: 40 }), async (steps) => {
         const [store, model] = [await open(), new ModelStore()];
         try {
           for (const each of steps) {
-            const [actual, expected] = [await run(store, each), await run(model, each)];
+            const [actual, expected] = [await runStep(store, each), await runStep(model, each)];
             const areErrors = typeof actual === 'string' && typeof expected === 'string';
             if (!(isOldEtcd && areErrors)) expect(actual).toEqual(expected);
           }
@@ -191,7 +235,7 @@ export function randomCases(
       noDelete: flag,
       back: fc.nat(5),
     });
-    const moves = fc.array(fc.oneof(txn, watched), { minLength: 1, maxLength: 40 });
+    const moves = fc.array(fc.oneof(usableTxn, watched), { minLength: 1, maxLength: 40 });
     await fc.assert(
       fc.asyncProperty(moves, async (list) => {
         const [store, model] = [await open(), new ModelStore()];
@@ -220,7 +264,7 @@ async function watchWhile(store: KeyValueStore, moves: readonly (Txn | Watched)[
   const reading: Promise<unknown[]>[] = [];
   for (const move of moves) {
     if ('success' in move) {
-      await run(store, { type: 'txn', txn: move });
+      await runStep(store, { type: 'txn', txn: move });
       continue;
     }
     const { keys: range, back, ...rest } = move;

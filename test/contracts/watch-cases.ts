@@ -214,16 +214,14 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     const watch = store().watch({ ...range('k'), prevKv: true }, stop.signal);
     const count = 1_500;
     for (let i = 0; i < count; i++) await put(store(), `k${i % 7}`, `${i}`);
-    let expected = 2;
+    const seen: string[] = [];
     for await (const { revision, events } of watch) {
-      expect(revision).toBe(expected++);
-      expect(events).toHaveLength(1);
-      const isCreate = revision < 9 || revision === count + 2;
-      expect(events[0]!.prevKv === undefined).toBe(isCreate);
+      seen.push(`${revision} ${events.map(({ prevKv }) => (prevKv ? 'update' : 'create')).join()}`);
       if (revision === 1_000) await put(store(), 'k-live');
       if (revision === count + 2) break;
     }
-    expect(expected).toBe(count + 3);
+    const kindOf = (i: number): string => (i < 7 || i === count ? 'create' : 'update');
+    expect(seen).toEqual(Array.from({ length: count + 1 }, (_, i) => `${i + 2} ${kindOf(i)}`));
   });
 
   it('delivers the right events to each of many key and range watches', async () => {
