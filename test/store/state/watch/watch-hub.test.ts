@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { IntervalTree } from '../../../../store/state/watch/interval-tree.js';
 import { inRange, keyToString, toStringRange } from '../../../../store/backend/sorted-map.js';
 import { memoryBackend } from '../../../../store/backend/backend.js';
-import { all, bytes, deleteOp, plainBatch, putOp } from '../../../contracts/operations.js';
+import { all, bytes, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { apply, command, openMachine, withLmdb } from '../machines.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
@@ -65,7 +65,7 @@ describe('a watch with previous values', () => {
     const watch = machine.watch(query, new AbortController().signal);
     expect(watch.take()).toBeUndefined();
     const { events = [] } = (await watch.next()).value ?? {};
-    expect(events.map(({ prevKv }) => prevKv?.value)).toEqual(keys.map(() => bytes('old')));
+    expect(events.map(({ prevKv }) => text(prevKv!.value))).toEqual(keys.map(() => 'old'));
     await watch.return();
   });
 
