@@ -165,7 +165,8 @@ export class AllTemplates {
       values,
       context.repository.kustomizations.sources,
     );
-    if (this.#start.chartCase.lacksChart === true && mayNeedOtherChart(error)) return;
+    if (this.#start.chartCase.lacksChart === true && mayNeedOtherChart(error, chartCase.run.chart))
+      return;
     const isCertain = missesBuiltInObject(error, values) || unknownHelper.test(error);
     if (
       explanation.type !== 'bad-output' &&

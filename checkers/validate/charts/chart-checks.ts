@@ -405,7 +405,8 @@ function dependsOnReleaseName(
   { chartCase, document }: ChartObject,
   catalog: KindCatalog,
 ): boolean {
-  if (code !== 'invalid-value' || (chartCase.owner ?? chartCase.tree) !== undefined) return false;
+  const mayBeAboutLength = code === 'invalid-value' || code === 'server-warning';
+  if (!mayBeAboutLength || (chartCase.owner ?? chartCase.tree) !== undefined) return false;
   const text = document.text.replaceAll(/release-name-(?=[a-z])/g, '');
   return (
     text !== document.text &&

@@ -81,7 +81,7 @@ export class ChartFailures {
       }
       case 'failed':
         // The caller reports a missing dependency, and a parent has cases of its own.
-        if (chartCase.lacksChart === true && mayNeedOtherChart(error)) return;
+        if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
         if (
           explanation.lacksValue === true &&
           !isAborted &&

@@ -174,7 +174,12 @@ export class ChartRenderer {
     await inParallel(pending, render, maxParallelRenderers);
     if (this.#deps.run.options.allTemplates !== true) return;
     const selected = charts.filter((chart) => !isSubchart(chart) && this.isSelected(chart));
-    await inParallel(selected, (chart) => this.#renderAllTemplates(chart), maxParallelRenderers);
+    const renderAll = (chart: string): Promise<void> =>
+      this.#renderAllTemplates(chart).catch((error: unknown) => {
+        if (!(error instanceof NotRendered)) throw error;
+        this.#deps.checks.addNotRendered(chart, error, { isRequested: true });
+      });
+    await inParallel(selected, renderAll, maxParallelRenderers);
   }
 
   /** Starts from the defaults if those render, because a command can repeat them. */

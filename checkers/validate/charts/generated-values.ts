@@ -34,7 +34,9 @@ const nodeSelectorTerms = [{ matchExpressions: [{ key: name, operator: 'Exists' 
 /** The first rule that fits applies. */
 const rules: readonly Rule[] = [
   { round: 1, key: /^(enabled?|create)$/, value: true },
-  { round: 1, key: /((?<!target|source)labels|annotations|nodeSelector)$/i, value: twoEntries },
+  { round: 1, key: /(annotations|nodeSelector)$/i, value: twoEntries },
+  // The excepted keys are a boolean and two lists of Prometheus.
+  { round: 1, key: /^labels$|(?<![hH]onor|[tT]arget|[sS]ource)Labels$/, value: twoEntries },
   { round: 1, key: /^resources$/, value: { limits: { cpu: '1' }, requests: { cpu: '1' } } },
   { round: 1, key: /securityContext$/i, value: { runAsNonRoot: true, runAsUser: 1000 } },
   {
@@ -88,12 +90,8 @@ export function listValueEdits(
   const copied = listValuePaths(
     templates.flatMap(({ text }) => text.match(copiedValue) ?? []).join(' '),
   );
-  // A template may read an optional key that values.yaml has only in a comment.
-  const read = uniqueBy(
-    templates.flatMap(({ text }) => listValuePaths(text)),
-    String,
-  );
-  const absent = read
+  // A template may copy an optional key that values.yaml has only in a comment.
+  const absent = uniqueBy(copied, String)
     .filter(
       (path) => values.find(path) === undefined && isJsonObject(values.find(parentOf(path))?.value),
     )

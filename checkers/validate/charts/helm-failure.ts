@@ -1,6 +1,6 @@
 // Explains why `helm template` has failed. Helm's errors have no codes, so this searches their text.
 // Each pattern stands beside a message of Helm 3 or 4 that it matches.
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   hasPlaceholder,
@@ -9,6 +9,7 @@ import {
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
 import { abbreviate, findMisspelled } from '../../../client/diagnostics/wording.js';
+import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
 import { deliberateFailure } from '../../repository/helm/helm-output.js';
 import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -169,8 +170,14 @@ export function missesBuiltInObject(error: string, values?: CaseValues): boolean
 }
 
 /** Whether the helpers or the defaults of another chart could cure an error. */
-export const mayNeedOtherChart = (error: string): boolean =>
-  unknownHelper.test(error) || (missingInTemplate.test(error) && !missesBuiltInObject(error));
+export function mayNeedOtherChart(error: string, chart: string): boolean {
+  // By convention, the name of a helper starts with that of its chart.
+  if (unknownHelper.test(error)) return !error.includes(`template "${basename(chart)}.`);
+  if (!missingInTemplate.test(error) || missesBuiltInObject(error)) return false;
+  const [, key] = /^\$?\.values\.(\w+)/i.exec(failedAction.exec(error)?.[1] ?? '') ?? [];
+  const sharedKeys = ['global', ...dependenciesOf(chart).map((it) => it.alias || it.name)];
+  return key === undefined || sharedKeys.includes(key);
+}
 
 function explainTemplateFailure(text: string, line: TemplateLine, values: CaseValues): Explanation {
   const reason = text

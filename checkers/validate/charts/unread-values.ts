@@ -57,7 +57,7 @@ export async function findUnreadValues(
     if (mayBeCopied && !(await changesOutput([...parentOf(path), intended]))) continue;
     const mistake = {
       code: 'no-effect',
-      message: `no template reads the value ${path.join('.')}`,
+      message: `no template reads ${path.join('.')}`,
       hint: `did you mean "${intended}"?`,
     } as const;
     warnings.push(

@@ -68,6 +68,21 @@ describe('allTemplates', () => {
     });
   });
 
+  it('gives no map to a key that only resembles labels, or that values.yaml lacks', async () => {
+    const actions = ['honorLabels', 'relabels', 'hasLabels'].map(
+      (key) => `{{ with .Values.${key} }}{{ toJson . }}{{ end }}`,
+    );
+    useFiles(
+      edit(
+        edit(files, extra, 'None', actions.join('')),
+        'web/values.yaml',
+        'db:',
+        'honorLabels:\nrelabels: {}\ndb:',
+      ),
+    );
+    expect(await check({ allTemplates: true })).toEqual([]);
+  });
+
   it("does not repeat a case's error", async () => {
     useFiles({
       ...edit(files, extra, '  ports', '  typ: NodePort\n  ports'),

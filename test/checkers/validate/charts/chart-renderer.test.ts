@@ -101,6 +101,11 @@ describe('a missing dependency', () => {
     expect(notRendered.map(({ cause }) => cause)).toEqual(causes);
   });
 
+  it.each(['include "web.nme" .', '.Values.imgae.tag'])('does not excuse %s', async (action) => {
+    useFiles(edit(files, service, 'web', `{{ ${action} }}`));
+    expect(await check()).toEqual([`${service}:4 build-failed`]);
+  });
+
   it('may have a helper that the chart includes', async () => {
     useFiles(edit(files, service, 'web', '{{ include "db.name" . }}'));
     expect(await validate()).toMatchObject({
