@@ -56,11 +56,15 @@ function replace(
     resource.strategy.allocations !== undefined ||
     resource.definition !== undefined;
 
+  let next = object;
   return storage.guaranteedUpdate(location, options, (current, isRetry) => {
     throwIfAborted(request);
     if (isRetry && !mayRetry) throw new StaleObjectError(resource, location.name);
-    // The pipeline modifies its input, so a retry needs the original.
-    return prepareUpdate(write, current, mayRetry ? cloneJson(object) : object, rules);
+    // The pipeline modifies its input, so a retry needs a copy. The first attempt gets the original,
+    // because only that records which lists and maps were sent empty.
+    const input = next;
+    if (mayRetry) next = cloneJson(input);
+    return prepareUpdate(write, current, input, rules);
   });
 }
 
