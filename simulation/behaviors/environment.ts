@@ -74,6 +74,7 @@ export function readField({ metadata, spec }: Pod, path: string): string | undef
     'metadata.namespace': metadata.namespace,
     'metadata.uid': metadata.uid,
     'spec.nodeName': spec.nodeName,
+    'spec.host': spec.nodeName,
     'spec.serviceAccountName': spec.serviceAccountName,
   }[path];
 }

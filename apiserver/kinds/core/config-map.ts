@@ -33,7 +33,7 @@ const checkData: ObjectValidator = (object, ctx) => {
     ctx.check(`binaryData[${key}]`, key, configMapKey);
     bytes += decodedBytes(binary[key] ?? '');
   }
-  if (bytes > maxDataBytes) ctx.tooLong('', maxDataBytes);
+  if (bytes > maxDataBytes) ctx.tooLong('[]', maxDataBytes);
 };
 
 /** Forbids changes to these fields, and to `immutable` itself, once `immutable` is true. */

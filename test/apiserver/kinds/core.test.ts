@@ -302,7 +302,7 @@ describe('a ConfigMap', () => {
     [
       'at most 1 MiB',
       [['data', { a: 'x'.repeat(1_048_577) }]],
-      [': Too long: may not be more than 1048576 bytes'],
+      ['[]: Too long: may not be more than 1048576 bytes'],
     ],
   ])('has %s', (_what, changes, errors) => {
     expectErrors(maps, map, changes, errors);

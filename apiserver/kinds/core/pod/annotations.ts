@@ -36,9 +36,9 @@ export function hasProfileAnnotation(pod: JsonObject): boolean {
 }
 const profileAnnotation = /^(?:container\.)?(?:seccomp|apparmor)\./;
 
-/** Like kube-apiserver, rejects non-canonical forms such as "+1" and "01". */
+/** Like kube-apiserver, rejects "+1" and "01", but accepts "-01". */
 const int32 = stringWhere(
-  (text) => /^(?:0|-?[1-9]\d{0,9})$/.test(text) && Number(text) === (Number(text) | 0),
+  (text) => /^(?:0|-\d+|[1-9]\d*)$/.test(text) && Number(text) === (Number(text) | 0),
   'must be a 32bit integer',
 );
 

@@ -111,10 +111,7 @@ const container = objectValidator<PodScope>(
 );
 
 const checkRulesHavePolicy: ObjectValidator = (container, ctx) => {
-  if (
-    getObjects(container, 'restartPolicyRules').length > 0 &&
-    getString(container, 'restartPolicy') === ''
-  )
+  if (getObjects(container, 'restartPolicyRules').length > 0 && !isSet(container, 'restartPolicy'))
     ctx.required('restartPolicy', 'must specify restartPolicy when restart rules are used');
 };
 

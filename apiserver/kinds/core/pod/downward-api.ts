@@ -1,5 +1,6 @@
 // Validates downward API references (`fieldRef` and `resourceFieldRef`) in environment variables
 // and volumes.
+import type { ErrorNotes } from '../../../apimachinery/validation/field-error.js';
 import { defaults, whenEmpty } from '../../validation/defaults.js';
 import {
   type FieldValidator,
@@ -33,6 +34,7 @@ const convertibleFields = new Set([
   ...envVarFields,
   ...volumeFields,
   'spec.restartPolicy',
+  'spec.schedulerName',
   'status.phase',
 ]);
 
@@ -53,26 +55,25 @@ const fieldRef = (allowed: readonly string[]): FieldValidator =>
     const field = getString(reference, 'fieldPath');
     const version = getString(reference, 'apiVersion');
     // A path may end in a subscript, as in `metadata.labels['app']`.
-    const bracket = field.endsWith("']") ? field.lastIndexOf("['") : -1;
-    const base = bracket < 0 ? field : field.slice(0, bracket);
-    const key = field.slice(bracket + 2, -2);
+    const bracket = field.endsWith("']") ? field.slice(0, -2).indexOf("['") : -1;
+    const reject = (detail: string, notes?: ErrorNotes): void => {
+      ctx.invalid('fieldPath', field, `error converting fieldPath: ${detail}`, notes);
+    };
     if (field === '') ctx.required('fieldPath');
-    else if (version !== 'v1' || !convertibleFields.has(base)) {
-      const detail =
-        version === 'v1'
-          ? `field label not supported: ${field}`
-          : `unsupported pod version: ${version}`;
-      ctx.invalid(
-        'fieldPath',
-        field,
-        `error converting fieldPath: ${detail}`,
-        version === 'v1' ? undefined : { reads: ['apiVersion'] },
-      );
-    } else if (bracket < 0) {
-      if (!allowed.includes(base)) ctx.unsupported('fieldPath', base, allowed);
-    } else if (base === 'metadata.annotations') qualifiedName(key.toLowerCase(), ctx);
-    else if (base === 'metadata.labels') qualifiedName(key, ctx);
-    else ctx.invalid('', base, 'does not support subscript');
+    else if (version !== 'v1')
+      reject(`unsupported pod version: ${version}`, { reads: ['apiVersion'] });
+    else if (bracket > 0) {
+      const base = field.slice(0, bracket);
+      const key = field.slice(bracket + 2, -2);
+      if (base === 'metadata.annotations') qualifiedName(key.toLowerCase(), ctx);
+      else if (base === 'metadata.labels') qualifiedName(key, ctx);
+      else reject(`field label does not support subscript: ${field}`);
+    } else {
+      // `spec.host` is the former name of `spec.nodeName`.
+      const name = field === 'spec.host' ? 'spec.nodeName' : field;
+      if (!convertibleFields.has(name)) reject(`field label not supported: ${field}`);
+      else if (!allowed.includes(name)) ctx.unsupported('fieldPath', name, allowed);
+    }
   });
 
 const checkResource: ObjectValidator = (reference, ctx) => {
@@ -95,9 +96,14 @@ const divisors: readonly (readonly [
   allowed: readonly string[],
   allowedText: string,
 ])[] = [
-  [/\.cpu$/, 'cpu', ['1m', '1'], '1m and 1'],
-  [/\.memory$/, 'memory', byteDivisors, byteDivisors.join(', ')],
-  [/\.ephemeral-storage$/, 'local ephemeral storage', byteDivisors, byteDivisors.join(', ')],
+  [/^(?:limits|requests)\.cpu$/, 'cpu', ['1m', '1'], '1m and 1'],
+  [/^(?:limits|requests)\.memory$/, 'memory', byteDivisors, byteDivisors.join(', ')],
+  [
+    /^(?:limits|requests)\.ephemeral-storage$/,
+    'local ephemeral storage',
+    byteDivisors,
+    byteDivisors.join(', '),
+  ],
   [hugePages, 'hugepages', byteDivisors, byteDivisors.join(', ')],
 ];
 

@@ -8,6 +8,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
+import { checkName } from '../../../apimachinery/validation/names.js';
 import { getObject, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import {
   configMapKey,
@@ -70,7 +71,12 @@ export const envVar = objectValidator<PodScope>(
   }),
 );
 
-const objectReference = objectValidator({ name: mustBeNonEmpty(subdomain) });
+/** kube-apiserver validates the name as a prefix, so it may end in a dash. */
+const objectReference = objectValidator({
+  name: mustBeNonEmpty((name, ctx) => {
+    if (checkName(stringOrEmpty(name), 'dns-subdomain', true).length > 0) subdomain(name, ctx);
+  }),
+});
 const mapSources = { configMapRef: objectReference, secretRef: objectReference };
 
 export const envFromSource = objectValidator(

@@ -195,15 +195,18 @@ export const checkPodLevelResources: ObjectValidator<ResourceClaimScope> = ifAny
       return;
     }
     ctx.check('resources', spec['resources'], podLevelResources);
-    for (const [name, sum] of aggregateContainerResources(spec, 'requests')) {
-      const requested = asQuantity(getObject(resources, 'requests')?.[name]);
-      if (requested !== undefined && compareQuantities(sum, requested) > 0)
-        ctx.invalid(
-          `resources.requests[${name}]`,
-          formatQuantity(requested),
-          `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`,
-        );
-    }
+    for (const kind of kinds)
+      for (const [name, sum] of aggregateContainerResources(spec, kind)) {
+        // Only the limits of huge pages cannot be overcommitted.
+        if (kind === 'limits' && !isHugePages(name)) continue;
+        const total = asQuantity(getObject(resources, kind)?.[name]);
+        if (total !== undefined && compareQuantities(sum, total) > 0)
+          ctx.invalid(
+            `resources.${kind}[${name}]`,
+            formatQuantity(total),
+            `must be greater than or equal to aggregate container ${kind} of ${formatQuantity(sum)}`,
+          );
+      }
     const limits = getObject(resources, 'limits');
     for (const [index, container] of getObjects(spec, 'containers').entries())
       for (const [name, limit] of containerQuantities(container, 'limits')) {

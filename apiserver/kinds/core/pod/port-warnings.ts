@@ -63,10 +63,11 @@ function duplicateNumberWarnings(ports: readonly NamedPort[]): string[] {
 
 function classifyConflict(port: JsonObject, other: JsonObject): string | undefined {
   const hostPorts = [getInt(port, 'hostPort'), getInt(other, 'hostPort')];
-  if (hostPorts[0] !== hostPorts[1]) return hostPorts.includes(0) ? 'overlapping' : undefined;
   const addresses = [getString(port, 'hostIP'), getString(other, 'hostIP')];
-  if (addresses[0] === addresses[1]) return 'duplicate';
-  return addresses.includes('') ? 'dangerously ambiguous' : undefined;
+  const isSameHostPort = hostPorts[0] === hostPorts[1];
+  if (isSameHostPort && addresses[0] === addresses[1]) return 'duplicate';
+  if (hostPorts.includes(0)) return 'overlapping';
+  return isSameHostPort && addresses.includes('') ? 'dangerously ambiguous' : undefined;
 }
 
 /** Warns about port names that are used more than once. Within one container, that is an error. */

@@ -28,7 +28,6 @@ const headerName = stringFormat(validateHttpHeaderName);
 const actions = {
   exec: objectValidator({ command: mustBeNonEmpty() }),
   httpGet: objectValidator({
-    path: mustBeNonEmpty(),
     port: portNumberOrName,
     scheme: ifNonEmpty(oneOf('HTTP', 'HTTPS')),
     httpHeaders: eachItem({ name: reportLevelsUp(2, headerName) }),

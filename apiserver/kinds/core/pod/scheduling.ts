@@ -53,27 +53,21 @@ const labelKeys =
  * Rejects a key that is in both `matchLabelKeys` and the selector. `mergeLabelKeys` adds each key
  * to the selector once, so only a second occurrence came from the user.
  */
-const keysNotInSelector =
-  (path: string): ObjectValidator =>
-  (term, ctx) => {
-    const indexes = firstIndexes(getStrings(term, 'matchLabelKeys'));
-    if (indexes.size === 0) return;
-    const selector = getObject(term, 'labelSelector');
-    const seen = new Set(Object.keys(getStringMap(selector, 'matchLabels')));
-    for (const expression of getObjects(selector, 'matchExpressions')) {
-      const key = getString(expression, 'key');
-      const index = indexes.get(key);
-      if (index !== undefined && seen.has(key))
-        ctx.invalid(`${path}[${index}]`, key, 'exists in both matchLabelKeys and labelSelector');
-      seen.add(key);
-    }
-  };
-
-function firstIndexes(keys: readonly string[]): ReadonlyMap<string, number> {
-  const indexes = new Map<string, number>();
-  for (const [index, key] of keys.entries()) if (!indexes.has(key)) indexes.set(key, index);
-  return indexes;
-}
+const checkKeysNotInSelector: ObjectValidator = (term, ctx) => {
+  const indexes = new Map(getStrings(term, 'matchLabelKeys').map((key, index) => [key, index]));
+  if (indexes.size === 0) return;
+  const selector = getObject(term, 'labelSelector');
+  const seen = new Set(Object.keys(getStringMap(selector, 'matchLabels')));
+  for (const expression of getObjects(selector, 'matchExpressions')) {
+    const key = getString(expression, 'key');
+    const index = indexes.get(key);
+    if (index !== undefined && seen.has(key))
+      ctx.invalid(`[${index}]`, key, 'exists in both matchLabelKeys and labelSelector', {
+        manifestField: ctx.path(`matchLabelKeys[${index}]`),
+      });
+    seen.add(key);
+  }
+};
 
 const checkDisjointLabelKeys: ObjectValidator = (term, ctx) => {
   const mismatched = new Set(getStrings(term, 'mismatchLabelKeys'));
@@ -96,7 +90,7 @@ const podAffinityTerm = objectValidator(
   labelKeys('matchLabelKeys'),
   labelKeys('mismatchLabelKeys'),
   checkDisjointLabelKeys,
-  keysNotInSelector(''),
+  checkKeysNotInSelector,
   { topologyKey: [mustBeNonEmpty('can not be empty'), qualifiedName] },
 );
 
@@ -194,7 +188,7 @@ const spreadOptions = objectValidator(
   labelKeys('matchLabelKeys'),
   fromRelease(
     34,
-    objectValidator(keysNotInSelector('matchLabelKeys')),
+    objectValidator(checkKeysNotInSelector),
     objectValidator(checkKeysUnusedBySelector),
   ),
   { labelSelector },

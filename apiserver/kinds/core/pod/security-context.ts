@@ -91,23 +91,19 @@ const sysctl = stringWhere(
 );
 
 /**
- * Sysctl prefixes that would affect the node if the Pod shares that host namespace. `net.ipv4.x`
- * and `net/ipv4/x` name the same sysctl.
+ * The sysctls that would affect the node if the Pod shares that host namespace. The first separator
+ * of a name, a dot or a slash, is the only one: `net.ipv4.x` and `net/ipv4/x` are the same sysctl.
  */
 const hostSysctls = [
-  ['hostNetwork', ['net.']],
-  ['hostIPC', ['kernel.shm', 'kernel.msg', 'fs.mqueue.']],
+  ['hostNetwork', /^net[./]/],
+  ['hostIPC', /^kernel[./](?:sem|shm(?:all|max|mni|_rmid_forced)?|msg(?:max|mnb|mni)?)$/],
+  ['hostIPC', /^fs([./])mqueue\1/],
 ] as const;
 
 const notHostSysctl: FieldValidator<PodScope> = (value, ctx) => {
-  const name = stringOrEmpty(value).replaceAll('/', '.');
-  for (const [field, prefixes] of hostSysctls) {
-    const affectsHost =
-      prefixes.some((prefix) => name.startsWith(prefix)) ||
-      (field === 'hostIPC' && name === 'kernel.sem');
-    if (affectsHost && getBool(ctx.scope.spec, field))
+  for (const [field, pattern] of hostSysctls)
+    if (pattern.test(stringOrEmpty(value)) && getBool(ctx.scope.spec, field))
       ctx.invalid('', value, `may not be specified when '${field}' is true`);
-  }
 };
 
 const podContext = objectValidator<PodScope>({

@@ -21,8 +21,6 @@ import { checkStatusReferences } from './status-references.js';
 import { isSidecar } from './validation-context.js';
 import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-validators.js';
 
-const systemConditions = new Set(['PodScheduled', 'Ready', 'Initialized']);
-
 /** From 1.37 on, these are preserved too. An empty list still clears the first. */
 const claimFields = ['resourceClaimStatuses', 'extendedResourceClaimStatus'];
 
@@ -38,12 +36,16 @@ export function preparePodStatus(
   keepObservedGeneration(status, before);
   if (release?.hasRule(37) === true)
     for (const field of claimFields) if (!isNonNil(status, field)) copyIfSet(field, status, before);
-  // If several conditions have the same type, the first one is used.
-  const oldConditions = new Map<string, JsonObject>();
-  for (const condition of getObjects(before, 'conditions').toReversed())
-    oldConditions.set(getString(condition, 'type'), condition);
+  // Conditions of the same type are paired in their order.
+  const oldConditions = new Map<string, JsonObject[]>();
+  for (const condition of getObjects(before, 'conditions').toReversed()) {
+    const type = getString(condition, 'type');
+    const stack = oldConditions.get(type) ?? [];
+    stack.push(condition);
+    oldConditions.set(type, stack);
+  }
   for (const condition of getObjects(status, 'conditions'))
-    keepObservedGeneration(condition, oldConditions.get(getString(condition, 'type')));
+    keepObservedGeneration(condition, oldConditions.get(getString(condition, 'type'))?.pop());
 }
 
 function keepObservedGeneration(next: JsonObject, old: JsonObject | undefined): void {
@@ -59,8 +61,7 @@ function copyIfSet(key: string, next: JsonObject, old: JsonObject | undefined): 
 const conditions = objectValidator({
   conditions: eachItem(
     objectValidator((condition, ctx) => {
-      if (!systemConditions.has(getString(condition, 'type')))
-        ctx.check('Type', condition['type'], qualifiedName);
+      ctx.check('Type', condition['type'], qualifiedName);
       ctx.check('observedGeneration', condition['observedGeneration'], generation);
     }),
   ),

@@ -94,12 +94,13 @@ const checkRegistry: ObjectValidator = (source, ctx) => {
   const pairs = 'must be a host:port pair or multiple pairs separated by commas';
   const registry = getString(source, 'registry');
   if (registry === '') ctx.required('registry', pairs);
-  else if (getString(source, 'tenant').length >= 65)
+  else if (Buffer.byteLength(getString(source, 'tenant')) > 64)
     ctx.required('tenant', 'must be a UUID and may not exceed a length of 64 characters');
   else
     for (const pair of registry.split(',')) {
       if (ctx.isFull) return;
-      if (!/^(?:[^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair)) ctx.invalid('registry', registry, pairs);
+      if (!/^(?:[^:[\]]*|\[[^\]]*\]):[^:[\]]*$/.test(pair))
+        ctx.invalid('registry', registry, pairs);
     }
 };
 

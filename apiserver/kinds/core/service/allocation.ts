@@ -136,7 +136,7 @@ async function allocatePorts(
 ): Promise<FieldError[]> {
   const usesNodePorts = getString(spec, 'type') === 'NodePort' || svc.isLoadBalancer(spec);
   const needsHealth = svc.hasHealthCheckPort(spec);
-  if (!usesNodePorts && !needsHealth) return [];
+  if (!usesNodePorts) return [];
   // The health check port is tracked separately, because it must differ from the Service's other
   // node ports.
   const owned = new Set(old === undefined ? [] : svc.getNodePorts(old));
@@ -155,7 +155,7 @@ async function allocatePorts(
     return [];
   const taken = new Set(await context.listAllocated(nodePortKeyPrefix));
   const pool = new PortPool(range, taken, context.random);
-  const errors = usesNodePorts ? allocateNodePorts(spec, old && owned, pool) : [];
+  const errors = allocateNodePorts(spec, old && owned, pool);
   if (errors.length === 0 && needsHealth) allocateHealthPort(spec, oldHealthPort, pool);
   return errors;
 }
@@ -197,7 +197,7 @@ function allocateNodePorts(
 ): FieldError[] {
   const ports = getObjects(spec, 'ports');
   const allocates = svc.allocatesNodePorts(spec);
-  /** Service ports with the same number share a node port across protocols. */
+  /** In a new Service, ports with the same number share a node port across protocols. */
   const byNumber = new Map<number, number>();
   const reserved = new Set<number>();
   for (const [index, port] of ports.entries()) {
@@ -220,7 +220,7 @@ function allocateNodePorts(
   );
   for (const port of ports) {
     if (getInt(port, 'nodePort') !== 0) continue;
-    const shared = byNumber.get(getInt(port, 'port'));
+    const shared = owned ? undefined : byNumber.get(getInt(port, 'port'));
     const canShare =
       shared !== undefined && !protocols.has(`${getString(port, 'protocol')}/${shared}`);
     const picked = canShare ? shared : pool.next();

@@ -43,12 +43,12 @@ export const checkClusterIpFields: ObjectValidator = (spec, ctx) => {
   }
   ctx.check('clusterIPs', addresses, validators.address);
   if (addresses.length > maxClusterIps) reject(`may only hold up to ${maxClusterIps} values`);
-  const areAllValid = addresses.every((address) => parseLegacyIp(address) !== undefined);
-  if (areAllValid && addresses.length > 1 && new Set(addresses.map(svc.getIpFamily)).size === 1)
+  if (addresses.some((address) => parseLegacyIp(address) === undefined)) return;
+  if (addresses.length > 1 && new Set(addresses.map(svc.getIpFamily)).size === 1)
     reject('may specify no more than one IP for each IP family');
   for (const [index, family] of getStrings(spec, 'ipFamilies').entries()) {
     const address = addresses[index];
-    if (address === undefined || parseLegacyIp(address) === undefined) continue;
+    if (address === undefined) continue;
     if (['IPv4', 'IPv6'].includes(family) && svc.getIpFamily(address) !== family)
       ctx.invalid(
         `clusterIPs[${index}]`,

@@ -63,7 +63,7 @@ const mayHaveNodePorts = (spec: JsonObject): boolean =>
 function normalizeNodePorts(spec: JsonObject, before: JsonObject): void {
   const ports = getObjects(spec, 'ports');
   const requested = new Set(svc.getNodePorts(spec));
-  if (svc.allocatesNodePorts(spec)) {
+  if (svc.allocatesNodePorts(spec) && svc.allocatesNodePorts(before)) {
     const oldPortsByName = new Map(
       getObjects(before, 'ports').map((port) => [
         getString(port, 'name'),

@@ -27,8 +27,10 @@ export const nonSpecialIp: FieldValidator = (value, ctx) => {
   const parsed = parseLegacyIp(address);
   if (parsed === undefined) return;
   if (parsed.value === 0n) ctx.invalid('', address, `may not be unspecified (${address})`);
+  // The four flag bits of an IPv6 multicast address do not affect its scope (RFC 4291, 2.7).
+  const isMulticast = parsed.value >> 120n === 0xffn;
+  const bits = isMulticast ? parsed.value & ~(0xfn << 116n) : parsed.value;
   // Each entry has its IPv4 range under the key 4, and its IPv6 range under 6.
   for (const { message, [parsed.family]: range } of specialRanges)
-    if (parsed.value >= range.first && parsed.value <= range.last)
-      ctx.invalid('', address, message);
+    if (bits >= range.first && bits <= range.last) ctx.invalid('', address, message);
 };

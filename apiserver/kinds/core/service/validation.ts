@@ -1,12 +1,11 @@
 // Validates Services and updates to them.
 import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.js';
-import { dependingOn, noneOf } from '../../validation/union-validators.js';
+import { dependingOn } from '../../validation/union-validators.js';
 import {
   objectValidator,
   ifSet,
   stopAtFirstError,
   eachItem,
-  mustBeSet,
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
@@ -114,21 +113,15 @@ const checkType: ObjectValidator = (spec, ctx) => {
 };
 
 const maxAffinitySeconds = 86_400;
-const clientIpAffinityMessage = 'when session affinity type is ClientIP';
-
-const clientIpAffinityFields = {
-  sessionAffinityConfig: mustBeSet(clientIpAffinityMessage, {
-    clientIP: mustBeSet(clientIpAffinityMessage, {
-      timeoutSeconds: mustBeSet(
-        clientIpAffinityMessage,
-        between(
-          1,
-          maxAffinitySeconds,
-          `must be greater than 0 and less than ${maxAffinitySeconds}`,
-        ),
-      ),
-    }),
-  }),
+/** The defaults complete this for the affinity ClientIP, and remove it for None. */
+const sessionAffinityConfig = {
+  clientIP: {
+    timeoutSeconds: between(
+      1,
+      maxAffinitySeconds,
+      `must be greater than 0 and less than ${maxAffinitySeconds}`,
+    ),
+  },
 };
 
 const externalIp = stopAtFirstError(ip, nonSpecialIp);
@@ -167,10 +160,7 @@ const serviceSpec = objectValidator(
     type: ifNonEmpty(oneOf('ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort')),
     internalTrafficPolicy: ifSet(trafficPolicy),
   },
-  dependingOn('sessionAffinity', {
-    ClientIP: clientIpAffinityFields,
-    None: noneOf(['sessionAffinityConfig'], 'must not be set when session affinity is None'),
-  }),
+  dependingOn('sessionAffinity', { ClientIP: { sessionAffinityConfig } }),
   checkClusterIpFields,
   { externalIPs: eachItem(externalIp) },
 );
