@@ -108,6 +108,7 @@ export const tierTable = [
       'checkers/repository/{model/reader,secrets}',
       'checkers/validate/*',
       'controllers/{garbage-collector/*,unknown-objects}',
+      'differential/rules/*',
       'docs/{configuration-files,facts,links}',
       'e2e/smoke',
       '*',

@@ -16,7 +16,12 @@ export const areas = {
   },
   storage: {
     sources: ['apiserver/storage'],
-    tests: ['apiserver/storage/**', 'contracts/resource-storage'],
+    tests: [
+      'apiserver/storage/**',
+      'apiserver/kinds/core/service/allocation',
+      'apiserver/rest/{list-watch,local-watch,rest-handler,verbs/*}',
+      'contracts/resource-storage',
+    ],
   },
   kinds: {
     sources: [
@@ -24,10 +29,17 @@ export const areas = {
       'apiserver/kinds/core/service',
       'apiserver/kinds/core/config-map.ts',
     ],
-    tests: ['apiserver/kinds/{core,built-in-kinds}', 'apiserver/kinds/{core,validation}/**'],
+    tests: [
+      'apiserver/kinds/{apps,core,built-in-*,columns,columns/pod}',
+      'client/diagnostics/inputs',
+      'apiserver/kinds/{core,validation}/**',
+      'apiserver/admission/plugins/resource-quota/pod-usage',
+      'apiserver/rest/{ratcheting,release-rules,subresources/resize}',
+      'differential/rules/*',
+    ],
   },
   collector: {
     sources: ['controllers/garbage-collector', 'client/apply'],
-    tests: ['controllers/garbage-collector/*', 'client/**/*appl*', 'client/apply/*'],
+    tests: ['controllers/garbage-collector/*', 'client/apply/*'],
   },
 };

@@ -62,6 +62,7 @@ export class RestFixture {
   constructor(
     served: Readonly<Record<string, Kind>> = kindsOver('10.0.0.0/24'),
     decorateStore: (store: KeyValueStore) => KeyValueStore = (store) => store,
+    overrides: Partial<ApiDeps> = {},
   ) {
     this.store = decorateStore(openInMemoryStore(this.clock));
     const layout = new KeyLayout();
@@ -88,7 +89,7 @@ export class RestFixture {
       layout,
       resources,
       types,
-      validator: new Validator(types),
+      validator: new Validator(types, overrides.release),
       admission: new AdmissionChain(defaultPlugins(admissionDeps)),
       authorizer,
       ruleResolver: authorizer,
@@ -112,6 +113,7 @@ export class RestFixture {
       convertByWebhook: () => Promise.reject(new Error('there are no webhooks here')),
       minWatchTimeoutMs: 30 * 60_000,
       newUid: () => `00000000-0000-4000-8000-${String(++uid).padStart(12, '0')}`,
+      ...overrides,
     };
     this.handler = new RestHandler(this.deps);
   }

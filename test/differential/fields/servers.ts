@@ -20,13 +20,13 @@ const sharedFlags = {
 export const realBinary = join(process.env.KUBE_BIN_DIR ?? '/nonexistent', 'kube-apiserver');
 
 /** Calls `use` with a client of the kube-apiserver in KUBE_BIN_DIR, and its release. */
-export async function withRealServer(use) {
+export async function withRealServer(use, extraFlags = {}) {
   const etcd = await EtcdProcess.start();
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-fields-'));
   try {
     const certificates = new EnvtestCertificates(join(directory, 'certificates'));
     await certificates.write();
-    const flags = { ...sharedFlags, 'disable-admission-plugins': '' };
+    const flags = { ...sharedFlags, 'disable-admission-plugins': '', ...extraFlags };
     await withRealApiServer(realBinary, etcd, certificates, use, flags);
   } finally {
     await Promise.all([etcd.stop(), rm(directory, { recursive: true })]);

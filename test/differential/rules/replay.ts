@@ -1,0 +1,57 @@
+// Sends the cases to frontdesk in this process, and compares its answers with the recorded ones.
+import assert from 'node:assert/strict';
+import { AdmissionChain } from '../../../apiserver/admission/chain.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.js';
+import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.js';
+import { Release } from '../../../apiserver/releases/release.js';
+import { RestFixture } from '../../support/rest-fixture.js';
+import { digestOfTopic, unpackAnswers } from './answers.js';
+import { findUnknownDifference } from './known-differences.js';
+import { observe, servers } from './observe.js';
+
+const releases = {};
+
+function openServer(server) {
+  const { gates, ...options } = servers[server];
+  const settings = Object.fromEntries(gates.map((gate) => [gate, true]));
+  const release = (releases[server] ??= new Release({ minor: 34, gates: settings }));
+  const nodePortRange = [30_000, 32_767];
+  const kinds = builtInKinds({ ...options, nodePortRange, customResourceDefinition, release });
+  return new RestFixture(kinds, undefined, { release, admission: new AdmissionChain([]) }).open();
+}
+
+function tableOf({ columns, rowConditions }, object) {
+  const cells = columns.map(({ cell }) => cell(object, Date.UTC(2026, 0, 1)));
+  const rows = [{ cells, conditions: rowConditions?.(object) }];
+  return { kind: 'Table', columnDefinitions: columns, rows };
+}
+
+const senderTo = (rest) => async (verb, request) => {
+  try {
+    const { code, object } = await rest.request(verb, request);
+    const body = request.asTable ? tableOf(rest.resource(request), object) : object;
+    return { code, body, warnings: rest.warnings.splice(0) };
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return { code: error.code, body: error.toStatus(), warnings: rest.warnings.splice(0) };
+  }
+};
+
+/** Returns the cases whose answers differ, with the lines that only one of the servers has. */
+export async function replay(topic, { digest, ...packed } = {}) {
+  assert.equal(digest, digestOfTopic(topic), 'the topic has changed, so run record.ts');
+  const answers = unpackAnswers(packed);
+  const rest = await openServer(topic.server);
+  const differences = [];
+  try {
+    for await (const { input, lines } of observe(topic, senderTo(rest))) {
+      const difference = findUnknownDifference(JSON.stringify(input), answers.shift(), lines);
+      if (difference) differences.push(difference);
+    }
+  } finally {
+    await rest.close();
+  }
+  assert.deepEqual(answers, []);
+  return differences;
+}
