@@ -11,6 +11,7 @@ import {
 import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { parseQuantity } from '../../apiserver/apimachinery/quantity.js';
+import { podDefaults } from '../../apiserver/kinds/core/pod/defaults.js';
 import * as svc from '../../apiserver/kinds/core/service/type-predicates.js';
 import { ServerError, type ApiClient } from '../api-client.js';
 import { HttpEndpoint, type ObjectEndpoint } from '../object-endpoint.js';
@@ -116,8 +117,11 @@ async function fitsQuotas(
   });
   if (evaluator === undefined) return false;
   const oldUsage = new ObjectUsage(evaluator, live, afterGracePeriodsMs);
-  const newUsage = new ObjectUsage(evaluator, replacement, afterGracePeriodsMs);
-  // The server's figures include the defaults, which the manifest lacks.
+  // A Pod's limits are the defaults of its requests.
+  const defaulted = cloneJson(replacement);
+  if (group === '' && resource.plural === 'pods') podDefaults(defaulted);
+  const newUsage = new ObjectUsage(evaluator, defaulted, afterGracePeriodsMs);
+  // The server's figures also include what admission has added, but only for the first quota.
   const requested = /requested: (\S+), /.exec(refusal.message)?.[1] ?? '';
   for (const [, name = '', text] of requested.matchAll(/([^,=]+)=([^,]+)/g)) {
     const quantity = parseQuantity(text);
