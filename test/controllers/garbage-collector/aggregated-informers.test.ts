@@ -1,76 +1,12 @@
 // Tests garbage collection with a model of an extension server that stores Widgets.
-import { EventEmitter, on } from 'node:events';
-import { expect, it } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { describe, expect, it } from '@jest/globals';
+import { AggregatedInformers } from '../../../controllers/garbage-collector/aggregated-informers.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { configMap } from '../../support/objects.js';
 import { dependentOf, secret, widget } from '../../support/owners.js';
 import { openFixture } from '../restart-fixture.js';
-
-const resource = {
-  isAggregated: true,
-  group: 'example.com',
-  version: 'v1',
-  plural: 'widgets',
-  kind: 'Widget',
-  scope: 'Namespaced',
-  verbs: ['get', 'list', 'watch', 'patch', 'delete'],
-};
-
-class ExtensionModel extends EventEmitter {
-  readonly objects = new Map();
-  state = { resources: [resource], unavailable: [], listCode: 200 };
-  #revision = 0;
-
-  resources = () => this.state.resources;
-  unavailable = () => this.state.unavailable;
-
-  setState(state) {
-    this.state = { resources: [resource], unavailable: [], listCode: 200, ...state };
-    this.emit('change');
-  }
-
-  onChange(listener) {
-    this.on('change', listener);
-    return () => this.off('change', listener);
-  }
-
-  put(object) {
-    const { name } = object.metadata;
-    const resourceVersion = String(++this.#revision);
-    Object.assign(object.metadata, { namespace: 'default', uid: name, resourceVersion });
-    this.objects.set(name, object);
-    this.emit('event', { type: 'MODIFIED', object });
-    return object;
-  }
-
-  remove(name) {
-    this.emit('event', { type: 'DELETED', object: this.objects.get(name) });
-    this.objects.delete(name);
-  }
-
-  /** Ends the watches, so that they miss later changes. */
-  expireWatches() {
-    this.emit('event', { type: 'ERROR' });
-  }
-
-  client = (_user, signal) => ({
-    get: async ({ name }) => {
-      if (!this.objects.has(name)) throw new ApiError(404, 'NotFound', name);
-      return structuredClone(this.objects.get(name));
-    },
-    list: async () => {
-      if (this.state.listCode !== 200) throw new ApiError(this.state.listCode, '', 'no list');
-      return { items: [...this.objects.values()], resourceVersion: String(this.#revision) };
-    },
-    watch: () => this.#watch(signal),
-    delete: async ({ name }) => this.remove(name),
-    updateMetadata: async (_ref, object) => void this.put(object),
-  });
-
-  async *#watch(signal) {
-    for await (const [event] of on(this, 'event', { signal })) yield event;
-  }
-}
+import { ExtensionModel, resource } from './extension-model.js';
 
 async function open(state = {}) {
   const server = new ExtensionModel();
@@ -158,4 +94,103 @@ it('finishes the foreground deletion of an APIService whose backend does not ans
   await client.delete(apiService, { propagationPolicy: 'Foreground' });
   await fixture.settle(0);
   await expect(client.get(apiService)).rejects.toMatchObject({ code: 404 });
+});
+
+it("removes an aggregated owner's finalizer, and an aggregated dependent's stale reference", async () => {
+  const { server, fixture, owner, client } = await open();
+  const parent = server.put(widget('parent'));
+  const child = await client.create(secret('child', dependentOf(parent)));
+  server.put(widget('shared', dependentOf(owner, secret('none', { uid: '1' }))));
+  server.put(
+    widget('parent', { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['orphan'] }),
+  );
+  await fixture.settle(0);
+  expect(server.objects.get('parent').metadata).not.toHaveProperty('finalizers');
+  expect(server.objects.get('shared').metadata).toMatchObject(dependentOf(owner));
+  expect((await client.get(child)).metadata).not.toHaveProperty('ownerReferences');
+});
+
+describe('AggregatedInformers', () => {
+  async function start(state = {}) {
+    const server = new ExtensionModel();
+    server.setState(state);
+    for (const name of ['a', 'b', 'c']) server.put(widget(name));
+    const clock = new SteppedClock();
+    const term = new AbortController();
+    onTestFinished(() => term.abort());
+    const events = [];
+    const record =
+      (type) =>
+      ({ version }, { metadata }) =>
+        events.push(`${type} ${version} ${metadata.name}`);
+    const onKnown = (resources) => events.push(`known ${resources.length}`);
+    const informers = new AggregatedInformers({
+      apis: server,
+      clock,
+      signal: term.signal,
+      onUpsert: record('put'),
+      onDelete: record('delete'),
+      onKnown,
+    });
+    /** Returns the events since the last call. */
+    async function settle(ms = 0) {
+      for (const step of [0, ms, 0, 0, 0, 0]) await clock.settle(step);
+      return events.splice(0);
+    }
+    informers.start();
+    await settle();
+    const stateFor = (namespace) =>
+      informers.findUnseen({ resource: { group: '' }, namespace }).state;
+    return { server, clock, term, settle, stateFor };
+  }
+
+  it('reports only what has changed while the watch was down, and is unknown until then', async () => {
+    const { server, settle, stateFor } = await start();
+    server.expireWatches();
+    server.remove('a');
+    server.put(widget('b'));
+    server.put(widget('d'));
+    expect([await settle(999), stateFor('default')]).toEqual([[], 'unknown']);
+    expect(await settle(1)).toEqual(['delete v1 a', 'put v1 b', 'put v1 d', 'known 1']);
+    expect(stateFor('default')).toBe('absent');
+  });
+
+  it('ignores bookmarks, and keeps its watch when another API changes', async () => {
+    const { server, settle } = await start();
+    server.emit('event', { type: 'BOOKMARK', object: widget('') });
+    server.setState({});
+    expect(await settle()).toEqual(['known 1']);
+  });
+
+  it('forgets the objects of a removed resource, and lists them once when it returns', async () => {
+    const { server, settle } = await start();
+    server.remove('a');
+    expect(await settle()).toEqual(['delete v1 a']);
+    server.put(widget('b'));
+    server.setState({ resources: [] });
+    expect(await settle()).toEqual(['delete v1 b', 'delete v1 c', 'known 0']);
+    server.setState({ resources: [{ ...resource, version: 'v2' }] });
+    expect(await settle(1000)).toEqual(['known 1', 'put v2 b', 'put v2 c', 'known 1']);
+  });
+
+  it('leaves no watch, listener or timer after the term', async () => {
+    const { server, clock, term, settle } = await start();
+    term.abort();
+    await settle();
+    expect([server.eventNames(), clock.timerCount]).toEqual([[], 0]);
+  });
+
+  it.each([
+    [{ unavailable: ['example.com/v2'] }, 'unknown'],
+    [{ unavailable: ['other.metrics.k8s.io/v1'] }, 'unknown'],
+    [{ unavailable: ['external.metrics.k8s.io/v1'] }, 'absent'],
+    [
+      { resources: [resource, { ...resource, version: 'v2' }], unavailable: ['example.com/v2'] },
+      'absent',
+    ],
+    [{ resources: [{ ...resource, scope: 'Cluster' }], listCode: 503 }, 'unknown'],
+    [{ resources: [{ ...resource, verbs: ['list', 'watch'] }], listCode: 503 }, 'absent'],
+  ])('with %j, finds further dependents of a cluster-scoped owner %s', async (state, result) => {
+    expect((await start(state)).stateFor(undefined)).toBe(result);
+  });
 });

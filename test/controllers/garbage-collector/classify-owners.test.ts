@@ -63,3 +63,18 @@ it('keeps an unknown owner whose predecessor of the same name was absent', async
   const classified = await classifyOwners(references, async () => unknown('no key'), ['old']);
   expect(classified).toEqual({ absentUids: ['old'], waitingUids: [], hasLiveOwner: true });
 });
+
+it('does not count an owner as waiting if another reference with its UID is unknown', async () => {
+  const references = ['goes', 'foreign'].map((name) => ({ name, uid: 'goes' }));
+  const classified = await classifyOwners(references, async ({ name }) => existingOwners.get(name));
+  expect(classified).toEqual({ absentUids: [], waitingUids: [], hasLiveOwner: true });
+});
+
+it('keeps an owner that was absent and has been restored', async () => {
+  const classified = await classifyOwners(
+    [{ uid: 'stays' }],
+    async () => existingOwners.get('stays'),
+    ['stays'],
+  );
+  expect(classified.hasLiveOwner).toBe(true);
+});

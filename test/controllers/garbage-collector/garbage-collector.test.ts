@@ -1,8 +1,14 @@
 // Tests the garbage collector's rules of safety. `settle(0)` shows that a step needs no timer.
 import { describe, expect, it, jest } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { toApiError } from '../../../apiserver/storage/index.js';
+import { StoreError } from '../../../store/index.js';
+import { InterruptedDeletions } from '../../../controllers/garbage-collector/interrupted-deletions.js';
+import { ItemClient } from '../../../controllers/garbage-collector/item-client.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { configMap, namespace, pod } from '../../support/objects.js';
 import { dependentOf, held, secret, serving, widget, widgetCrd } from '../../support/owners.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
 import { openFixture } from '../restart-fixture.js';
 
 const widgets = 'example.com/widgets';
@@ -215,4 +221,367 @@ it('removes a Pod five seconds after another server stopped between its two writ
   expect(await fixture.names('pods')).toEqual(['graceful', 'interrupted']);
   await fixture.settle(1);
   expect(await fixture.names('pods')).toEqual(['graceful']);
+});
+
+const clusterRole = (name, metadata) => ({
+  apiVersion: 'rbac.authorization.k8s.io/v1',
+  kind: 'ClusterRole',
+  metadata: { name, ...metadata },
+});
+const missing = configMap('none', {}, { uid: '1' });
+const setMetadata = (client, object, metadata) =>
+  client.patch(object, { metadata }, { type: 'merge' });
+
+/** Calls `onCall` with the item before each call of one of the collector's requests. */
+function beforeRequest(method, onCall) {
+  const original = ItemClient.prototype[method];
+  const spy = jest.spyOn(ItemClient.prototype, method).mockImplementation(async function (
+    item,
+    ...rest
+  ) {
+    await onCall(item, ...rest);
+    return original.call(this, item, ...rest);
+  });
+  onTestFinished(() => spy.mockRestore());
+  return spy;
+}
+
+describe('a dependent', () => {
+  it.each(['Background', 'Foreground', 'Orphan'])(
+    'with a second owner loses only its reference in a %s deletion',
+    async (propagationPolicy) => {
+      const fixture = await openFixture();
+      const { client } = fixture;
+      const [owner, other] = [
+        await client.create(configMap('owner')),
+        await client.create(clusterRole('other')),
+      ];
+      const child = await client.create(secret('child', dependentOf(owner, other)));
+      await fixture.settle(0);
+      await client.delete(owner, { propagationPolicy });
+      await fixture.settle(0);
+      expect((await client.get(child)).metadata).toMatchObject(dependentOf(other));
+      expect(await fixture.names('configmaps')).toEqual([]);
+      await client.delete(other);
+      await fixture.settle(0);
+      expect([await fixture.names('secrets'), fixture.reports]).toEqual([[], []]);
+    },
+  );
+
+  it.each(['get', 'delete'])(
+    "stays if its references are removed just before the collector's %s",
+    async (method) => {
+      const fixture = await openFixture();
+      beforeRequest(method, () =>
+        setMetadata(fixture.client, secret('a'), { ownerReferences: null }),
+      );
+      await fixture.client.create(secret('a', dependentOf(missing)));
+      await fixture.settle(0);
+      expect([await fixture.names('secrets'), fixture.reports]).toEqual([['a'], []]);
+    },
+  );
+
+  it("is collected if its owner's name belongs to another object, with the policy of its finalizer", async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    await client.create(configMap('none'));
+    const child = await client.create(secret('child', { finalizers: ['orphan'] }));
+    await client.create(secret('grandchild', dependentOf(child)));
+    await setMetadata(client, child, dependentOf(missing));
+    await fixture.settle(0);
+    expect(await fixture.names('secrets')).toEqual(['grandchild']);
+  });
+
+  it('stays if it is cluster-scoped and names a namespaced owner', async () => {
+    const fixture = await openFixture();
+    const role = await fixture.client.create(clusterRole('a', dependentOf(missing)));
+    await fixture.client.create(secret('a', dependentOf(widget('none', { uid: '2' }))));
+    await fixture.settle(0);
+    expect(await fixture.client.get(role)).toEqual(role);
+    expect(fixture.reports).toEqual([
+      expect.stringMatching(/not served as a cluster-scoped kind$/),
+      expect.stringMatching(/not served$/),
+    ]);
+  });
+
+  it('causes no request while its owner exists, also after a restart with a late list', async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const reads = beforeRequest('get', () => {});
+    await client.create(secret('child', dependentOf(await client.create(configMap('owner')))));
+    await client.delete(await client.create(pod('terminating', {}, held)));
+    await fixture.settle(0);
+    const release = fixture.delayList('configmaps');
+    await fixture.restart();
+    release();
+    await fixture.settle(6);
+    expect(reads).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    ['Foreground', { child: 'Foreground', leaf: 'Background' }],
+    ['Background', { child: 'Background', leaf: 'Background' }],
+  ])('inherits the policy %s only if it has dependents', async (propagationPolicy, expected) => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const policies = {};
+    beforeRequest('delete', ({ name }, options) => (policies[name] = options.propagationPolicy));
+    const owner = await client.create(configMap('owner'));
+    await client.create(
+      secret('leaf', dependentOf(await client.create(secret('child', dependentOf(owner))))),
+    );
+    await client.delete(owner, { propagationPolicy });
+    await fixture.settle(0);
+    expect([policies, fixture.reports]).toEqual([expected, []]);
+  });
+});
+
+describe('a terminating owner', () => {
+  it.each([
+    ['Orphan', ['child']],
+    ['Foreground', []],
+    ['Background', ['child']],
+  ])('keeps its other finalizers in a %s deletion', async (propagationPolicy, remaining) => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const parent = await client.create(configMap('parent'));
+    const owner = await client.create(configMap('owner', {}, { ...held, ...dependentOf(parent) }));
+    const {
+      ownerReferences: [reference],
+    } = dependentOf(owner);
+    await client.create(
+      secret('child', { ownerReferences: [{ ...reference, blockOwnerDeletion: false }] }),
+    );
+    await client.delete(owner, { propagationPolicy });
+    await fixture.settle(0);
+    expect((await client.get(owner)).metadata).toMatchObject(held);
+    expect(await fixture.names('secrets')).toEqual(remaining);
+
+    const writes = beforeRequest('changeIfUnchanged', () => {});
+    await client.delete(parent);
+    await fixture.settle(0);
+    expect(writes).not.toHaveBeenCalled();
+  });
+
+  it('collects a late dependent, and stops waiting for one that drops its references', async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const owner = await client.create(configMap('owner'));
+    const child = await client.create(secret('child', dependentOf(owner)));
+    intercept(fixture, ({ name, operation }) => {
+      if (name === 'child' && operation === 'DELETE')
+        throw new ApiError(403, 'Forbidden', 'denied');
+    });
+    await client.delete(owner, { propagationPolicy: 'Foreground' });
+    await fixture.settle(0);
+    await client.create(
+      secret('late', {
+        ownerReferences: [{ ...child.metadata.ownerReferences[0], blockOwnerDeletion: false }],
+      }),
+    );
+    await fixture.settle(0);
+    expect([await fixture.names('configmaps'), await fixture.names('secrets')]).toEqual([
+      ['owner'],
+      ['child'],
+    ]);
+    await setMetadata(client, child, { ownerReferences: null });
+    await fixture.settle(0);
+    expect([await fixture.names('configmaps'), await fixture.names('secrets')]).toEqual([
+      [],
+      ['child'],
+    ]);
+  });
+
+  it.each([1, 2, 4])('is deleted in the foreground in a cycle of %i objects', async (length) => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const chain = [await client.create(secret('0'))];
+    while (chain.length < length)
+      chain.push(await client.create(secret(`${chain.length}`, dependentOf(chain.at(-1)))));
+    await setMetadata(client, chain[0], dependentOf(chain.at(-1)));
+    await client.delete(chain[0], { propagationPolicy: 'Foreground' });
+    await fixture.settle(0);
+    expect([await fixture.names('secrets'), fixture.reports]).toEqual([[], []]);
+  });
+
+  it('waits for its dependents if only its own owners form a cycle or are stale', async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const top = await client.create(configMap('top'));
+    await setMetadata(client, top, dependentOf(top));
+    const owner = await client.create(configMap('owner'));
+    const child = await client.create(secret('child', dependentOf(owner)));
+    await client.create(secret('leaf', { ...dependentOf(child), ...held }));
+    fixture.stop();
+    await setMetadata(
+      client,
+      owner,
+      dependentOf(top, missing, secret('leaf', { uid: '2' }), widget('a', { uid: '3' })),
+    );
+    for (const object of [owner, child])
+      await client.delete(object, { propagationPolicy: 'Foreground' });
+    await fixture.restart();
+    expect([await fixture.names('configmaps'), fixture.reports]).toEqual([['owner', 'top'], []]);
+  });
+
+  it('waits for a late cluster-scoped list only if it is cluster-scoped itself', async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const owners = [
+      await client.create(configMap('owner')),
+      await client.create(clusterRole('owner')),
+    ];
+    const release = fixture.delayList('storageclasses');
+    await fixture.restart();
+    for (const owner of owners) await client.delete(owner, { propagationPolicy: 'Orphan' });
+    await fixture.settle(0);
+    expect(await fixture.names('configmaps')).toEqual([]);
+    expect((await client.get(owners[1])).metadata.finalizers).toEqual(['orphan']);
+    release();
+    await fixture.settle(0);
+    await expect(client.get(owners[1])).rejects.toMatchObject({ code: 404 });
+  });
+
+  it('waits for a child whose own dependents are unknown', async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const owner = await client.create(configMap('owner'));
+    const child = await client.create(configMap('child', {}, dependentOf(owner)));
+    await client.create(secret('leaf', { ...dependentOf(child), ...held }));
+    fixture.undecryptable = 'secrets';
+    await fixture.restart();
+    await client.delete(owner, { propagationPolicy: 'Foreground' });
+    await fixture.settle(0);
+    fixture.reloadKeys();
+    await fixture.settle(0);
+    expect(await fixture.names('configmaps')).toEqual(['child', 'owner']);
+  });
+
+  it('waits for a blocking dependent that becomes unreadable during the decision', async () => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const owner = await client.create(configMap('owner'));
+    await client.delete(await client.create(secret('child', { ...dependentOf(owner), ...held })));
+    let readCount = 0;
+    // The first read is the child's own reconciliation.
+    beforeRequest(
+      'get',
+      ({ name }) =>
+        name === 'child' &&
+        ++readCount === 2 &&
+        fixture.writeKey('secrets/default/child', 'damaged'),
+    );
+    await client.delete(owner, { propagationPolicy: 'Foreground' });
+    await fixture.settle(0);
+    expect(await fixture.names('configmaps')).toEqual(['owner']);
+  });
+});
+
+describe('the deletion of a CRD', () => {
+  it.each([
+    ['listed', (fixture) => fixture.delayList('secrets')],
+    [
+      'decrypted',
+      (fixture) => {
+        fixture.undecryptable = 'secrets';
+        return () => fixture.reloadKeys();
+      },
+    ],
+    [
+      'examined',
+      () => {
+        let release;
+        const released = new Promise((resolve) => (release = resolve));
+        beforeRequest('get', () => released);
+        return release;
+      },
+    ],
+  ])('waits until the dependents of its objects are %s', async (_, hide) => {
+    const fixture = await openWithWidgets();
+    const { client } = fixture;
+    await client.create(secret('child', dependentOf(await client.create(widget('a')))));
+    const reveal = hide(fixture);
+    await fixture.restart();
+    await client.delete(widgetCrd);
+    await fixture.settle(0);
+    expect((await client.get(widgetCrd)).metadata.finalizers).toHaveLength(1);
+    expect(fixture.reports.join()).not.toContain('is incomplete');
+    reveal();
+    await fixture.settle();
+    expect(await fixture.names('secrets')).toEqual([]);
+    await expect(client.get(widgetCrd)).rejects.toMatchObject({ code: 404 });
+  });
+
+  it("waits while the store fails a dependent's deletion", async () => {
+    const fixture = await openWithWidgets();
+    const { client } = fixture;
+    await client.create(secret('child', dependentOf(await client.create(widget('a')))));
+    beforeRequest('delete', () => Promise.reject(toApiError(new StoreError('timeout'))));
+    await client.delete(widgetCrd);
+    await fixture.settle(0);
+    expect((await client.get(widgetCrd)).metadata.finalizers).toHaveLength(1);
+  });
+
+  it('is followed by the collection of objects of a new CRD with another scope', async () => {
+    const fixture = await openWithWidgets();
+    const { client } = fixture;
+    await client.delete(widgetCrd);
+    await fixture.settle(0);
+    await client.create({ ...widgetCrd, spec: { ...widgetCrd.spec, scope: 'Cluster' } });
+    await fixture.settle(0);
+    const child = await client.create(widget('a', dependentOf(clusterRole('none', { uid: '1' }))));
+    await fixture.settle(0);
+    await expect(client.get(child)).rejects.toMatchObject({ code: 404 });
+  });
+});
+
+describe('a Pod whose deletion was interrupted', () => {
+  const deletion = { deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds: 0 };
+
+  async function open() {
+    const fixture = await openFixture();
+
+    const store = (metadata) =>
+      fixture.writeKey(
+        'pods/default/a',
+        JSON.stringify(pod('a', {}, { namespace: 'default', uid: '1', ...metadata })),
+      );
+    await store(deletion);
+    await fixture.settle(0);
+    return { fixture, store };
+  }
+
+  it('is removed by the next leader without the delay', async () => {
+    const { fixture } = await open();
+    await fixture.restart();
+    expect(await fixture.names('pods')).toEqual([]);
+  });
+
+  it.each(['get', 'delete'])(
+    "stays if it is restored just before the collector's %s",
+    async (method) => {
+      const { fixture, store } = await open();
+      beforeRequest(method, () => store({}));
+      await fixture.settle(5);
+      expect([await fixture.names('pods'), fixture.reports]).toEqual([['a'], []]);
+    },
+  );
+
+  it('causes no request once its own server has removed it', async () => {
+    const { fixture } = await open();
+    const reads = beforeRequest('get', () => {});
+    await fixture.writeKey('pods/default/a');
+    await fixture.settle(5);
+    expect(reads).not.toHaveBeenCalled();
+  });
+
+  it('has one timer, which the end of the term cancels', () => {
+    const [clock, term] = [new SteppedClock(), new AbortController()];
+    const deletions = new InterruptedDeletions({ clock, signal: term.signal });
+    for (const path of ['pods', 'pods', 'secrets'])
+      deletions.onTerminating({ id: path, resource: { storage: { path } } }, deletion, false);
+    expect(clock.timerCount).toBe(1);
+    term.abort();
+    expect(clock.timerCount).toBe(0);
+  });
 });
