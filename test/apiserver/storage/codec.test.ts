@@ -102,3 +102,37 @@ describe('the codec', () => {
     });
   });
 });
+
+it.each([
+  ['"metadata":{}}', {}],
+  ['"metadata":{"name":"a"}}\n', { name: 'a' }],
+])('the codec serves a value that ends in %j as one line of JSON', (end, metadata) => {
+  const { kind, apiVersion } = codec.form;
+  const served = codec.toServedBytes(
+    Buffer.from(`{"kind":"${kind}","apiVersion":"${apiVersion}",${end}`),
+    7,
+  );
+  expect(toUtf8(served)).toBe(
+    JSON.stringify({ kind, apiVersion, metadata: { resourceVersion: '7', ...metadata } }),
+  );
+});
+
+it.each([{}, { fillZeros: () => false }, { pruneAndDefault: () => false }])(
+  'the codec does not print a value again that needs no repair: %p',
+  (hooks) => {
+    const value = toUtf8(codec.encode(object())).replace(/\}$/, ',"number":1.0}');
+    expect(
+      toUtf8(new Codec({ ...codec.form, ...hooks }).toServedBytes(Buffer.from(value), 7)),
+    ).toContain('1.0');
+  },
+);
+
+it('the codec keeps all managers if the first has shared fields, and one without fields', () => {
+  for (const managedFields of [
+    [{ fieldsV1: internJson({ 'f:a': {} }) }, { manager: 'b' }],
+    [{ manager: 'a' }],
+  ])
+    expect(JSON.parse(toUtf8(codec.encode({ metadata: { managedFields } }))).metadata).toEqual({
+      managedFields,
+    });
+});

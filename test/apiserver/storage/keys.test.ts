@@ -100,3 +100,39 @@ describe('continue tokens', () => {
     );
   });
 });
+
+const tokenOf = (fields) =>
+  Buffer.from(
+    JSON.stringify(fields && { v: 'meta.k8s.io/v1', rv: 1, start: 'a', ...fields }),
+  ).toString('base64url');
+
+it.each([
+  [tokenOf({ v: 'v2' }), 'does not recognize this encoded version v2'],
+  [tokenOf({ rv: 0 }), 'incorrect encoded start resourceVersion'],
+  [tokenOf({ rv: 1.5 }), 'incorrect encoded start resourceVersion'],
+  [tokenOf({ start: 1 }), 'start key empty'],
+  [tokenOf({ start: '' }), 'start key empty'],
+  [tokenOf(null), 'invalid character'],
+  [tokenOf(0), 'invalid character'],
+  ['abcd', 'invalid character'],
+  ['ab!c', 'illegal base64 data at input byte 2'],
+])('the continue token %s is rejected: %s', (token, message) => {
+  expect(() => decodeContinue('/pods/', token)).toThrow(message);
+});
+
+it("a continue token may start with a slash, as kube-apiserver's can", () => {
+  expect(decodeContinue('/pods/', tokenOf({ start: '/a/b' })).startKey).toBe('/pods/a/b');
+});
+
+it.each([
+  ['.', "be '.'"],
+  ['..', "be '..'"],
+  ['a/b', "contain '/'"],
+  ['a%', "contain '%'"],
+])('the error for the name %s says that it may not %s', (name, rule) => {
+  expect(() => new KeyLayout().key(nodes, undefined, name)).toThrow(`may not ${rule}`);
+});
+
+it('the key of a cluster-scoped object ignores the namespace of the request', () => {
+  expect(new KeyLayout().key(nodes, 'a', 'b')).toBe('/registry/nodes/b');
+});

@@ -44,3 +44,33 @@ describe('the revision timeline', () => {
     expect(timeline.authorOf(10_001)).toEqual({ user: 'alice', atMs: 170_500 });
   });
 });
+
+it('a Timeline forgets the revisions after the one that a restore returns to', () => {
+  const time = new SteppedClock(1000);
+  const restored = new Timeline(time);
+  expect([restored.revision, restored.beginMs]).toEqual([0, undefined]);
+  for (const revision of [1, 2, 3]) {
+    restored.written(revision, 'ann');
+    restored.reached(revision);
+    time.advance(1000);
+  }
+  restored.reached(2);
+  expect([2, 3].map((revision) => restored.authorOf(revision)?.user)).toEqual(['ann', undefined]);
+  expect([
+    restored.revision,
+    restored.beginMs,
+    restored.revisionAt(3000),
+    restored.timeOf(2),
+    restored.timeOf(3),
+  ]).toEqual([2, 1000, 2, 2000, undefined]);
+});
+
+it('a Timeline drops the older half of its samples above 100,000 seconds', () => {
+  let revision = 0;
+  const long = new Timeline({ now: () => revision * 1000 });
+  for (; revision < 100_000; revision++)
+    for (let count = 0; count < 2; count++) long.reached(revision);
+  expect(long.beginMs).toBe(0);
+  long.reached(revision);
+  expect(long.beginMs).toBe(50_000_000);
+});

@@ -35,3 +35,68 @@ describe('the watch event history', () => {
     expect(history.at(history.first - 1)).toBeUndefined();
   });
 });
+
+describe('the limits of an EventHistory', () => {
+  /** The revisions start at 1, and each change has ten bytes. */
+  function filled(count, maxCount = Infinity, maxBytes = Infinity) {
+    const history = new EventHistory(0, maxCount, maxBytes);
+    for (let revision = 1; revision <= count; revision++) history.push({ revision, sizeBytes: 10 });
+    return history;
+  }
+
+  it.each([
+    [3, Infinity, 3],
+    [Infinity, 40, 4],
+    [Infinity, 5, 1],
+  ])(
+    'of %d changes and %d bytes keep the last %i at their positions',
+    (maxCount, maxBytes, kept) => {
+      const history = filled(2500, maxCount, maxBytes);
+      const first = 2500 - kept;
+      expect([
+        history.first,
+        history.end,
+        history.startRevision,
+        history.positionAfter(2499),
+      ]).toEqual([first, 2500, first, 2499]);
+      expect([history.at(first - 1), history.at(first).revision]).toEqual([undefined, first + 1]);
+    },
+  );
+
+  it.each([
+    ['dropThrough', 20, 20, 20],
+    ['dropThrough', 200, 150, 200],
+    ['trimThrough', 20, 20, 20],
+    ['trimThrough', 200, 50, 50],
+  ])('let %s(%i) evict %i of 150 changes', (method, revision, first, startRevision) => {
+    const history = filled(150);
+    history[method](revision);
+    history[method](1);
+    expect([history.first, history.startRevision]).toEqual([first, startRevision]);
+  });
+});
+
+it('an EventHistory knows the cursor before its newest change, also within a revision', () => {
+  const history = new EventHistory(0, 9, 9);
+  history.push({ revision: 5, path: 'a' });
+  expect(history.beforeNewest).toEqual({ revision: 4 });
+  history.push({ revision: 5, path: 'b' });
+  expect(history.beforeNewest).toEqual({ revision: 5, path: 'a' });
+});
+
+it('a Change costs twice the size of both states, and is slow to select if either has many labels', () => {
+  const change = (...states) => new Change(codec, { revision: 1, path: 'abc' }, ...states);
+  const [few, many] = [
+    { sizeBytes: 1000, hasManyLabels: false },
+    { sizeBytes: 4000, hasManyLabels: true },
+  ];
+  expect([change(few, many).readBytes, change(few, many).sizeBytes]).toEqual([10_300, 10_303]);
+  expect(
+    [
+      [few, many],
+      [many, undefined],
+      [few, few],
+      [undefined, few],
+    ].map((states) => change(...states).hasManyLabels),
+  ).toEqual([true, true, false, false]);
+});

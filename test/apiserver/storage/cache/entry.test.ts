@@ -1,0 +1,98 @@
+import { expect, it } from '@jest/globals';
+import { fieldAttribute, labelAttribute } from '../../../../apiserver/storage/cache/attribute.js';
+import { StoredEntry, namespaceOf } from '../../../../apiserver/storage/cache/entry.js';
+import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
+import { opFor, prefix, setHeap, widget, widgetResource } from '../widget-storage.js';
+
+function entryOf(fields, reader = {}, path = 'a/w') {
+  const codec = codecFor(widgetResource());
+  const selectableFields = { size: (object) => object.size ?? '' };
+  return new StoredEntry(
+    { codec, prefixLength: prefix.length, isNamespaced: true, selectableFields, ...reader },
+    prefix + path,
+    7,
+    opFor(path, fields).value,
+  );
+}
+
+it('an entry has the fields of its key, even if it is unreadable, and those of its kind', () => {
+  const entry = entryOf({ size: 'L' });
+  expect(entry.fields).toEqual({ 'metadata.name': 'w', 'metadata.namespace': 'a', size: 'L' });
+  expect(
+    entryOf('damaged', { isNamespaced: false, selectableFields: {} }, 'w').fields,
+  ).toStrictEqual({ 'metadata.name': 'w' });
+  expect([
+    fieldAttribute('other').read(entry),
+    labelAttribute('constructor').read(entry),
+    namespaceOf('web'),
+  ]).toEqual(['', undefined, '']);
+});
+
+it('an entry shares what it reads, and copies what it parses', () => {
+  const entry = entryOf({});
+  expect(entry.read()).toBe(entry.read());
+  expect(entry.parse()).not.toBe(entry.read());
+  expect(entry.read()).toEqual(widget('w', { metadata: { name: 'w', resourceVersion: '7' } }));
+});
+
+it.each([false, true])(
+  'an entry keeps its labels and fields unless the heap is full (%s)',
+  (isFull) => {
+    if (isFull) setHeap('isFull');
+    const entry = entryOf({});
+    const { labels, fields } = entry;
+    expect([entry.labels === labels, entry.fields === fields]).toEqual([!isFull, !isFull]);
+  },
+);
+
+it.each([
+  ['"labels": {"a":"b"}', { a: 'b' }],
+  [' "labels":{"a":"b"}', { a: 'b' }],
+  ['"name" :"w"', {}],
+  ['"labels":null', {}],
+])('an entry finds the labels in the metadata {%s}', (text, labels) => {
+  expect(
+    entryOf(`{"kind":"Widget","apiVersion":"example.com/v1","metadata":{${text}}}`).labels,
+  ).toEqual(labels);
+});
+
+it.each([
+  [32, false],
+  [33, true],
+])('an entry with %i labels has many: %s', (count, hasMany) => {
+  const labels = Object.fromEntries(Array.from({ length: count }, (_, index) => [index, '']));
+  expect(entryOf({ metadata: { labels } }).hasManyLabels).toBe(hasMany);
+});
+
+it('an entry does not read its bytes while it has the decoded object', () => {
+  const entry = entryOf('damaged');
+  entry.decoded = { metadata: { labels: {} }, size: 'L' };
+  expect([entry.metadata, entry.hasManyLabels, entry.fields.size]).toEqual([
+    { labels: {} },
+    false,
+    'L',
+  ]);
+});
+
+it('an entry copies only a small value to read its metadata, and never searches ciphertext', () => {
+  const text = 'a'.repeat(2 ** 19);
+  const entries = [entryOf({}), entryOf({ text })];
+  expect(entries.map((entry) => [entry.metadata.name, entry.computedBytes !== undefined])).toEqual([
+    ['w', true],
+    ['w', false],
+  ]);
+  expect(() => entryOf(text).text).toThrow('unable to decode key');
+});
+
+it.each([false, true])(
+  'an entry is converted early only to avoid fragmentation (%s)',
+  (isShort) => {
+    if (isShort) setHeap('avoidsFragmentation');
+    const entries = [entryOf({}), entryOf('damaged')];
+    for (const entry of entries) entry.convertIfMemoryIsShort();
+    expect(entries.map(({ computedBytes }) => computedBytes !== undefined)).toEqual([
+      isShort,
+      false,
+    ]);
+  },
+);

@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals';
+import { KeyLocks, LockHandle } from '../../../apiserver/storage/key-locks.js';
+
+it('a lock passes to its waiters in order, and a handle holds only one', async () => {
+  const locks = new KeyLocks();
+  const [first, second, third] = [1, 2, 3].map(() => new LockHandle(locks));
+  await first.acquireIfContended('a');
+  expect(locks.has('a')).toBe(false);
+  expect(await first.acquire('a')).toBe(false);
+  const waits = [second.acquire('a'), third.acquireIfContended('a')];
+  expect(await first.acquire('a')).toBe(false);
+  const holders = () => [first, second, third].map((handle) => !handle.isHeldByOthers('a'));
+  expect(holders()).toEqual([true, false, false]);
+  await first.acquire('b');
+  expect([await waits[0], holders()]).toEqual([true, [false, true, false]]);
+  second.release();
+  second.release();
+  await waits[1];
+  expect(holders()).toEqual([false, false, true]);
+  third.release();
+  expect([locks.has('a'), locks.has('b')]).toEqual([false, true]);
+});
+
+it('a lock has at most 10,000 waiters', () => {
+  const locks = new KeyLocks();
+  for (let count = 0; count <= 10_000; count++) void locks.acquire('a');
+  expect(() => locks.acquire('a')).toThrow('too many concurrent writes');
+});
