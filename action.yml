@@ -4,7 +4,7 @@ description: Validates charts and manifests, or installs, upgrades and uninstall
 # Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
 inputs:
   command:
-    description: try or validate. validate takes path, each-values, all-templates, fail-on-unchecked, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
+    description: try or validate. validate takes path, each-values, source, download, download-from, chart-cache, all-templates, fail-on-unchecked, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
     default: try
   path:
     description: Charts, kustomizations or manifests, with one path or glob on each line. For validate, the default is the working directory.
@@ -105,6 +105,9 @@ runs:
           TRY_CHART_CACHE=${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}
         elif [[ $TRY_COMMAND == validate ]]; then
           if ((${#args[@]} == 0)); then args=(.); fi
+          if [[ $TRY_DOWNLOAD == true || -n $TRY_DOWNLOAD_FROM ]]; then
+            TRY_CHART_CACHE=${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}
+          fi
         else
           echo '::error::The input command must be try or validate.'
           exit 2
@@ -121,14 +124,14 @@ runs:
         add_for_try config "$TRY_CONFIG"
         add_for_try values "$TRY_VALUES"
         add_for_try base "$TRY_BASE"
-        add_for_try source "$TRY_SOURCE"
+        add --source= "$TRY_SOURCE"
         add_for_try upgrade-from-ref "$TRY_UPGRADE_FROM_REF"
         add_for_try changed-since "$TRY_CHANGED_SINCE"
         add_for_try only-changed "$TRY_ONLY_CHANGED"
         add_for_try only-new-findings "$TRY_ONLY_NEW_FINDINGS"
-        add_for_try download "$TRY_DOWNLOAD"
-        add_for_try download-from "$TRY_DOWNLOAD_FROM"
-        add_for_try chart-cache "$TRY_CHART_CACHE"
+        add --download= "$TRY_DOWNLOAD"
+        add --download-from= "$TRY_DOWNLOAD_FROM"
+        add --chart-cache= "$TRY_CHART_CACHE"
         if [[ $TRY_COMMAND != validate && -n $TRY_ALL_TEMPLATES$TRY_FAIL_ON_UNCHECKED ]]; then
           echo '::error::The inputs all-templates and fail-on-unchecked apply only to the command validate.'
           exit 2

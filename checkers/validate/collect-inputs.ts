@@ -1,13 +1,17 @@
 // Turns the paths and kustomizations that the user names into inputs.
 import { basename, resolve } from 'node:path';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import { uniqueBy } from '../append.js';
 import { RenderCache, type BuildCache } from '../repository/model/render-cache.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { KnownSecrets } from '../repository/secrets/known-secrets.js';
 import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
+import { asWarning, excuseIncomplete } from './excuses.js';
 import { hasWholeObjects, type FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import {
@@ -19,10 +23,9 @@ import {
   type Input,
 } from './input.js';
 import {
+  createExcuseFinder,
   findDeliveryEdits,
   listDeliveredNames,
-  mayDeliveryComplete,
-  mayHaveCompletingDelivery,
   toFileOptions,
 } from './kustomize/delivery-edits.js';
 import {
@@ -34,7 +37,7 @@ import {
 import { toCandidate } from './kustomize/target.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
-import type { Run } from './prepare-run.js';
+import { usesRemoteCharts, type Run } from './prepare-run.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 import type { Diagnostic } from './types.js';
@@ -105,7 +108,9 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
   try {
     for (const surveyed of options.isWithoutPrograms === true ? [] : repositories) {
       const { charts, gitOps } = surveyed;
-      if (charts.length + gitOps.deliveries.size + gitOps.releases.size === 0) continue;
+      const count = charts.length + gitOps.deliveries.size + gitOps.releases.size;
+      // A root may have remote `helmCharts`.
+      if (count === 0 && !usesRemoteCharts(run)) continue;
       const { renderDeployed } = await import('./deployed/render-deployed.js');
       deployed.push(await renderDeployed(surveyed, hosted));
     }
@@ -134,7 +139,7 @@ async function toInputs(
   const { searches, repositories, deployed } = found;
   const { paths, kustomize, isWithoutPrograms = false } = options;
   const files = listFiles(searches);
-  const selection = selectTrees(repositories, { isWithoutPrograms });
+  const selection = selectTrees(repositories, { isWithoutPrograms, deployed });
   const requests = kustomize.map(selectRequestedTree);
   const requested = requests.filter((it) => 'tree' in it);
   const requestErrors = requests.flatMap((it) => ('error' in it ? it.error : []));
@@ -152,7 +157,7 @@ async function toInputs(
     const key = keyOf(file);
     if (fromTrees.has(key)) continue;
     const input = inputOf(file, key, found, selection, options);
-    if (input !== undefined) ownInputs.set(resolve(file), input);
+    if (input !== undefined) ownInputs.set(resolve(file), { ...input, deployedAs: [key] });
   }
   const groups = new Map<string, Input[]>();
   for (const { path, files: members, roots: searched } of searches) {
@@ -168,6 +173,7 @@ async function toInputs(
   if (streams.length > 0) groups.set('standard input', streams);
   const isUnlisted = (key: string): boolean =>
     selection.unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
+  const { errors, warnings } = listRunProblems(found);
   const ofDeployed = deployed.flatMap((it) => it.inputs);
   return {
     all: [...ownInputs.values(), ...fromTrees.inputs, ...ofDeployed, ...streams],
@@ -185,10 +191,18 @@ async function toInputs(
     ]),
     unlisted: [...ownInputs].filter(([file]) => isUnlisted(keyOf(file))).map(([, input]) => input),
     unusedValuesFiles: files.filter((it) => isUnusedValues(it, found) && !fromTrees.has(keyOf(it))),
-    errors: [...searches.flatMap((it) => it.errors), ...requestErrors, ...fromTrees.errors],
-    warnings: searches.flatMap(describeOutsideLinks),
+    errors: [...errors, ...requestErrors, ...fromTrees.errors],
+    warnings,
   };
 }
+
+const listRunProblems = ({ searches, deployed }: Found): Pick<Inputs, 'errors' | 'warnings'> => ({
+  errors: [...searches, ...deployed].flatMap((it) => [...it.errors]),
+  warnings: [
+    ...searches.flatMap(describeOutsideLinks),
+    ...deployed.flatMap((it) => [...it.warnings]),
+  ],
+});
 
 const listFiles = (searches: readonly PathSearch[]): string[] =>
   uniqueBy(
@@ -284,36 +298,44 @@ function inputOf(
         listBuiltNames: (written) => listDeliveredNames(written, edits),
       };
   }
-  const isLeftover = leftovers.has(key);
-  const naming = repositories.filter((it) => mayHaveCompletingDelivery(key, it));
-  const isComplete = (object: JsonObject): boolean => {
-    if (isLeftover && getString(object, 'apiVersion').includes('.toolkit.fluxcd.io/')) return false;
-    const candidate = toCandidate(object, { file: key, value: object });
-    return !naming.some((it) => mayDeliveryComplete(candidate, key, it, sources));
-  };
-  const mayBeCompleted =
-    (isLeftover || naming.length > 0) &&
-    !deployed.some((it) => it.hasRendered(key)) &&
-    sources.objectsOf(key).some(({ value }) => isJsonObject(value) && !isComplete(value));
-  if (!mayBeCompleted) return fileInput(file, {}, unsavedText);
+  const input = fileInput(file, {}, unsavedText);
+  if (deployed.some((it) => it.hasRendered(key))) return input;
+  if (leftovers.has(key)) return asLeftover(input);
+  const [findExcuse] = repositories.flatMap(
+    (it) => createExcuseFinder(key, it, sources, deployed) ?? [],
+  );
+  if (findExcuse === undefined) return input;
+  const excuseOf = (value: Json | undefined): string | undefined =>
+    isJsonObject(value) ? findExcuse(toCandidate(value, { file: key, value })) : undefined;
+  const [excusedBy] = sources.objectsOf(key).flatMap(({ value }) => excuseOf(value) ?? []);
+  if (excusedBy === undefined) return input;
+  const isComplete = (object: JsonObject): boolean => excuseOf(object) === undefined;
   return {
     ...fileInput(file, { completeness: 'partial', isComplete }, unsavedText),
-    incompleteReason: isLeftover ? 'no kustomization lists this file' : unrenderedDeliveryReason,
+    excusedBy,
+    incompleteReason: unrenderedDeliveryReason,
   };
 }
 
+const asLeftover = (input: Input): Input => ({
+  ...input,
+  check: (catalog, options) =>
+    excuseIncomplete(
+      input.check(catalog, options),
+      'no kustomization lists this file',
+      ({ object }) => object?.apiVersion.includes('.toolkit.fluxcd.io/') === true,
+    ),
+});
+
 /** No root applies the patch, so a mistake in it fails nothing yet. */
 function asUnlistedPatch(input: Input): Input {
-  const asWarning = (diagnostic: Diagnostic): Diagnostic => ({
-    ...diagnostic,
-    severity: 'warning',
-    message: `${diagnostic.message} (in a patch that no kustomization uses)`,
-  });
+  const excuse = (it: Diagnostic): Diagnostic =>
+    asWarning(it, 'in a patch that no kustomization uses');
   return {
     ...input,
     check: (catalog, options) => {
       const result = input.check(catalog, options);
-      return { ...result, diagnostics: result.diagnostics.map(asWarning), invalidObjects: 0 };
+      return { ...result, diagnostics: result.diagnostics.map(excuse), invalidObjects: 0 };
     },
   };
 }

@@ -15,7 +15,7 @@ import { maxFileBytes } from '../repository/files/source-files.js';
 export const stdinName = '<stdin>';
 
 /** The options that come from the run, and not from the role of an input. */
-export type RunOptions = Pick<FileOptions, 'skipsKind' | 'cache'>;
+export type RunOptions = Pick<FileOptions, 'skipsKind' | 'cache' | 'checkWithoutSchema'>;
 
 export type ObjectName = NonNullable<Diagnostic['object']>;
 
@@ -43,6 +43,10 @@ export interface Input {
   readonly hasOnlyCompleteObjects?: () => boolean;
   /** Why it is `incomplete`. The text follows "because". */
   readonly incompleteReason?: string;
+  /** The unrendered delivery whose edits may complete its objects. */
+  readonly excusedBy?: string | undefined;
+  /** The real paths of the roots or the file, of which a cluster must deploy one to get it. */
+  readonly deployedAs?: readonly string[];
   /** Whether the check has left out the error of a value that a build may replace. */
   readonly hasOverriddenErrors?: () => boolean;
   /** Returns an object's name in each root or delivery. For a postponed build, it is an estimate. */

@@ -6,6 +6,7 @@ import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
 import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
 import { aSignal, aString, oneOfTypes, stringOrStrings } from '../../runtime/option-validation.js';
 import { separateValues, type Option, type OptionTable } from '../option-table.js';
+import { downloadOptionTable } from '../repository/downloads/download-options.js';
 import { parseIgnorePattern } from './ignore.js';
 import { parseSchemaLocation } from './schema-location.js';
 import type { ValidateOptions } from './types.js';
@@ -71,6 +72,7 @@ export const validateOptionTable = {
     ),
     parseEach: parseSchemaLocation,
   },
+  ...downloadOptionTable,
   ignoreMissingSchemas: onOrOff('Do not warn about a kind without a schema.'),
   failOnWarning: onOrOff('Exit with code 1 if there is a warning.'),
   failOnUnchecked: onOrOff('Exit with code 1 if a chart, root or delivery was not rendered.'),

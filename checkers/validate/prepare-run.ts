@@ -3,6 +3,7 @@ import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
 import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
 import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
+import { requireSourceDirectories } from '../repository/downloads/download-options.js';
 import { compileExclude, type ExcludeMatcher } from '../repository/files/find-files.js';
 import { isInside } from '../repository/files/root.js';
 import { validateOptionTable } from './option-table.js';
@@ -24,6 +25,7 @@ export interface Run extends CombinedOptions {
 /** @throws UsageError if an option is invalid. */
 export function prepareRun(combined: CombinedOptions, nameOf: OptionNamer): Run {
   const settings = parseOptions(validateOptionTable, combined.options, nameOf);
+  requireSourceDirectories(settings.source, nameOf);
   return {
     ...combined,
     warnings: [...combined.warnings, ...findSkipWarnings(settings.skip, nameOf)],
@@ -41,3 +43,6 @@ const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[
   skip
     .filter((entry) => !/^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/.test(entry))
     .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
+
+export const usesRemoteCharts = ({ options, settings }: Run): boolean =>
+  options.download === true || settings.downloadFrom.length > 0 || options.chartCache !== undefined;

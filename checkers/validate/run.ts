@@ -14,6 +14,8 @@ import { isInside } from '../repository/files/root.js';
 import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
 import { hideSecrets, hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
+import { findMisspellings } from './deployed/misspellings.js';
+import { excuseUndeployed, listExcusedFiles } from './excuses.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
 import type { IgnoreContext, IgnorePattern } from './ignore.js';
@@ -137,7 +139,10 @@ export async function reportOn(
     .finally(inputs.close);
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
-  const selected = selectResults(checked.results, inputs, catalog);
+  const selected = excuseUndeployed(
+    selectResults(checked.results, inputs, catalog),
+    inputs.deployed,
+  );
   const { kept, ignoredCount, unused } = applyIgnore(
     options.failOnUnchecked === true ? withUncheckedAsErrors(selected, notRendered) : selected,
     inputs,
@@ -152,13 +157,6 @@ export async function reportOn(
     explainMissingSchemas(listDiagnostics(results, inputs), checked),
     options,
   );
-  const { unusedValuesFiles } = inputs;
-  const unrenderedTemplates = inputs.deployed
-    .flatMap((it) => it.listUnrenderedTemplates())
-    .filter((it) => !inputs.isExcluded(it));
-  const unlistedFiles = inputs.unlisted
-    .filter((input) => hasObjects(results.get(input)))
-    .map(({ name }) => name);
   // A run on a few files, as in a hook, needs only a few of the patterns.
   const isWholeRun = settings.paths.some((path) => isInside(path, directories.ignore ?? '.'));
   const allWarnings = [
@@ -178,11 +176,27 @@ export async function reportOn(
     files: listFiles(results, diagnostics),
     counts: { ...countResults(results, inputs), ignoredDiagnostics: ignoredCount },
     ...(notRendered.length > 0 && { notRendered }),
+    ...listUncheckedFiles(results, inputs),
+  };
+  return hideSecrets(report, inputs.secrets);
+}
+
+/** Returns the lists of the report that name files with a gap in their check. */
+function listUncheckedFiles(results: Results, inputs: Inputs): Partial<ValidateReport> {
+  const { unusedValuesFiles } = inputs;
+  const unrenderedTemplates = inputs.deployed
+    .flatMap((it) => it.listUnrenderedTemplates())
+    .filter((it) => !inputs.isExcluded(it));
+  const excusedFiles = listExcusedFiles(results);
+  const unlistedFiles = inputs.unlisted
+    .filter((input) => hasObjects(results.get(input)))
+    .map(({ name }) => name);
+  return {
     ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
+    ...(excusedFiles.length > 0 && { excusedFiles }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
   };
-  return hideSecrets(report, inputs.secrets);
 }
 
 async function checkInputs(
@@ -192,6 +206,7 @@ async function checkInputs(
   signal: AbortSignal | undefined,
 ): Promise<Checked> {
   const runOptions: RunOptions = {
+    checkWithoutSchema: findMisspellings,
     skipsKind: (name) =>
       skip.some(
         (it) => it === name.kind.toLowerCase() || it === qualifiedKindOf(name).toLowerCase(),

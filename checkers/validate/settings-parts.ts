@@ -93,6 +93,7 @@ export function mergeReports(
   const notRendered = all.flatMap((it) => it.notRendered ?? []);
   const unusedValuesFiles = all.flatMap((it) => it.unusedValuesFiles ?? []);
   const unrenderedTemplates = all.flatMap((it) => it.unrenderedTemplates ?? []);
+  const excusedFiles = all.flatMap((it) => it.excusedFiles ?? []);
   const unlistedFiles = all.flatMap((it) => it.unlistedFiles ?? []);
   return {
     ok: errors.length === 0 && all.every(({ ok }) => ok),
@@ -108,6 +109,7 @@ export function mergeReports(
     counts: all.map(({ counts }) => counts).reduce(addCounts),
     ...(notRendered.length > 0 && { notRendered }),
     ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
+    ...(excusedFiles.length > 0 && { excusedFiles }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
   };

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { findMisspelled } from '../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import type { Option } from '../option-table.js';
+import { downloadOptionTable } from '../repository/downloads/download-options.js';
 import { findRepositoryRoot, isInside, leadsOut } from '../repository/files/root.js';
 import { SettingsFile, settingsFileName } from '../repository/files/settings-file.js';
 import { readText } from '../repository/files/source-files.js';
@@ -11,8 +12,11 @@ import { pathNameOf, workingDirectory } from '../repository/files/working-direct
 import { validateOptionTable } from './option-table.js';
 import type { ValidateOptions } from './types.js';
 
-/** The file cannot choose the inputs of a run. */
-type Settings = Omit<ValidateOptions, 'paths' | 'kustomize' | 'signal'>;
+/** The file cannot choose the inputs of a run, or permit a download. */
+type Settings = Omit<
+  ValidateOptions,
+  'paths' | 'kustomize' | 'signal' | keyof typeof downloadOptionTable
+>;
 
 export interface CombinedOptions {
   readonly options: ValidateOptions;
@@ -104,7 +108,10 @@ function findMisplacedSettings(file: string | undefined, text: string): string[]
   return Array.from(text.matchAll(/^\w+(?=:)/gm), ([key]) => key).flatMap((key) => {
     if (findMisspelled(key, ['validate']) !== undefined)
       return `${file} has "${key}"; did you mean "validate"?`;
-    const isSetting = Object.hasOwn(validateOptionTable, key) && !sharedKeys.includes(key);
+    const isSetting =
+      Object.hasOwn(validateOptionTable, key) &&
+      !Object.hasOwn(downloadOptionTable, key) &&
+      !sharedKeys.includes(key);
     return isSetting ? `${file} has "${key}", which belongs under "validate"` : [];
   });
 }

@@ -41,6 +41,14 @@ export interface ValidateOptions {
   readonly exclude?: Strings;
   /** Diagnostics to accept, each as `CODE`, `CODE:KIND/NAME` or `CODE:KIND/NAMESPACE/NAME`. */
   readonly ignore?: Strings;
+  /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
+  readonly download?: boolean | undefined;
+  /** Like `download`, but only for the URLs with one of these prefixes. */
+  readonly downloadFrom?: Strings;
+  /** The directory of pulled charts. Default: `frontdesk/charts` in the user's cache directory. */
+  readonly chartCache?: string | undefined;
+  /** Local directories for GitRepositories and OCIRepositories, each as `NAMESPACE/NAME=DIR`. */
+  readonly source?: Strings;
   /** Whether a warning fails the check. Default: false. */
   readonly failOnWarning?: boolean | undefined;
   /** Whether a chart, root or delivery that was not rendered is an error. Default: false. */
@@ -64,6 +72,8 @@ export interface ValidateReport {
   readonly notRendered?: readonly NotRenderedSource[];
   /** The templates and packed subcharts of the rendered charts that yielded no object. Absent if none. */
   readonly unrenderedTemplates?: readonly string[];
+  /** The files that may lack fields, each with the unrendered delivery that may add them. Absent if none. */
+  readonly excusedFiles?: readonly { readonly file: string; readonly delivery: string }[];
   /** The manifests beside a kustomization that none lists. Each was checked alone. Absent if none. */
   readonly unlistedFiles?: readonly string[];
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */

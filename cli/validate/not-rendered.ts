@@ -7,7 +7,7 @@ import type { NotRenderedSource } from '../../checkers/validate/types.js';
 const maxLines = 8;
 
 const phrases: Readonly<Record<Exclude<NotRenderedSource['cause'], 'other'>, string>> = {
-  remote: 'with a remote chart or source; use frontdesk try --download',
+  remote: 'with a remote chart or source; use --download or --source',
   'missing-dependency': 'with missing dependencies; run helm dependency build',
   'needs-values': 'whose defaults lack values; use --each-values',
 };

@@ -1,4 +1,5 @@
 // The report of `frontdesk validate` as text: the diagnostics, what was not checked, and the verdict.
+import { groupBy } from '../../checkers/append.js';
 import { pluralize } from '../../checkers/report.js';
 import type { ValidateReport } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
@@ -39,9 +40,14 @@ export const summarizeTemplates = ({ unrenderedTemplates: files = [] }: Validate
   );
 
 export const summarizeUnusedFiles = ({
+  excusedFiles = [],
   unlistedFiles = [],
   unusedValuesFiles = [],
 }: ValidateReport): string[] => [
+  ...[...groupBy(excusedFiles, (it) => it.delivery)].map(
+    ([delivery, all]) =>
+      `missing fields that ${delivery} may add to ${listFirst(all.map((it) => it.file))}`,
+  ),
   ...gap(
     unlistedFiles.length,
     'file',

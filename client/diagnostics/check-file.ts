@@ -35,6 +35,7 @@ import { resolveKind } from './resolve-kind.js';
 import type { Completeness } from './root-causes.js';
 import { mentionsSecret } from './secrets.js';
 import { Locator, type KeptValue, type PlacedObject } from './locator.js';
+import { asServerSide, checkNamespace } from './server-side.js';
 import { explainSyntax } from './syntax.js';
 import { checkTypeFields, resemblesManifest, resemblesManifestText } from './type-fields.js';
 import { describeType, Subject } from './wording.js';
@@ -55,6 +56,14 @@ export interface FileOptions {
   readonly writtenIn?: string;
   /** Whether the objects are sent as they are, so that `${NAME}` is only text. */
   readonly isLiteral?: boolean;
+  /** Whether the objects are applied on the server side, as by Flux. */
+  readonly isServerSide?: boolean;
+  /** Whether Flux applies the objects, which has no default namespace. */
+  readonly needsNamespace?: boolean;
+  /** The files of each cluster that gets the objects. Their CRDs come before any others. */
+  readonly clusters?: readonly ReadonlySet<string>[];
+  /** Finds what can be known about a custom resource that has no schema. */
+  readonly checkWithoutSchema?: (object: JsonObject) => Problem[];
   /** Whether kustomize may change what a problem is about. Such a problem is left out. */
   readonly isOverridden?: (problem: Problem, object: JsonObject) => boolean;
   /**
@@ -133,7 +142,7 @@ class FileCheck {
   }
 
   run(documents: Iterable<ParsedDocument>): FileResult {
-    this.#catalog.useCrdsNearest(this.#file);
+    this.#catalog.useCrdsNearest(this.#file, this.#options.clusters);
     const { isListed = false } = this.#options;
     const others: ParsedDocument[] = [];
     for (const parsed of documents) {
@@ -287,7 +296,10 @@ class FileCheck {
 
     const placeholders = context.hasPlaceholders ? findPlaceholders(object) : [];
     const problems = this.#applyRules(object, kind.resource, placeholders, context);
-    if (kind.type === 'misspelled' || (kind.type === 'no-schema' && isNewKind))
+    if (kind.type === 'no-schema')
+      problems.push(...(this.#options.checkWithoutSchema?.(object) ?? []));
+    const isKindExplained = problems.some(({ code }) => code === 'unknown-kind');
+    if (kind.type === 'misspelled' || (kind.type === 'no-schema' && isNewKind && !isKindExplained))
       problems.unshift(kind.problem);
     if (kind.resource.isCustom === true) this.#result.hasCustomResources = true;
     if (isCrd(name) && !this.#isTrial && !problems.some(isError) && this.#completeness !== 'patch')
@@ -341,7 +353,11 @@ class FileCheck {
       problems.push(...checkNodePorts(subject));
     if (this.#completeness !== 'patch')
       problems.push(...this.#repeatedObjects.add(subject, document));
-    return problems;
+    if (this.#options.needsNamespace === true && !this.#catalog.hasOnlySchema(resource))
+      problems.push(...checkNamespace(subject, resource));
+    return this.#options.isServerSide === true
+      ? asServerSide(problems, subject, context)
+      : problems;
   }
 
   /** Returns whether this is the file's first object of the kind. */

@@ -19,6 +19,8 @@ export const diagnosticCodes = {
   'duplicate-object': 'A file or a chart has the same object twice.',
   'too-large-to-apply': 'The object is too large for the annotation of a client-side apply.',
   'missing-file': 'A kustomization or a delivery names a file or a directory that does not exist.',
+  'missing-reference': 'A delivery names an object or a key that its cluster does not have.',
+  'undefined-variable': 'A Flux Kustomization does not define a variable that its objects use.',
   'build-failed': 'Kustomize, Helm or a substitution of Flux fails.',
   'load-restriction': 'A kustomization names a file outside its own directory.',
   'not-built': 'A kustomization or a chart was not rendered, so a mistake may go unnoticed.',

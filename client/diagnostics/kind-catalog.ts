@@ -40,6 +40,8 @@ interface CrdCopies {
   served: CrdCopy;
 }
 
+const namedRank = 2;
+
 const groupKindKeyOf = (group: string, kind: string): string => `${group} ${kind}`;
 
 function withHighest<T>(items: readonly T[], scoreOf: (item: T) => number): T[] {
@@ -53,6 +55,7 @@ export class KindCatalog extends OfflineValidator {
   readonly #fromSchemas = new Set<Resource>();
   readonly #isNamedCrdFile: (file: string) => boolean;
   #hasRepeatedCrds = false;
+  #clusters: readonly ReadonlySet<string>[] = [];
 
   /** @param isNamedCrdFile Whether the user has named a file as a source of CRDs. */
   constructor(
@@ -81,7 +84,7 @@ export class KindCatalog extends OfflineValidator {
       file,
       writtenIn,
       crd,
-      rank: this.#isNamedCrdFile(writtenIn) ? 2 : Number(isListed),
+      rank: this.#isNamedCrdFile(writtenIn) ? namedRank : Number(isListed),
     };
     const byFile = this.#crds.get(key)?.byFile ?? new Map<string, CrdCopy>();
     this.#crds.set(key, { byFile: byFile.set(file, copy), best: [copy], served: copy });
@@ -92,17 +95,41 @@ export class KindCatalog extends OfflineValidator {
   /**
    * Of each repeated CRD, serves the copy whose path shares the most with that of the file. Among
    * equally near copies, one that the user has named comes first, and then one that is deployed.
+   * @param clusters The files of each cluster that gets the file. If they have copies, only those count.
    */
-  useCrdsNearest(file: string): void {
+  useCrdsNearest(file: string, clusters: readonly ReadonlySet<string>[] = []): void {
+    this.#clusters = clusters;
     if (!this.#hasRepeatedCrds) return;
     const segments = file.split(/[\\/]/);
     const countShared = (other: string): number =>
       [...other.split(/[\\/]/), ''].findIndex((segment, index) => segment !== segments[index]);
     for (const copies of this.#crds.values()) {
-      const nearest = withHighest([...copies.byFile.values()], (it) => countShared(it.file));
+      const own = withHighest([...copies.byFile.values()], (it) =>
+        Number(
+          (it.rank === namedRank && clusters.length > 0) ||
+            clusters.some((files) => files.has(it.writtenIn)),
+        ),
+      );
+      const nearest = withHighest(own, (it) => countShared(it.file));
       copies.best = withHighest(nearest, ({ rank }) => rank);
       this.#serve(copies, copies.best[0]);
     }
+  }
+
+  /** A version counts only if each current cluster that has the kind's CRD serves it. */
+  override find(apiVersion: string, kind: string): Resource | undefined {
+    const resource = super.find(apiVersion, kind);
+    if (resource?.isCustom !== true || !this.#hasRepeatedCrds) return resource;
+    const copies = [...(this.#copiesOf({ apiVersion, kind })?.byFile.values() ?? [])];
+    const serves = ({ crd }: CrdCopy): boolean =>
+      getObjects(crd, 'spec', 'versions').some(
+        (it) => it['name'] === resource.version && it['served'] === true,
+      );
+    const lacksVersion = (files: ReadonlySet<string>): boolean => {
+      const own = copies.filter((it) => it.rank === namedRank || files.has(it.writtenIn));
+      return own.length > 0 && !own.some(serves);
+    };
+    return this.#clusters.some(lacksVersion) ? undefined : resource;
   }
 
   /** Returns the file of the CRD that serves a kind, if other files define that kind too. */

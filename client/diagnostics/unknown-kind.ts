@@ -25,7 +25,7 @@ export type UnknownKind =
   | { readonly type: 'configuration' };
 
 const configurationGroup =
-  /(?:^|\.)config\.(?:k8s|kubernetes)\.io$|^(?:(?:kubeadm|audit|apiserver)\.k8s\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io|kpt\.dev|backstage\.io|skaffold|openslo|n9)$/;
+  /(?:^|\.)config\.(?:k8s|kubernetes)\.io$|^(?:(?:kubeadm|audit|apiserver)\.k8s\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io|kpt\.dev|(?:scaffolder\.)?backstage\.io|skaffold|openslo|n9)$/;
 
 const versionOf = ({ group, version }: Resource): string => apiVersionOf(group, version);
 
@@ -93,7 +93,7 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
     ...inGroup,
     ...(mayBeCustom ? resources.filter(isMisspelledGroup) : resources),
   ];
-  const sameKind = candidates.find((resource) => resource.kind === kind);
+  const sameKind = candidates.find((it) => it.kind === kind && versionOf(it) !== apiVersion);
   // A schema, unlike a CRD, says nothing about the other versions of its kind.
   if (sameKind !== undefined && catalog.hasOnlySchema(sameKind))
     return { type: 'custom', similarKind: undefined };

@@ -193,6 +193,12 @@ const deletesServiceInVain: Exception = {
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
   '8d5ad49d': [
+    {
+      file: 'test/checkers/validate/deployed/deliveries.test.ts',
+      title: /shows no value from a Secret in the reason why its chart was not checked/,
+      message: /its source is a tag or a commit/,
+      reason: 'an Application that is pinned to a tag was judged by the files of the work tree',
+    },
     deletesServiceInVain,
     {
       file: 'test/checkers/validate/charts/charts.test.ts',

@@ -11,6 +11,7 @@ import {
   getObjects,
   getString,
   getStrings,
+  isEmpty,
   isSet,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -20,6 +21,7 @@ import { groupKindOf } from '../../group-kind.js';
 import { listEntries } from '../files/find-files.js';
 import { findKustomization } from '../kustomize/program.js';
 import { isSameUrl } from '../model/checkout.js';
+import { applicationFields } from '../model/delivery-fields.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
 import { isUrl } from '../model/project-format.js';
 import { portablePath } from '../files/root.js';
@@ -30,7 +32,7 @@ import {
   type DeliveryContext,
   type GitOpsKind,
 } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
+import { NotRendered, Pinned } from '../model/not-rendered.js';
 import type { GitSource, Location } from '../model/source-resolver.js';
 import { assignment, prepareRelease } from '../helm/prepare-release.js';
 import { hasManifests, readFiles, renderOverlay } from '../overlay/render-overlay.js';
@@ -43,7 +45,7 @@ const group = 'argoproj.io';
 const targetNamespaceOf = (application: KubeObject): string =>
   getString(application, 'spec', 'destination', 'namespace');
 
-function sourcesOf(application: KubeObject): readonly JsonObject[] {
+export function sourcesOf(application: KubeObject): readonly JsonObject[] {
   const several = getObjects(application, 'spec', 'sources');
   if (several.length > 0) return several;
   const single = getObject(application, 'spec', 'source');
@@ -52,12 +54,6 @@ function sourcesOf(application: KubeObject): readonly JsonObject[] {
 
 /** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
 const pinnedRevision = /^v?\d+\.|^[\da-f]{7,}$/;
-
-/** Whether a source of an Application names a tag or a commit, whose files may differ from the work tree's. */
-export const hasPinnedSource = (application: JsonObject): boolean =>
-  [getObject(application, 'spec', 'source'), ...getObjects(application, 'spec', 'sources')].some(
-    (source) => pinnedRevision.test(getString(source, 'targetRevision')),
-  );
 
 function branchOf(source: JsonObject): string {
   const revision = getString(source, 'targetRevision').replace(/^refs\/heads\//, '');
@@ -135,7 +131,7 @@ const helmOptions = [
  * Returns the path of a values file. `a.yaml` is relative to the chart, `/a.yaml` to the
  * repository's root, and `$values/a.yaml` to the root of the source that has `ref: values`.
  */
-function resolveValuesFile(
+export function resolveValuesFile(
   file: string,
   { chart, root, isOptional }: { chart: string; root: string; isOptional: boolean },
   application: KubeObject,
@@ -148,6 +144,7 @@ function resolveValuesFile(
   const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);
   if (source === undefined) return join(file.startsWith('/') ? root : chart, file);
   const git = gitSourceOf(source, context);
+  if (context.omitsPinned === true && git.isPinned) throw new Pinned();
   // `locate` rejects a missing path, so for an absent optional file it checks only the source.
   if (isOptional && !existsSync(join(repository.root, path)))
     return join(repository.locate(git, '.').path, path);
@@ -283,10 +280,22 @@ const tools = ['helm', 'kustomize', 'directory'] as const;
 
 /** A source selects its tool with a field of that name. Otherwise the files at `path` decide. */
 function chooseTool(source: JsonObject, path: string): (typeof tools)[number] {
-  const selected = tools.find((tool) => isSet(source, tool));
+  // Argo CD's NormalizeSource drops a `directory` that has only defaults, such as `recurse: false`.
+  const hasOptions = Object.values(getObject(source, 'directory') ?? {}).some(
+    (it) => it !== false && !isEmpty(it),
+  );
+  const selected = tools.find((tool) => (tool === 'directory' ? hasOptions : isSet(source, tool)));
   if (selected !== undefined) return selected;
   if (existsSync(join(path, 'Chart.yaml'))) return 'helm';
   return findKustomization(path) === undefined ? 'directory' : 'kustomize';
+}
+
+/** @throws NotRendered for a path that Argo CD refuses, in its `util/app/path`. */
+function requireRelative(path: string): void {
+  if (!path.startsWith('/')) return;
+  const message = `Argo CD refuses the absolute path ${path}`;
+  const advice = '; remove the leading slash';
+  throw new NotRendered(message, { type: 'missing-path', message, advice, path, isCertain: true });
 }
 
 async function renderSource(
@@ -299,11 +308,13 @@ async function renderSource(
     const location = await locateRemoteChart(remote, context);
     return { location, ...(await renderHelmSource(source, location, application, context)) };
   }
+  requireRelative(getString(source, 'path'));
   const location = context.repository.locate(
     gitSourceOf(source, context),
     getString(source, 'path'),
   );
   const { path } = location;
+  if (context.omitsPinned === true && location.isPinned === true) throw new Pinned();
   if (isSet(source, 'plugin')) throw new NotRendered('it needs a plugin');
   if (!statSync(path).isDirectory()) throw new NotRendered('its path is not a directory');
   const overrides = readdirSync(path).find((name) => name.startsWith('.argocd-source'));
@@ -376,12 +387,7 @@ export const argoApplication: GitOpsKind = {
   policyOf: syncPolicyOf,
   describeRemoteInputs: (application) =>
     sourcesOf(application).every((it) => findArgoChart(it) !== undefined) ? '' : undefined,
-  fields: {
-    honored:
-      'destination source sources syncPolicy.automated.{allowEmpty,enabled,prune} syncPolicy.syncOptions',
-    withoutEffect: 'info revisionHistoryLimit syncPolicy.automated.selfHeal syncPolicy.retry',
-    notChecked: 'ignoreDifferences project sourceHydrator syncPolicy.managedNamespaceMetadata',
-  },
+  fields: applicationFields,
 };
 
 export const argoApplicationSet: GitOpsKind = {

@@ -2,10 +2,11 @@
 // their text alone. Only a rendering shows what is delivered, so this decides where to start, and
 // what a run on a few files can leave out.
 import { closeSync, openSync, readSync } from 'node:fs';
-import { basename, posix } from 'node:path';
+import { posix } from 'node:path';
 import { append } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { bootstrapFileName, listGitOpsTypes } from '../model/project-format.js';
+import { listGitOpsTypes } from '../model/project-format.js';
+import { findBootstrap, type Bootstrap } from './bootstrap.js';
 import { listGeneratedPaths } from './generated-paths.js';
 import { portablePath, resolveInside } from '../files/root.js';
 import { parseFields, readText } from '../files/source-files.js';
@@ -30,9 +31,6 @@ export const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
 /** Captures the value of each `path`. That of a JSON patch does no harm, because no file has it. */
 const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])+)/g;
 
-/** A delivery with none of these fields adds no field to an object, apart from a namespace. */
-export const completingField = /\b(?:patches|components)["']?\s*:/;
-
 /** Whether a path has the parts, with some text between each two. A regular expression would backtrack. */
 function matchesParts(path: string, [first = '', ...rest]: readonly string[]): boolean {
   if (!path.startsWith(first)) return false;
@@ -52,14 +50,16 @@ export class GitOpsFiles {
   readonly releases = new Set<string>();
   readonly sources = new Set<string>();
   readonly #root: string;
+  readonly #files: readonly string[];
   /** The files that name each path, which is relative to the root. */
   readonly #filesByPath = new Map<string, string[]>();
   /** The paths with a variable or a template, which matches any name. */
   readonly #patterns: { readonly file: string; readonly parts: readonly string[] }[] = [];
-  #mayAddFields = false;
+  #bootstrap: Bootstrap | undefined;
 
   constructor(root: string, files: readonly string[], unsavedTexts: ReadonlyMap<string, string>) {
     this.#root = root;
+    this.#files = files;
     for (const name of files) {
       if (!fallBackOnError(false, () => mayHaveGitOpsObject(name))) continue;
       const file = resolveInside(root, name);
@@ -70,7 +70,6 @@ export class GitOpsFiles {
   #add(file: string, text: string): void {
     for (const type of listGitOpsTypes(text)) this[type].add(file);
     if (!this.deliveries.has(file)) return;
-    this.#mayAddFields ||= completingField.test(text);
     const sets = text.includes('ApplicationSet') ? parseFields(file, text) : [];
     for (const [, written = ''] of text.matchAll(pathField))
       for (const path of listGeneratedPaths(written, sets)) this.#addPath(file, path);
@@ -85,8 +84,11 @@ export class GitOpsFiles {
 
   /** Returns the files that name a path or a directory above it. */
   listFilesNaming(path: string, { includesRoot = true } = {}): string[] {
-    const names = portablePath(this.#root, path).split('/');
-    const paths = names.map((_, index) => names.slice(0, index + 1).join('/'));
+    if (this.deliveries.size === 0) return [];
+    const paths = this.sourceRoots.flatMap((root) => {
+      const names = portablePath(root, path).split('/');
+      return names.map((_, index) => names.slice(0, index + 1).join('/'));
+    });
     if (includesRoot) paths.push('');
     return paths.flatMap((each) => [
       ...(this.#filesByPath.get(each) ?? []),
@@ -94,13 +96,12 @@ export class GitOpsFiles {
     ]);
   }
 
-  /** Whether `flux bootstrap` has written the start of a cluster here, from which all else is delivered. */
-  get isBootstrapped(): boolean {
-    return [...this.deliveries].some((file) => basename(file) === bootstrapFileName);
+  get bootstrap(): Bootstrap {
+    return (this.#bootstrap ??= findBootstrap(this.#root, this.#files, this));
   }
 
-  /** Whether any delivery has patches or components. */
-  get mayAddFields(): boolean {
-    return this.#mayAddFields;
+  /** The directories to which the path of a delivery may be relative. */
+  get sourceRoots(): string[] {
+    return [...new Set([this.#root, this.bootstrap.publishedDirectory ?? this.#root])];
   }
 }

@@ -18,6 +18,7 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { helmReleaseFields } from '../model/delivery-fields.js';
 import { digestOf } from '../model/render-cache.js';
 import {
   passivePolicy,
@@ -29,7 +30,7 @@ import {
   type SyncPolicy,
 } from '../model/delivery.js';
 import { listHiddenFields } from '../model/encryption.js';
-import { NotRendered } from '../model/not-rendered.js';
+import { NotRendered, Pinned } from '../model/not-rendered.js';
 import type { SourceResolver, Location } from '../model/source-resolver.js';
 import { prepareRelease, type BuildMetadata, type ChartRequest } from '../helm/prepare-release.js';
 import { requireKustomize } from '../overlay/render-overlay.js';
@@ -40,6 +41,7 @@ import {
   findLocalSource,
   locateInSource,
   targetOf,
+  withinSource,
 } from './flux-sources.js';
 import { locateRemoteChart } from '../helm/locate-remote-chart.js';
 import { describeExclusion, isExcluded } from './flux-exclusions.js';
@@ -106,10 +108,17 @@ async function locateChart(
   }
   const reference = getObject(spec, 'sourceRef');
   const location = locateInSource(reference, getString(spec, 'chart'), owner, context);
+  // The source of `flux bootstrap` delivers the release and its chart from the same commit.
+  if (
+    context.omitsPinned === true &&
+    location.isPinned === true &&
+    getString(reference, 'name') !== 'flux-system'
+  )
+    throw new Pinned();
   const { repository } = location;
   const excludes = (file: string): boolean => isExcluded(file, repository.root, location.ignore);
   const valuesRoot = join(repository.root, location.prefix);
-  const chartFile = join(valuesRoot, getString(spec, 'chart'), 'Chart.yaml');
+  const chartFile = join(valuesRoot, withinSource(getString(spec, 'chart')), 'Chart.yaml');
   const requiredFiles = getBool(spec, 'ignoreMissingValuesFiles')
     ? []
     : getStrings(spec, 'valuesFiles');
@@ -316,24 +325,5 @@ export const fluxHelmRelease: GitOpsKind = {
   targetNamespaceOf,
   describeRemoteInputs,
   describeKnownInputs,
-  fields: {
-    honored: `chart.spec.{chart,ignoreMissingValuesFiles,reconcileStrategy,sourceRef,valuesFiles,version}
-      chartRef.{apiVersion,kind,name,namespace} commonMetadata.{annotations,labels}
-      dependsOn.{name,namespace} kubeConfig postRenderers.kustomize.{images,patches} releaseName
-      storageNamespace suspend targetNamespace values valuesFrom.{kind,name,optional,targetPath,valuesKey}
-      install.{crds,createNamespace,disableHooks,disableOpenAPIValidation,disableSchemaValidation}
-      install.{disableTakeOwnership,disableWait,disableWaitForJobs,serverSideApply,skipCRDs}
-      upgrade.{crds,disableHooks,disableOpenAPIValidation,disableSchemaValidation,disableTakeOwnership}
-      upgrade.{disableWait,disableWaitForJobs,force,preserveValues,serverSideApply}
-      uninstall.{deletionPropagation,disableHooks} postRenderStrategy upgrade.chartNameChangeStrategy
-      valuesFrom.literal`,
-    // Remediation after a failure does not matter, because the failure is reported.
-    withoutEffect: `chart.metadata chart.spec.interval interval maxHistory persistentClient rollback
-      install.{remediation,replace,strategy} upgrade.{cleanupOnFail,remediation,strategy}
-      uninstall.{disableWait,keepHistory}`,
-    notChecked: `chart.spec.verify dependsOn.readyExpr driftDetection healthCheckExprs serviceAccountName
-      test timeout install.timeout upgrade.timeout uninstall.timeout waitStrategy`,
-    required: 'interval',
-    durations: 'interval timeout',
-  },
+  fields: helmReleaseFields,
 };

@@ -18,6 +18,7 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { listEntries } from '../files/find-files.js';
 import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
 import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
+import { fluxKustomizationFields } from '../model/delivery-fields.js';
 import {
   toSource,
   type RenderedManifest,
@@ -37,7 +38,13 @@ import {
 import { withoutEncryption } from '../model/encryption.js';
 import { NotRendered, Suspended } from '../model/not-rendered.js';
 import { hasManifests, renderOverlay } from '../overlay/render-overlay.js';
-import { dependenciesOf, describeSource, locateInSource, targetOf } from './flux-sources.js';
+import {
+  dependenciesOf,
+  describeSource,
+  locateInSource,
+  targetOf,
+  withinSource,
+} from './flux-sources.js';
 import {
   describeExclusion,
   isBehindLink,
@@ -119,7 +126,7 @@ async function load(object: KubeObject, context: DeliveryContext): Promise<Deliv
   const reference = getObject(spec, 'sourceRef');
   const location = locateInSource(reference, getString(spec, 'path'), object, context);
   const { path, ignore, repository } = location;
-  const namedPath = join(repository.root, location.prefix, getString(spec, 'path'));
+  const namedPath = join(repository.root, location.prefix, withinSource(getString(spec, 'path')));
   if (isBehindLink(namedPath, repository.root)) throw describeExclusion(namedPath, repository);
   const variables = readVariables(object, context);
   const renderContext = { ...context, repository };
@@ -193,15 +200,5 @@ export const fluxKustomization: GitOpsKind = {
       object,
       context,
     ),
-  fields: {
-    honored: `commonMetadata.{annotations,labels} components decryption deletionPolicy
-      dependsOn.{name,namespace} force healthChecks ignoreMissingComponents
-      images.{digest,name,newName,newTag} kubeConfig namePrefix nameSuffix patches.{patch,target} path
-      postBuild.{substitute,substituteStrategy} postBuild.substituteFrom.{kind,name,optional} prune
-      sourceRef.{apiVersion,kind,name,namespace} suspend targetNamespace wait`,
-    withoutEffect: 'interval retryInterval',
-    notChecked: 'dependsOn.readyExpr healthCheckExprs serviceAccountName timeout',
-    required: 'interval prune sourceRef',
-    durations: 'interval retryInterval timeout',
-  },
+  fields: fluxKustomizationFields,
 };

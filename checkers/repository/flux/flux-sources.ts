@@ -18,10 +18,11 @@ import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { correctTypo } from '../../suggest-name.js';
+import { portablePath } from '../files/root.js';
 import { isSameUrl, ownerAndName } from '../model/checkout.js';
 import type { DeliveryContext } from '../model/delivery.js';
 import type { KnownManifests } from '../model/known-manifests.js';
-import { NotRendered, RemoteSource } from '../model/not-rendered.js';
+import { MissingSource, NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { Target } from '../model/rendering.js';
 import type { GitSource, Location, SourceResolver } from '../model/source-resolver.js';
 import { digestOfFiles } from '../overlay/build-inputs.js';
@@ -112,10 +113,17 @@ function findArtifact(
   const source = context.manifests.findManifest(target);
   const directory = findLocalSource(target, context);
   if (directory !== undefined) return toLocalArtifact(directory, source, context);
+  const { repository, publishedDirectory } = context;
+  if (kind === 'OCIRepository' && name === 'flux-system' && publishedDirectory !== undefined)
+    return {
+      repository,
+      git: { url: '', isBootstrap: true, isPinned: false, branch: '', isOtherBranch: false },
+      prefix: portablePath(repository.root, publishedDirectory),
+      ignore: getString(source, 'spec', 'ignore'),
+    };
   // `flux bootstrap` creates this source in the cluster, so the project need not define it.
   const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
-  if (source === undefined && !isBootstrap)
-    throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
+  if (source === undefined && !isBootstrap) throw new MissingSource(kind, name);
   const url = getString(source, 'spec', 'url');
   if (kind !== 'GitRepository')
     throw new RemoteSource(`its source ${hideUrlSecrets(url) || name} is remote`);
@@ -137,7 +145,7 @@ function findArtifact(
     name: 'flux-system',
   });
   return {
-    repository: context.repository,
+    repository,
     revision: context.comparesRevisions ? revisionOf(source) : undefined,
     git: {
       url,
@@ -170,15 +178,15 @@ function findGeneratedArtifact(
       (it) =>
         it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
     );
-  if (generator === undefined)
-    throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
+  if (generator === undefined) throw new MissingSource('ExternalArtifact', name);
   const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
   const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
   if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
     throw new NotRendered(
       `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
     );
-  return { ...findArtifact(source, generator, context), prefix: root.directory };
+  const artifact = findArtifact(source, generator, context);
+  return { ...artifact, prefix: posix.join(artifact.prefix, root.directory) };
 }
 
 /**
@@ -199,15 +207,19 @@ function findCommonRoot(copies: readonly JsonObject[]) {
 function rootOfCopy(copy: JsonObject): string | undefined {
   if (isSet(copy, 'exclude')) return undefined;
   // Only the copy of a whole directory matches: `@repo/apps/base/**` gives `repo/apps/base/`.
-  const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
+  const [, from, glob] = /^@([^*]*\/)(\*\*)?$/.exec(getString(copy, 'from')) ?? [];
   if (from === undefined) return undefined;
   // `@artifact/base/` gives `/base/`.
   const to = getString(copy, 'to').replace(/^@artifact/, '');
-  const keepsLayout = from.endsWith(to);
+  // Without `**`, the directory lands below `to`. If that is its own path, Flux's search finds it there.
+  const keepsLayout = glob === undefined ? to === from.slice(from.indexOf('/')) : from.endsWith(to);
   if (!keepsLayout) return undefined;
   // `repo/apps/base/` without the final `/base/` is the root, `repo/apps`.
   return from.slice(0, from.length - to.length);
 }
+
+/** Flux joins a path to its source with SecureJoin, so that `../apps` means `apps`. */
+export const withinSource = (path: string): string => posix.join('/', path).slice(1);
 
 /**
  * Finds a path of the referenced source, such as a Kustomization's `./apps`, in the user's
@@ -221,7 +233,10 @@ export function locateInSource(
   context: DeliveryContext,
 ): Location & Omit<Artifact, 'git'> {
   const { git, ...artifact } = findArtifact(reference, referrer, context);
-  return { ...artifact.repository.locate(git, posix.join(artifact.prefix, path)), ...artifact };
+  return {
+    ...artifact.repository.locate(git, posix.join(artifact.prefix, withinSource(path))),
+    ...artifact,
+  };
 }
 
 /**
@@ -250,7 +265,7 @@ export function describeSource(
 /** A generator of kustomize appends this to a name, and updates only the references that it knows. */
 export const generatedSuffix = /-[2456789bcdfghkmt]{10}$/;
 
-function adviseOnName(name: string, names: readonly string[]): string | undefined {
+export function adviseOnName(name: string, names: readonly string[]): string | undefined {
   const generated = names.find((it) => it.replace(generatedSuffix, '') === name);
   if (generated !== undefined)
     return `; kustomize has named it "${generated}": set disableNameSuffixHash, or add a nameReference to its configurations`;

@@ -144,7 +144,8 @@ function substituteIn(
       return value ?? '';
     }
     if (mayBeInAbsentSource(name, variables)) {
-      onUse({ name, objectLabel, value: 'unknown' });
+      const intended = correctTypo(name, [...variables.values.keys()]);
+      onUse({ name, objectLabel, value: 'unknown', written: manifest.written, intended });
       return hiddenValueFor(name);
     }
     undefinedNames.add(name);

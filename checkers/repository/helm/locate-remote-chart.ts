@@ -9,7 +9,8 @@ import type { Location } from '../model/source-resolver.js';
 /** Turns `ChartUnavailable` into the error that the readers of Flux and Argo CD objects throw. */
 export function rethrowAsNotRendered(error: unknown): never {
   if (!(error instanceof ChartUnavailable)) throw error;
-  if (error.isUnpublished) throw new NotPublished(error.message);
+  const position = error instanceof MissingDependency ? error.position : undefined;
+  if (error.isUnpublished) throw new NotPublished(error.message, position);
   throw new (error instanceof MissingDependency ? LacksDependency : NotDownloaded)(error.message);
 }
 

@@ -14,6 +14,9 @@ export class ChartUnavailable extends Error {
   }
 }
 
+/** A pull was allowed and has failed, although the chart may exist. */
+export class ChartNotPulled extends ChartUnavailable {}
+
 /** To Helm, a shorter version such as `1.2` is a range. */
 const exactVersion = /^v?\d+\.\d+\.\d+(-[\w.-]+)?(\+[\w.-]+)?$/;
 

@@ -29,7 +29,7 @@ export interface ChartVersion {
   readonly text: string;
 }
 
-/** Provides remote charts. `try` may download them, and `validate` has none. */
+/** Provides remote charts. */
 export interface ChartProvider {
   /** @throws ChartUnavailable */
   resolve(chart: RemoteChart): Promise<PulledChart>;

@@ -6,6 +6,7 @@ import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { ObjectName } from '../../report.js';
+import type { SourceField } from '../files/source-files.js';
 import type { Tree } from '../kustomize/tree.js';
 import type { KnownSecrets } from '../secrets/known-secrets.js';
 import type { AskedApis, Capabilities, ChartProvider, ChartValues, Downloads } from './chart.js';
@@ -62,6 +63,10 @@ export interface DeliveryContext extends RenderContext {
   readonly defaultNamespace: string | undefined;
   /** The directories of --source, by the namespace and name of their Flux source. */
   readonly localSources: ReadonlyMap<string, string>;
+  /** The directory of the repository that stands for the OCIRepository `flux-system`. */
+  readonly publishedDirectory?: string | undefined;
+  /** Whether an Application or a chart that is pinned to a tag or a commit is left out. */
+  readonly omitsPinned?: boolean;
   /** Whether a source's URL and ref are compared with those of a base. */
   readonly comparesRevisions: boolean;
   /** Whether all objects are applied to one cluster, so that those for another are left out. */
@@ -148,6 +153,9 @@ export interface VariableUse {
   readonly name: string;
   /** The kind and name of the object, before the substitution. */
   readonly objectLabel: string;
+  readonly written?: SourceField | undefined;
+  /** The defined variable that an unknown one resembles. */
+  readonly intended?: string | undefined;
   /** `unknown` means that only an absent source can define it, so that it has got a substitute. */
   readonly value: 'defined' | 'default' | 'unknown';
 }

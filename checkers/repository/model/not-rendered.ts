@@ -1,5 +1,6 @@
 // The error for a Flux or Argo CD source that cannot be rendered, such as a suspended one. It does
 // not stop the run, whose report lists the source as not checked.
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { ObjectName, Source } from '../../report.js';
 import type { SourceField } from '../files/source-files.js';
 
@@ -17,6 +18,8 @@ export interface LikelyMistake {
   readonly severity?: 'error' | 'warning';
   /** Whether the source is certainly this work tree, which lacks the path. */
   readonly isCertain?: boolean;
+  /** The missing path, as the object has it. */
+  readonly path?: string;
   readonly target?: Omit<ObjectName, 'apiVersion'>;
   /** The object that uses an undefined variable, and that variable. */
   readonly use?: { readonly written: SourceField | undefined; readonly name: string };
@@ -52,6 +55,13 @@ export class NotDownloaded extends NotRendered {
 /** The repository has answered that it lacks the chart or its version, or Flux cannot ask it. */
 export class NotPublished extends NotDownloaded {
   override readonly isCertain = true;
+  /** The entry in Chart.yaml, if the chart is a dependency. */
+  readonly position: FilePosition | undefined;
+
+  constructor(reason: string, position?: FilePosition) {
+    super(reason);
+    this.position = position;
+  }
 }
 
 export class Suspended extends NotRendered {
@@ -60,8 +70,20 @@ export class Suspended extends NotRendered {
   }
 }
 
+export class Pinned extends NotRendered {
+  constructor() {
+    super('its source is a tag or a commit, whose files may differ from these');
+  }
+}
+
 /** The source is another repository, or has a base in one. */
 export class RemoteSource extends NotRendered {}
 
 /** A chart of the repository declares a dependency that is not in its `charts/` directory. */
 export class LacksDependency extends NotDownloaded {}
+
+export class MissingSource extends NotRendered {
+  constructor(kind: string, name: string) {
+    super(`its source, ${kind} "${name}", is not in the project`);
+  }
+}

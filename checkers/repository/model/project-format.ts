@@ -4,7 +4,6 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findKustomization } from '../kustomize/program.js';
-import type { GitRepository } from '../programs/git.js';
 
 export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
 

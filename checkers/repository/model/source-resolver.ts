@@ -32,6 +32,7 @@ export interface Location {
   readonly path: string;
   /** The source's URL, if it is assumed to be this repository although no remote matches it. */
   readonly assumedUrl: string | undefined;
+  readonly isPinned?: boolean;
   /** Set if `path` is the archive of a remote chart, which is outside the repository. */
   readonly pulled?: PulledChart;
   /** With --base or --source, the URL and the ref of the source that it stands for. */
@@ -100,7 +101,12 @@ export class SourceResolver extends RepositoryReader {
 
     const path = this.confine(join(this.root, relativePath));
     const isAssumed = confidence !== 'certain' && url !== '';
-    if (existsSync(path)) return { path, assumedUrl: isAssumed ? url : undefined };
+    if (existsSync(path))
+      return {
+        path,
+        assumedUrl: isAssumed ? url : undefined,
+        ...(source.isPinned && { isPinned: true }),
+      };
 
     if (!this.checkout.isDefaultBranch(source.branch)) throw branchError;
     const intended = this.#correctPath(path);
@@ -112,7 +118,13 @@ export class SourceResolver extends RepositoryReader {
     if (isMistake) {
       const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
       const isCertain = isThisWorkTree && !isIgnoredByGit(path);
-      throw new NotRendered(message, { type: 'missing-path', message, advice, isCertain });
+      throw new NotRendered(message, {
+        type: 'missing-path',
+        message,
+        advice,
+        isCertain,
+        path: relativePath,
+      });
     }
     // With neither a remote nor the path, nothing suggests that the source is this repository.
     throw confidence === 'possible' ? remoteError : new NotRendered(message);

@@ -3,9 +3,11 @@ import { getObject, getString, isSet } from '../../../apiserver/apimachinery/fie
 import {
   isJsonObject,
   type Json,
+  type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { closestTo } from '../../../runtime/suggest.js';
+import type { FieldPath } from '../../../client/diagnostics/problem.js';
+import { findMisspelled } from '../../../client/diagnostics/wording.js';
 
 /**
  * Each text lists paths, separated by spaces. `a.{b,c}` stands for `a.b` and `a.c`. A path goes
@@ -31,27 +33,35 @@ export const expandPaths = (text: string): string[] =>
 export interface UncheckedField {
   /** For example, `install.timeout`. */
   readonly path: string;
+  /** The keys and indexes that lead to it from the object. */
+  readonly at: FieldPath;
   /** The known field that an unknown one resembles. */
   readonly intended?: string | undefined;
 }
 
-export function listUncheckedFields(object: KubeObject, table: FieldTable): UncheckedField[] {
+export function listUncheckedFields(object: JsonObject, table: FieldTable): UncheckedField[] {
   const notChecked = expandPaths(table.notChecked);
   const known = [...expandPaths(`${table.honored} ${table.withoutEffect}`), ...notChecked];
-  function* visit(value: Json | undefined, prefix: string): Iterable<UncheckedField> {
-    if (Array.isArray(value)) for (const item of value) yield* visit(item, prefix);
+  function* visit(
+    value: Json | undefined,
+    prefix: string,
+    parent: FieldPath,
+  ): Iterable<UncheckedField> {
+    if (Array.isArray(value))
+      for (const [index, item] of value.entries()) yield* visit(item, prefix, [...parent, index]);
     if (!isJsonObject(value)) return;
     const names = known
       .filter((path) => path.startsWith(prefix))
       .map((path) => path.slice(prefix.length).replace(/\..*/, ''));
     for (const [name, member] of Object.entries(value)) {
       const path = prefix + name;
-      if (notChecked.includes(path)) yield { path };
-      else if (!names.includes(name)) yield { path, intended: closestTo(name, names) };
-      else if (!known.includes(path)) yield* visit(member, `${path}.`);
+      const at = [...parent, name];
+      if (notChecked.includes(path)) yield { path, at };
+      else if (!names.includes(name)) yield { path, at, intended: findMisspelled(name, names) };
+      else if (!known.includes(path)) yield* visit(member, `${path}.`, at);
     }
   }
-  return [...visit(getObject(object, 'spec'), '')];
+  return [...visit(getObject(object, 'spec'), '', ['spec'])];
 }
 
 const duration = /^(\d+(\.\d+)?(ms|s|m|h))+$/;

@@ -19,9 +19,9 @@ import {
   strings,
 } from '../../../runtime/option-validation.js';
 import { aDuration, separateValues, type OptionTable } from '../../option-table.js';
+import { downloadOptionTable } from '../../repository/downloads/download-options.js';
 import type { TryRepositoryOptions } from '../cases/types.js';
 import type { TryOptions, TryPhase } from '../types.js';
-import { parseUrlPrefix } from './url-prefix.js';
 
 export const allPhases: readonly TryPhase[] = [
   'install',
@@ -38,12 +38,6 @@ const parsePhase = oneOf(...allPhases);
 export const parseTimeout = durationIn(0, 3600_000);
 const parseNodeCount = integerIn(1, 5000);
 const splitAtCommas = (list: string): string[] => list.split(',');
-
-function parseLocalSource(assignment: string): { name: string; directory: string } {
-  const [, name, directory] = /^([^/=]+\/[^/=]+)=(.+)$/s.exec(assignment) ?? [];
-  if (name === undefined || directory === undefined) throw new Error('expected NAMESPACE/NAME=DIR');
-  return { name, directory };
-}
 
 const text = (value: string, help: string) => ({ type: aString, flag: textFlag(value, help) });
 
@@ -173,36 +167,7 @@ export const tryOptionTable = {
   },
   simulationStrict: { type: aBoolean, flag: serverFlags['simulation-strict'] },
   podBehaviorFile: { type: aString, flag: serverFlags['pod-behavior-file'] },
-  download: onOrOff('Pull the remote charts and dependencies that the cache lacks, with helm.'),
-  downloadFrom: {
-    type: stringOrStrings,
-    flag: {
-      ...textFlag(
-        'PREFIX',
-        'Like --download, only for URLs with this prefix, such as oci://ghcr.io/acme. Plain HTTP needs an http:// prefix. Repeatable.',
-      ),
-      ...separateValues,
-    },
-    parseEach: parseUrlPrefix,
-  },
-  chartCache: {
-    ...text(
-      'DIR',
-      "Directory of pulled charts. Defaults to frontdesk/charts in the user's cache directory.",
-    ),
-    parse: nonEmpty,
-  },
-  source: {
-    type: stringOrStrings,
-    flag: {
-      ...textFlag(
-        'NAMESPACE/NAME=DIR',
-        'Local directory with the files of a Flux GitRepository or OCIRepository. Repeatable.',
-      ),
-      ...separateValues,
-    },
-    parseEach: parseLocalSource,
-  },
+  ...downloadOptionTable,
   onProgress: { type: aFunction },
   signal: { type: aSignal },
 } satisfies OptionTable<TryOptions>;

@@ -1,13 +1,14 @@
 // Validates the options of `frontdesk try`, for both the library and the command line, and turns
 // them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
 // rejected unless `path` is a chart.
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { defaultRelease, type GateSettings } from '../../../apiserver/releases/release.js';
 import { featureGates, releaseWithGates } from '../../../cluster/flags/feature-gates.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
 import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
+import { requireSourceDirectories } from '../../repository/downloads/download-options.js';
 import { formatOf, isUrl } from '../../repository/model/project-format.js';
 import { KnownSecrets } from '../../repository/secrets/known-secrets.js';
 import { ignorableNames } from '../rules/all-rules.js';
@@ -18,7 +19,7 @@ import { parseApi, type Api } from '../../repository/helm/api-versions.js';
 import { allPhases, defaultPhases, tryOptionTable } from './option-table.js';
 import { requireLocalProject } from './sources.js';
 import { chooseSwitches, type Switches } from './switches.js';
-import type { UrlPrefix } from './url-prefix.js';
+import type { UrlPrefix } from '../../repository/downloads/url-prefix.js';
 import { isStandardInput, listOf, valuesFilesOf } from './values-files.js';
 
 /** The settings that a run over a repository adds to the options of a case. */
@@ -98,9 +99,7 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   const phases = choosePhases(options, wantsDefaultPhases ? 'default' : parsed.phases, nameOf);
   rejectInvalidCombinations(options, phases, nameOf);
   const parseIgnore = (text: string): IgnorePattern => parseIgnorePattern(text, ignorableNames);
-  for (const { directory } of parsed.source)
-    if (!existsSync(directory) || !statSync(directory).isDirectory())
-      throw new UsageError(`${nameOf('source')}: ${directory} is not a directory`, 'source');
+  requireSourceDirectories(parsed.source, nameOf);
   const secrets = new KnownSecrets();
   return {
     ...options,

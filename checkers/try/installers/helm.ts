@@ -21,7 +21,7 @@ import type {
 import type { ReleaseWorkspace } from '../../repository/model/delivery.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import { toSource, type RenderError } from '../../repository/model/rendering.js';
-import type { ChartStore } from '../downloads/chart-store.js';
+import type { ChartStore } from '../../repository/downloads/chart-store.js';
 import {
   capabilitiesOf,
   capabilitiesOfCrd,

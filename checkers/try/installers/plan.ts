@@ -20,7 +20,7 @@ import { buildTree } from '../../repository/overlay/build-tree.js';
 import { formatOf, isFile } from '../../repository/model/project-format.js';
 import { findSourceRoot, isInside, isInWorkTree } from '../../repository/files/root.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
-import { ChartStore } from '../downloads/chart-store.js';
+import { ChartStore } from '../../repository/downloads/chart-store.js';
 import type { TrySettings } from '../input/options.js';
 import { locationOf } from '../../repository/helm/project-inputs.js';
 import { rejectProjectRoot, rejectRawSources } from '../input/sources.js';

@@ -1,5 +1,6 @@
 // A case is one chart with one set of values.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
@@ -10,6 +11,8 @@ export interface ChartCase {
   readonly name: string | undefined;
   /** The HelmRelease or the Application. */
   readonly owner?: KubeObject | undefined;
+  /** Whether the chart has been pulled, so that no report may name its files. */
+  readonly isPulled?: boolean;
   /** The kustomization, if the case is an entry of its `helmCharts`. */
   readonly tree?: Tree | undefined;
   /** For the defaults: whether an object that was not rendered, such as an ApplicationSet, names the chart. */
@@ -29,4 +32,11 @@ export class NeedsValues extends NotRendered {
   constructor() {
     super('it needs values');
   }
+}
+
+export function appliesTo({ isRequested }: ChartCase, { code }: Diagnostic): boolean {
+  // Helm keeps no copy of an object in an annotation.
+  if (code === 'too-large-to-apply') return false;
+  // A run that has passed with --fail-on-warning before charts were rendered must still pass.
+  return code !== 'missing-schema' || isRequested;
 }

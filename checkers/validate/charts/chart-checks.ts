@@ -14,7 +14,12 @@ import type { Tree } from '../../repository/kustomize/tree.js';
 import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
 import type { CompleteChart } from '../../repository/model/chart.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
-import { LacksDependency, type NotRendered } from '../../repository/model/not-rendered.js';
+import {
+  LacksDependency,
+  NotPublished,
+  type NotRendered,
+} from '../../repository/model/not-rendered.js';
+import { isArchive } from '../../repository/model/project-format.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import {
@@ -31,7 +36,7 @@ import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
 import type { Input, RunOptions } from '../input.js';
 import { listPatchEdits } from '../kustomize/edits.js';
-import { Placement } from '../kustomize/placement.js';
+import { placeAtLine, Placement } from '../kustomize/placement.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
@@ -39,10 +44,11 @@ import { findingInput } from '../kustomize/tree-inputs.js';
 import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
 import { findRefusedDependencies } from './case-warnings.js';
-import { NeedsValues, type ChartCase } from './chart-case.js';
+import { appliesTo, NeedsValues, type ChartCase } from './chart-case.js';
 import { atTemplate, atValue, findLiteralLine, mistakeKeyOf } from './chart-diagnostics.js';
 import { ChartPlacement, type Cause } from './chart-placement.js';
 import { MarkedChart } from './marked-chart.js';
+import { declaringFileOf, placeInRepository } from './pulled-chart.js';
 
 export interface ChartChecksDeps {
   readonly context: RenderContext;
@@ -52,8 +58,7 @@ export interface ChartChecksDeps {
 }
 
 /** The fields of a case that are available before Helm runs. */
-type ChartRequest = Pick<ChartCase, 'isRequested' | 'isOptional'> &
-  Partial<Pick<ChartCase, 'name'>>;
+type ChartRequest = Partial<Omit<ChartCase, 'run'>> & Pick<ChartCase, 'isRequested'>;
 
 type InputAdapter = (input: Input, written: SourceField) => Input | undefined;
 
@@ -153,7 +158,14 @@ export class ChartChecks {
 
   caseOfEntry(run: HelmRun, tree: Tree | undefined, owner?: KubeObject): ChartCase {
     const name = portableNameOf(tree?.top.file ?? run.chart);
-    return { run, name, owner, tree, isRequested: this.#deps.selected.isNamed(run.chart) };
+    return {
+      run,
+      name,
+      owner,
+      tree,
+      isPulled: isArchive(run.chart),
+      isRequested: this.#deps.selected.isNamed(run.chart),
+    };
   }
 
   #addObjects(objects: readonly ChartObject[], adapt?: InputAdapter): void {
@@ -193,7 +205,7 @@ export class ChartChecks {
         },
       };
       const adapted = adapt === undefined ? input : adapt(input, written);
-      if (adapted !== undefined) results.addInput(adapted, [chartCase.run.chart]);
+      if (adapted !== undefined) this.#addInput(chartCase, adapted);
     }
   }
 
@@ -340,7 +352,16 @@ export class ChartChecks {
 
   addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
     const input = { ...findingInput(diagnostic, undefined), chartCase: chartCase.name };
-    this.#deps.results.addInput({ ...input, ...(place && { place }) }, [chartCase.run.chart]);
+    this.#addInput(chartCase, { ...input, ...(place && { place }) });
+  }
+
+  #addInput(chartCase: ChartCase, input: Input): void {
+    const { results } = this.#deps;
+    if (chartCase.isPulled === true)
+      results.addInput(placeInRepository(input, chartCase, this.#deps), [
+        declaringFileOf(chartCase, this.#deps),
+      ]);
+    else results.addInput(input, [chartCase.run.chart]);
   }
 
   /** @param rendered It is undefined if the case has failed, perhaps for lack of a disabled dependency. */
@@ -361,6 +382,11 @@ export class ChartChecks {
   }
 
   addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
+    if (reason instanceof NotPublished && reason.position !== undefined) {
+      const error = placeAtLine(reason.message, reason.position, this.#deps.selected.nameOf);
+      this.#deps.results.addInput(findingInput(error, undefined), [chart]);
+      return;
+    }
     const warning = this.#recordGap(chart, reason, request);
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
     if (warning !== undefined)
@@ -369,6 +395,11 @@ export class ChartChecks {
 
   /** Returns a warning only for a chart that the user has asked for. */
   #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic | undefined {
+    if (request.isPulled === true) {
+      const file = declaringFileOf(request, this.#deps);
+      this.#deps.results.addNotRendered('delivery', request.name ?? '', file, reason);
+      return undefined;
+    }
     const needsValues = reason instanceof NeedsValues;
     if (needsValues && request.isOptional === true) return undefined;
     const values = needsValues && request.name !== undefined ? ` with ${request.name}` : '';
@@ -420,11 +451,4 @@ function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileRes
     diagnostics,
     invalidObjects: Math.min(result.invalidObjects, diagnostics.filter(isError).length),
   };
-}
-
-function appliesTo({ isRequested }: ChartCase, { code }: Diagnostic): boolean {
-  // Helm keeps no copy of an object in an annotation.
-  if (code === 'too-large-to-apply') return false;
-  // A run that has passed with --fail-on-warning before charts were rendered must still pass.
-  return code !== 'missing-schema' || isRequested;
 }

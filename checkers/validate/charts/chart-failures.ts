@@ -9,7 +9,6 @@ import {
   type FieldPath,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
-import { hasPinnedSource } from '../../repository/argo/argo-application.js';
 import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -83,7 +82,8 @@ export class ChartFailures {
         // The caller reports a missing dependency, and a parent has cases of its own.
         if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
         if (
-          explanation.lacksValue === true &&
+          (explanation.lacksValue === true ||
+            (chartCase.hasUnknownValues === true && explanation.hasWrongType === true)) &&
           !isAborted &&
           (chartCase.isPartial === true || chartCase.lacksChart === true)
         )
@@ -118,7 +118,7 @@ export class ChartFailures {
       stringOrEmpty(value).endsWith(basename(file));
     const [path = ['spec']] = findPaths(chartCase.owner?.['spec'], ['spec'], namesFile);
     const message = `the values file ${this.#deps.selected.nameOf(file)} does not exist`;
-    if (isIgnoredByGit(file) || hasPlaceholder(file) || hasPinnedSource(chartCase.owner ?? {}))
+    if (isIgnoredByGit(file) || hasPlaceholder(file))
       this.#checks.addNotRendered(chartCase.run.chart, new NotRendered(message), chartCase);
     else
       this.#checks.addFinding(

@@ -97,22 +97,29 @@ export class ChartPlacement {
     if (chart === undefined || output === undefined)
       return {
         line: undefined,
+        value: problem && this.#findCopiedValue(problem.path, built),
         input: problem !== undefined && looksEmpty(built) ? 'empty' : undefined,
       };
     const own = output.document.sources[output.index];
     const action = findInsertingAction(output);
     if (action !== undefined && isMisindented(action, output, problem)) return { line: action };
     const line = own ?? action;
-    const suspected = line && this.#classifyInput(line, own === undefined, mistake);
-    const isRefuted =
-      suspected === 'empty' &&
-      line !== undefined &&
-      (await this.#survivesValues(line, output, mistake));
+    if (line === undefined)
+      return { line, value: problem && this.#findCopiedValue(problem.path, built) };
+    const suspected = this.#classifyInput(line, own === undefined, mistake);
+    const isRefuted = suspected === 'empty' && (await this.#survivesValues(line, output, mistake));
     const input = isRefuted ? undefined : suspected;
-    const value =
-      line && (this.#findRetyped(line) ?? (await this.#findGuiltyValue(mistake, output, line)));
+    const value = this.#findRetyped(line) ?? (await this.#findGuiltyValue(mistake, output, line));
     if (value !== undefined || own === undefined) return { line, value, input };
     return { line: findGuiltyHelper(own, built, chart.templates) ?? own, input };
+  }
+
+  /** The templates of an archive have no markers, so only a value with the same key and content tells. */
+  #findCopiedValue(path: FieldPath, built: Json | undefined): ChartValue | undefined {
+    const equal = this.values
+      .list()
+      .filter((it) => it.path.at(-1) === path.at(-1) && equalJson(it.value, built));
+    return equal.length === 1 ? equal[0] : undefined;
   }
 
   /** Whether the faulty line stays as it is after each empty value that it reads has been supplied. */

@@ -122,7 +122,10 @@ export class ChartRenderer {
   ): Promise<{ chartCase?: ChartCase; output: Output }> {
     const { selected, provenance, survey } = this.#deps;
     const { name, namespace, owner, values, workspace } = release;
-    const chart = resolve(release.displayPath);
+    // Only the unpacked files of a pulled chart can show which value causes a mistake.
+    const pulled = release.downloads.chart;
+    const chart =
+      pulled === undefined ? resolve(release.displayPath) : realPathOf(pulled.directory);
     this.markDeclared(chart);
     const files = readValuesCopies(values, workspace);
     const isAffected =
@@ -133,7 +136,7 @@ export class ChartRenderer {
     if (!isAffected && !hasDeliveries) return { output: noOutput };
     const input: ChartInput = {
       chart,
-      prepared: { ...release, path: release.chart },
+      prepared: { ...release, path: release.chart === pulled?.archive ? chart : release.chart },
       name,
       namespace,
       values: files,
@@ -146,7 +149,12 @@ export class ChartRenderer {
       namespace: owner.metadata.namespace,
       name: owner.metadata.name ?? '',
     });
-    const chartCase = { name: label, owner, isRequested: selected.isNamed(chart) };
+    const chartCase = {
+      name: label,
+      owner,
+      isRequested: selected.isNamed(chart),
+      isPulled: pulled !== undefined,
+    };
     const missing = files.find(({ location }) => location !== undefined)?.file;
     if (missing !== undefined) {
       const run = { chart, path: release.chart, args: [], values: [] };

@@ -33,6 +33,8 @@ export type Explanation =
       readonly at?: SourceField | undefined;
       /** Whether the chart asks for a value that the case lacks. */
       readonly lacksValue?: boolean;
+      /** Whether a default has another type than the template expects, which other values could cure. */
+      readonly hasWrongType?: boolean;
       /** Whether the template reads a missing key that resembles one of the values. */
       readonly isMisspelled?: boolean;
     };
@@ -58,6 +60,9 @@ const templatePosition = /([^\s("]+\/templates\/[^\s:)"]+):(\d+)/g;
 const failedAction = /^.*executing "[^"]*" at <(.*?)>:\s+/s;
 /** `nil pointer evaluating …`, `invalid value; expected string`, or `len of nil pointer` */
 const missingInTemplate = /\bnil\b|invalid value; expected|expected \w+; got interface|zero Value/;
+
+/** `error calling eq: incompatible types for comparison`, or `wrong type for value; expected string; got bool` */
+const typeMismatch = /incompatible types for comparison|wrong type for value/;
 
 export function explainHelmFailure(
   error: string,
@@ -218,5 +223,11 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
     };
   }
   const given = paths.map((path) => values.find(path)).find((it) => it?.isDefault === false);
-  return { ...failure, at: isDeliberate ? given?.locate() : undefined, lacksValue: isMissing };
+  const hasWrongType = given === undefined && read.some(Boolean) && typeMismatch.test(reason);
+  return {
+    ...failure,
+    at: isDeliberate ? given?.locate() : undefined,
+    lacksValue: isMissing,
+    hasWrongType,
+  };
 }

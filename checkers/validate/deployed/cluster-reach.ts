@@ -17,6 +17,7 @@ import {
 import { getOrCompute } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../../repository/files/find-files.js';
+import { withinSource } from '../../repository/flux/flux-sources.js';
 import { withValueAt } from '../../repository/helm/set-values.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
@@ -74,13 +75,17 @@ export class ClusterReach {
 
   /** Returns the files below a path of the repository, and all that its kustomizations include. */
   #listFiles(path: string): readonly string[] {
-    return getOrCompute(this.#filesByPath, path, () => this.#readDirectory(path));
+    return getOrCompute(this.#filesByPath, path, () =>
+      this.#survey.gitOps.sourceRoots.flatMap((it) =>
+        this.#readDirectory(join(it, withinSource(path))),
+      ),
+    );
   }
 
   /** This reads the disk, because a delivery also applies the files that the search has excluded. */
   #readDirectory(path: string): string[] {
     const { root } = this.#survey.repository;
-    const directory = resolveInside(root, join(root, path));
+    const directory = resolveInside(root, path);
     if (directory === undefined) return [];
     // The directory stands for the selected files in it.
     if (this.#selected.has(directory)) return [directory];
@@ -176,6 +181,8 @@ function addMentions(
     // A delivery without a path has the root of its repository.
     const hasRoot = isWhole ? source === spec : isSet(source, 'repoURL') && !isSet(source, 'chart');
     if (source?.['path'] !== undefined || hasRoot) mentions.paths.push(getString(source, 'path'));
+    // Another source may take its values from any file of this one.
+    if (isSet(source, 'repoURL') && isSet(source, 'ref')) mentions.paths.push('');
     mentions.components.push(
       ...getStrings(source, 'components'),
       ...getStrings(source, 'kustomize', 'components'),

@@ -1,21 +1,23 @@
 // Turns what a delivery has built into outcomes of its trees, and its failures into findings.
-import { getObject, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { Source } from '../../report.js';
 import { isVariableName } from '../../repository/flux/flux-variables.js';
+import type { Problem } from '../../../client/diagnostics/problem.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
+import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
-import type { Delivery, DeliveryContent } from '../../repository/model/delivery.js';
+import type { Delivery, DeliveryContent, VariableUse } from '../../repository/model/delivery.js';
 import {
   findPaths,
   hasPlaceholder,
   memberAt,
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
-import { RemoteSource } from '../../repository/model/not-rendered.js';
+import { RemoteSource, type NotRendered } from '../../repository/model/not-rendered.js';
 import type { RenderedManifest, RenderError, Rendering } from '../../repository/model/rendering.js';
 import { describeRemoteBase } from '../../repository/overlay/build-inputs.js';
 import {
@@ -26,17 +28,22 @@ import {
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
 import type { ChartFailures } from '../charts/chart-failures.js';
+import { asWarning, undeployedReason } from '../excuses.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
 import { toBuiltObject } from '../kustomize/built-object.js';
-import { placeFinding, withPatchesOf } from '../kustomize/placement.js';
+import { placeAtLine, placeFinding, withPatchesOf } from '../kustomize/placement.js';
 import type { SelectedTree, TreeDelivery } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
-import { realPathOf } from '../survey.js';
+import { usesRemoteCharts, type Run } from '../prepare-run.js';
+import type { Cluster } from './cluster.js';
 import type { DeployedResults } from './deployed-results.js';
-import type { Provenance } from './provenance.js';
+import { findText, type Provenance } from './provenance.js';
+import { checkReferences } from './references.js';
+import { checkValues, describeMissingPath } from './release-values.js';
 import type { SelectedFiles } from './selected-files.js';
 
 export interface DeliveryChecksDeps {
+  readonly run: Run;
   readonly index: KustomizationIndex;
   readonly selected: SelectedFiles;
   readonly provenance: Provenance;
@@ -55,13 +62,26 @@ export class DeliveryChecks {
     this.#deps = deps;
   }
 
-  /**
-   * Reports why a delivery, or a part of it, was not rendered.
-   * @param isExample Whether no cluster of the repository has the object, so that its path may be made up.
-   */
+  /** Reports the wrong references and the unreadable values of a cluster's deliveries. */
+  addOwnMistakes(cluster: Cluster): void {
+    const { provenance, results } = this.#deps;
+    for (const delivery of cluster.deliveries) {
+      const { manifest: owner } = delivery;
+      const problems = provenance.isAffected(owner)
+        ? [...checkReferences(delivery, cluster), ...findUnbuiltKustomization(delivery)]
+        : [];
+      const found = [
+        ...problems.map((it) => provenance.place(owner, it.path, it)),
+        ...checkValues(delivery, cluster.context, this.#deps),
+      ];
+      for (const diagnostic of found) results.addFinding(weigh(diagnostic, cluster), undefined);
+    }
+  }
+
+  /** Reports why a delivery, or a part of it, was not rendered. */
   addOmissions(
     { key, manifest: owner, omissions = [], remoteBases }: Delivery,
-    { isExample }: { isExample: boolean },
+    cluster: Cluster,
   ): void {
     const { provenance, results } = this.#deps;
     const remote = (remoteBases?.urls ?? []).map(
@@ -69,30 +89,63 @@ export class DeliveryChecks {
     );
     for (const reason of [...omissions, ...remote]) {
       results.addNotRendered('delivery', key, provenance.fileOf(owner), reason);
-      const { type, message, advice = '', isCertain = false } = reason.mistake ?? {};
-      // `try` reports the other mistakes, which are references to objects.
-      if (type !== 'missing-path' || message === undefined || hasPlaceholder(message)) continue;
-      const isPath = (_: unknown, path: FieldPath): boolean =>
-        /^spec\.(?:path|chart\.spec\.chart|sources?\.(?:\d+\.)?path)$/.test(path.join('.'));
-      this.addAtOwner(owner, findPaths(owner['spec'], ['spec'], isPath)[0] ?? ['spec'], {
-        ...((!isCertain || isExample) && { severity: 'warning' }),
-        code: 'missing-file',
-        message,
-        hint: advice.replace(/^; /, '') || undefined,
-      });
+      const problem = this.#explainOmission(reason, owner, cluster);
+      if (problem !== undefined)
+        results.addFinding(
+          weigh(provenance.place(owner, problem.path, problem), cluster),
+          undefined,
+        );
     }
   }
 
+  #explainOmission(reason: NotRendered, owner: KubeObject, { type }: Cluster): Problem | undefined {
+    const { mistake, message } = reason;
+    if (hasPlaceholder(message)) return undefined;
+    const findFields = (pattern: RegExp): FieldPath[] =>
+      findPaths(owner['spec'], ['spec'], (_, it) => pattern.test(it.join('.')));
+    if (mistake?.type === 'missing-path') {
+      const fields = findFields(pathField);
+      const exact = fields.find((it) =>
+        stringOrEmpty(memberAt(owner, it)).endsWith(mistake.path ?? ''),
+      );
+      return { ...describeMissingPath(mistake), path: exact ?? fields[0] ?? ['spec'] };
+    }
+    if (!reason.needsDownload || type === 'parked') return undefined;
+    const [path = ['spec']] = [...findFields(versionField), ...findFields(/^spec\.chart(?:Ref)?$/)];
+    const { run, provenance } = this.#deps;
+    if (reason.isCertain && (usesRemoteCharts(run) || provenance.isDelivered(owner)))
+      return { code: 'build-failed', path, message };
+    return run.options.download === true
+      ? {
+          code: 'not-built',
+          severity: 'warning',
+          path,
+          message: `not rendered, because ${message}`,
+        }
+      : undefined;
+  }
+
   /** @param owner The Flux or Argo CD object. A root with `helmCharts` has none. */
-  addBuild(build: Rendering & Partial<DeliveryContent>, owner: KubeObject | undefined): void {
+  addBuild(
+    build: Rendering & Partial<DeliveryContent>,
+    owner: KubeObject | undefined,
+    cluster?: Cluster,
+  ): void {
     const { index, provenance, results } = this.#deps;
-    const { trees = [], errors, manifests, mistakes = [] } = build;
-    // Only a Kustomization that a delivery has applied is known not to get variables from a patch.
-    const isLiteral =
-      owner?.kind === 'Kustomization' &&
-      build.variables === undefined &&
-      provenance.isDelivered(owner);
-    const delivery = owner === undefined ? noDelivery : provenance.deliveryOf(owner, { isLiteral });
+    const { trees = [], errors, manifests } = build;
+    const isFlux = owner?.kind === 'Kustomization';
+    // Any other Kustomization may get variables or a namespace from a patch that is not known.
+    const isFinal = isFlux && (provenance.isDelivered(owner) || cluster?.type === 'whole');
+    const isLiteral = isFinal && build.variables === undefined && provenance.isDelivered(owner);
+    const applying = {
+      isServerSide: isFlux,
+      needsNamespace: isFinal,
+      clusters: cluster ? [cluster.fileNames] : [],
+    };
+    const delivery =
+      owner === undefined
+        ? noDelivery
+        : { ...provenance.deliveryOf(owner, { isLiteral }), applying };
     const hasFailed = errors.some((it) => it.type !== 'unspecific' || it.manifest === undefined);
     for (const tree of trees) {
       const selected = { tree, index, delivery };
@@ -109,13 +162,67 @@ export class DeliveryChecks {
       owner,
     );
     for (const error of errors) this.#addError(error, trees, delivery, owner);
+    if (cluster?.type !== 'parked') this.#addUndefinedVariables(build);
+  }
+
+  #addUndefinedVariables({
+    mistakes = [],
+    variables,
+    trees: [tree] = [],
+  }: Partial<DeliveryContent>): void {
     for (const { severity, use, message, advice = '' } of mistakes) {
-      // Before Flux 2.9, an undefined variable is empty, and the check of the object judges that.
-      if (severity !== 'error' || use?.written === undefined) continue;
-      const at = findUse(use.written, `\${${use.name}`);
       const hint = advice.replace(/^; /, '');
-      this.#add({ at, code: 'build-failed', message, hint }, trees[0]);
+      // Before Flux 2.9, an undefined variable is empty.
+      const verdict =
+        severity === 'error' ? ({ code: 'build-failed' } as const) : undefinedVariable;
+      // The descriptions in a CRD often have examples with variables, as those of Flux itself do.
+      const isHarmless =
+        severity !== 'error' &&
+        getString(use?.written?.value, 'kind') === 'CustomResourceDefinition';
+      if (use !== undefined && !isHarmless)
+        this.#addAtUse(use, { ...verdict, message, hint }, tree);
     }
+    for (const use of variables?.uses ?? []) {
+      if (use.intended === undefined) continue;
+      const message = `no source of postBuild in the repository defines "${use.name}"`;
+      this.#addAtUse(
+        use,
+        { ...undefinedVariable, message, hint: `did you mean "${use.intended}"?` },
+        tree,
+      );
+    }
+  }
+
+  /** The variable may be in a long string, in a patch, or in a generator's file. */
+  #addAtUse(
+    { name, written }: Pick<VariableUse, 'name' | 'written'>,
+    mistake: Mistake,
+    tree: Tree | undefined,
+  ): void {
+    if (written === undefined) return;
+    const { results, selected } = this.#deps;
+    const at = findUse(written, `\${${name}`);
+    const placed = placeFinding({ ...mistake, at }, selected.nameOf);
+    const edits = [...(tree?.roles ?? [])].flatMap(([file, role]) =>
+      role === 'resource' ? [] : file,
+    );
+    const [exact] = (at === written ? edits : [at.file]).flatMap((file) => {
+      const range = findText(file, `\${${name}}`, at === written ? 1 : placed.range?.line);
+      return range === undefined ? [] : { file: selected.nameOf(file), range };
+    });
+    const isPlaced =
+      exact === undefined || (at !== written && exact.range.line === placed.range?.line);
+    results.addFinding(isPlaced ? placed : { ...placed, ...exact, excerpt: undefined }, tree);
+  }
+
+  /** Reports the entries of `helmCharts` whose repository lacks their version. */
+  addUnpublishedCharts({ omittedCharts = [], trees: [tree] = [] }: Rendering): void {
+    for (const { position, reason } of omittedCharts)
+      if (reason.isCertain)
+        this.#deps.results.addFinding(
+          placeAtLine(reason.message, position, this.#deps.selected.nameOf),
+          tree,
+        );
   }
 
   /** Reports the parts of a tree that its build has left out. */
@@ -180,16 +287,8 @@ export class DeliveryChecks {
   }
 
   /** The check of the file explains most such errors better. */
-  #addUnreadable(message: string, source: Source, tree: Tree): void {
-    const file = this.#deps.selected.nameOf(realPathOf(source.file));
-    const range = { line: source.line ?? 1, column: 1, endColumn: 2 };
-    const diagnostic: Diagnostic = {
-      file,
-      range,
-      severity: 'error',
-      code: 'build-failed',
-      message,
-    };
+  #addUnreadable(message: string, source: FilePosition, tree: Tree): void {
+    const diagnostic = placeAtLine(message, source, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained: true });
   }
 
@@ -202,6 +301,36 @@ export class DeliveryChecks {
     const diagnostic = placeFinding(finding, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained });
   }
+}
+
+const undefinedVariable = { code: 'undefined-variable', severity: 'warning' } as const;
+
+const pathField =
+  /^spec\.(?:path|chart\.spec\.chart|sources?\.(?:\d+\.)?(?:path|helm\.valueFiles\.\d+))$/;
+const versionField = /^spec\.(?:chart\.spec\.version|sources?\.(?:\d+\.)?targetRevision)$/;
+
+const weigh = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
+  type === 'parked' ? asWarning(diagnostic, undeployedReason) : diagnostic;
+
+/** With `directory`, Argo CD runs no kustomize, and applies a kustomization.yaml as an object. */
+function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): Problem[] {
+  const file = errors.flatMap(({ source }) => source?.file ?? []).find(isKustomizationFile);
+  if (manifest.kind !== 'Application' || trees.length > 0 || file === undefined) return [];
+  const [path = ['spec']] = findPaths(
+    manifest['spec'],
+    ['spec'],
+    (_, it) => it.at(-1) === 'directory',
+  );
+  const message = `Argo CD applies ${file} as an object, which no cluster accepts`;
+  return [
+    {
+      code: 'build-failed',
+      path,
+      isAtKey: true,
+      message,
+      hint: 'remove "directory" to build it, or exclude the file',
+    },
+  ];
 }
 
 const noDelivery: TreeDelivery = {

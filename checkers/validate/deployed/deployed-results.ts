@@ -11,12 +11,14 @@ import { LacksDependency, RemoteSource } from '../../repository/model/not-render
 import { isInside, withParents } from '../../repository/files/root.js';
 import { NeedsValues } from '../charts/chart-case.js';
 import { listUnrenderedTemplates } from '../charts/unrendered-templates.js';
+import type { Survey } from '../host.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import { findingInput } from '../kustomize/tree-inputs.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
 import { realPathOf } from '../survey.js';
 import type { NotRenderedSource } from '../types.js';
+import { ClusterCoverage } from './cluster-coverage.js';
 import type { Deployed } from './deployed.js';
 import type { SelectedFiles } from './selected-files.js';
 
@@ -30,6 +32,9 @@ export class DeployedResults implements Deployed {
   readonly usedPatterns = new Set<string>();
   /** The directory for temporary files. */
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));
+  readonly errors = new Set<string>();
+  readonly warnings = new Set<string>();
+  readonly coverage: ClusterCoverage;
   deliveryCount = 0;
   readonly #root: string;
   readonly #selected: SelectedFiles;
@@ -39,8 +44,9 @@ export class DeployedResults implements Deployed {
   /** Several clusters often share an object, which counts once. */
   readonly #notRendered = new Map<string, NotRenderedSource>();
 
-  constructor(root: string, selected: SelectedFiles) {
-    this.#root = root;
+  constructor(survey: Survey, selected: SelectedFiles) {
+    this.coverage = new ClusterCoverage(survey);
+    this.#root = survey.repository.root;
     this.#selected = selected;
   }
 
@@ -72,7 +78,10 @@ export class DeployedResults implements Deployed {
   ): void {
     const { nameOf } = this.#selected;
     const root = dirname(tree === undefined ? diagnostic.file : nameOf(tree.top.file));
-    const input = findingInput(diagnostic, root.split(sep).join('/'));
+    const input = {
+      ...findingInput(diagnostic, root.split(sep).join('/')),
+      deployedAs: tree === undefined ? [] : [tree.top.file],
+    };
     const explainedBy = new Set([...(tree?.roles.keys() ?? [])].map(nameOf));
     this.addInput(mayBeExplained ? { ...input, explainedBy } : input, [
       realPathOf(diagnostic.file),

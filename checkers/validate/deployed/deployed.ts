@@ -5,6 +5,7 @@ import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
 import type { NotRenderedSource } from '../types.js';
+import type { ClusterCoverage } from './cluster-coverage.js';
 
 export interface Deployed {
   /** The builds of the deliveries, and of the roots that have `helmCharts`. */
@@ -14,6 +15,10 @@ export interface Deployed {
   /** The real directories of the charts that were rendered. */
   readonly charts: ReadonlySet<string>;
   readonly deliveryCount: number;
+  readonly coverage: ClusterCoverage;
+  /** The problems of the run itself, such as a failed download. */
+  readonly errors: ReadonlySet<string>;
+  readonly warnings: ReadonlySet<string>;
   /** The patterns of `eachValues` that match a file. */
   readonly usedPatterns: ReadonlySet<string>;
   /** The real paths of the values files with which a chart was rendered. */

@@ -1,14 +1,17 @@
 // Finds where the Flux and Argo CD objects of a repository start. An entrypoint is a root, a chart
 // or a directory of plain files that has such objects, and that no delivery applies. Each stands for
 // a cluster of its own, because two clusters often have objects of the same name.
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { append, getOrCompute, groupBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
+import { isInside } from '../../repository/files/root.js';
+import { hasKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
+import { bootstrapFileName } from '../../repository/model/project-format.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -45,17 +48,25 @@ export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint
 
   const listed = new Set(trees.flatMap(({ roles }) => [...roles.keys()]));
   const roles = new FileRoles();
-  const filesByDirectory = groupBy(files.map(realPathOf), (file) => dirname(file));
+  // A FluxInstance applies the subdirectories too.
+  const directoryOf = (file: string): string =>
+    gitOps.bootstrap.syncedDirectories.find((it) => isInside(it, file) && !hasKustomization(it)) ??
+    dirname(file);
+  const filesByDirectory = groupBy(files.map(realPathOf), directoryOf);
   const plain = new Map<string, string[]>();
   const templates = new Map<string, string[]>();
   for (const file of declaring) {
     const role = roles.of(file);
-    if (role === 'manifest' && !listed.has(file)) append(plain, dirname(file), file);
+    if (role === 'manifest' && !listed.has(file)) append(plain, directoryOf(file), file);
     if (role === 'chart-template') append(templates, listChartsAround(dirname(file)).at(-1), file);
   }
   const directories = [...plain].map(([directory, own]): Entrypoint => {
     const inputs = (filesByDirectory.get(directory) ?? []).filter(
-      (file) => !listed.has(file) && (gitOps.sources.has(file) || dataFiles.has(file)),
+      (file) =>
+        !listed.has(file) &&
+        (gitOps.sources.has(file) ||
+          dataFiles.has(file) ||
+          /\b(?:Helm|OCI)Repository\b/.test(readText(file))),
     );
     const all = [...new Set([...own, ...inputs])];
     return { type: 'files', directory, mainFile: own[0] ?? directory, files: all };
@@ -70,13 +81,19 @@ export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint
 }
 
 /**
- * Returns the candidates to render next. One whose directory is named by another must wait, because
- * that one probably delivers it, with patches and variables.
+ * Returns the candidates to render next. Those from which Flux starts come first. One whose directory
+ * is named by another must wait, because that one probably delivers it, with patches and variables.
  */
 export function chooseTopmost(
   candidates: readonly Entrypoint[],
   gitOps: GitOpsFiles,
 ): Entrypoint[] {
+  const starts = candidates.filter(
+    ({ directory, files }) =>
+      gitOps.bootstrap.syncedDirectories.includes(directory) ||
+      files.some((file) => basename(file) === bootstrapFileName),
+  );
+  if (starts.length > 0) return starts;
   const pendingFiles = new Set(candidates.flatMap(({ files }) => files));
   const countNamers = ({ directory, files }: Entrypoint): number =>
     gitOps.listFilesNaming(directory).filter((it) => pendingFiles.has(it) && !files.includes(it))
@@ -90,9 +107,9 @@ export class DataFiles {
   readonly #names: readonly string[];
   readonly #results = new Map<string, boolean>();
 
-  constructor({ gitOps, charts }: Survey, sources: SourceFiles) {
-    // The values of a remote chart are never used.
-    const declaring = [...gitOps.deliveries, ...(charts.length > 0 ? gitOps.releases : [])];
+  /** @param rendersReleases Whether any chart is at hand. Otherwise, no rendering needs values. */
+  constructor({ gitOps }: Survey, sources: SourceFiles, rendersReleases: boolean) {
+    const declaring = [...gitOps.deliveries, ...(rendersReleases ? gitOps.releases : [])];
     const names = declaring
       .filter((file) => /substituteFrom|valuesFrom/.test(readText(file)))
       .flatMap((file) => sources.documentsOf(file))

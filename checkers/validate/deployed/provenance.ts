@@ -7,8 +7,9 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
+import { isInside } from '../../repository/files/root.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
@@ -24,7 +25,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import type { KnownManifests } from '../../repository/model/known-manifests.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { fieldAt, type SourceField } from '../../repository/files/source-files.js';
+import { fieldAt, readText, type SourceField } from '../../repository/files/source-files.js';
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
@@ -78,7 +79,12 @@ export class Provenance {
 
   /** Returns the real path of the file or the template that has an object. */
   fileOf(object: KubeObject): string {
-    return realPathOf(this.#entries.get(object)?.manifest.position?.file ?? '.');
+    const { manifest, owner } = this.#entries.get(object) ?? {};
+    const file = realPathOf(manifest?.position?.file ?? '.');
+    // The delivery of a pulled chart stands for its templates.
+    const isPulled =
+      manifest?.helmRun !== undefined && !isInside(this.#index.repository.root, file);
+    return isPulled && owner !== undefined ? this.fileOf(owner) : file;
   }
 
   /** Whether a selected file can change an object, or the variables and values that it takes. */
@@ -142,9 +148,13 @@ export class Provenance {
     const { nameOf } = this.#selected;
     const at = this.find(owner, path);
     const { code, message, hint, severity = 'error' } = mistake;
-    return at === undefined
-      ? { file: nameOf(this.fileOf(owner)), severity, code, message, hint }
-      : placeFinding({ ...mistake, at }, nameOf);
+    const { apiVersion, kind, metadata } = owner;
+    // With the object, a pattern of `ignore` can accept the mistake for one delivery.
+    const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
+    if (at !== undefined) return { ...placeFinding({ ...mistake, at }, nameOf), object };
+    const file = this.fileOf(owner);
+    const range = findText(file, stringOrEmpty(memberAt(owner, path)));
+    return { file: nameOf(file), ...(range && { range }), severity, code, message, hint, object };
   }
 
   #trace(object: KubeObject, path: FieldPath): Trace | undefined {
@@ -207,22 +217,35 @@ export class Provenance {
   }
 
   #findValueInData(owner: KubeObject, path: FieldPath): SourceField | undefined {
-    const cluster = this.#entries.get(owner)?.cluster;
     for (const reference of getObjects(owner, 'spec', 'valuesFrom').toReversed()) {
-      const data = cluster?.findManifest(targetOf(reference, owner));
-      const key = getString(reference, 'valuesKey') || 'values.yaml';
-      const at =
-        data &&
-        this.#trace(data, [isSet(data, 'stringData', key) ? 'stringData' : 'data', key])?.at;
+      const at = this.#findKey(owner, reference);
       if (at === undefined) continue;
       if (getString(reference, 'targetPath') === path.join('.')) return at;
       const found = isKustomizationFile(at.file)
         ? this.#findInGeneratorFile(at, path)
         : findInText(at, path);
       // An excerpt of the text in a Secret would show its values.
-      if (found !== undefined) return data?.kind === 'Secret' ? at : found;
+      if (found !== undefined) return reference['kind'] === 'Secret' ? at : found;
     }
     return undefined;
+  }
+
+  /** Returns where the key that an entry of `valuesFrom` names is written. */
+  #findKey(owner: KubeObject, reference: JsonObject): SourceField | undefined {
+    const data = this.#entries.get(owner)?.cluster.findManifest(targetOf(reference, owner));
+    const key = getString(reference, 'valuesKey') || 'values.yaml';
+    return (
+      data && this.#trace(data, [isSet(data, 'stringData', key) ? 'stringData' : 'data', key])?.at
+    );
+  }
+
+  /** Returns the documents that an entry of `valuesFrom` names, unless they are in a Secret. */
+  findValuesText(owner: KubeObject, reference: JsonObject): SourceField[] {
+    const at = reference['kind'] === 'Secret' ? undefined : this.#findKey(owner, reference);
+    if (at === undefined) return [];
+    return isKustomizationFile(at.file)
+      ? [this.#findInGeneratorFile(at, []) ?? []].flat()
+      : readInline(at);
   }
 
   /** @param entry An item of a generator's `files`, which the build has confined. */
@@ -293,4 +316,15 @@ function findInText(field: SourceField | undefined, path: FieldPath): SourceFiel
   if (values === undefined || memberAt(values.value, path) === undefined) return undefined;
   // The lines of a string other than a block scalar are not known.
   return values.path.length === 0 ? fieldAt(values, ...path) : field;
+}
+
+/** Returns the first place of a text in a file, at or after a line, and outside a comment. */
+export function findText(file: string, text: string, firstLine = 1): DiagnosticRange | undefined {
+  if (text === '') return undefined;
+  const lines = readText(file).split('\n');
+  const index = lines.findIndex(
+    (it, at) => at + 1 >= firstLine && it.includes(text) && !/^\s*#/.test(it),
+  );
+  const column = (lines[index]?.indexOf(text) ?? 0) + 1;
+  return index < 0 ? undefined : { line: index + 1, column, endColumn: column + text.length };
 }

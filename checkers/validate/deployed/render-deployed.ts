@@ -2,56 +2,40 @@
 // that have `helmCharts`, and the local charts. A run on a few files renders only what they affect,
 // and what is needed to find that out.
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { errorMessage } from '../../../runtime/error-message.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
-import {
-  collectDeliveries,
-  DeliveryLimitError,
-  gitOpsKindOf,
-} from '../../repository/clusters/collect-deliveries.js';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import { renderEntrypoint } from '../../repository/flux/entry-directory.js';
-import { findFluxInstallation } from '../../repository/flux/flux-installation.js';
-import { listHelmCharts, type HelmChartEntry } from '../../repository/helm/helm-charts.js';
-import { ChartUnavailable, describeChart } from '../../repository/helm/remote-chart.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import type { ChartProvider } from '../../repository/model/chart.js';
-import type {
-  Delivery,
-  DeliveryContext,
-  Release,
-  RenderContext,
-} from '../../repository/model/delivery.js';
-import { KnownManifests } from '../../repository/model/known-manifests.js';
+import type { Delivery, RenderContext } from '../../repository/model/delivery.js';
 import { NotRendered, RemoteSource } from '../../repository/model/not-rendered.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import { SourceResolver } from '../../repository/model/source-resolver.js';
 import { renderOverlay } from '../../repository/overlay/render-overlay.js';
 import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
-import { fieldNameOf, type SourceField } from '../../repository/files/source-files.js';
 import { ChartChecks } from '../charts/chart-checks.js';
 import { ChartFailures } from '../charts/chart-failures.js';
 import { ChartRenderer } from '../charts/chart-renderer.js';
 import type { Host } from '../host.js';
 import type { RunContext } from '../kustomize/tree-outcome.js';
-import type { Run } from '../prepare-run.js';
+import { usesRemoteCharts, type Run } from '../prepare-run.js';
 import { realPathOf, type SurveyedRepository } from '../survey.js';
+import { ClusterCollector, listChartEntries, requireOnlyLocalWork } from './cluster-collector.js';
 import { ClusterReach } from './cluster-reach.js';
+import { isUnrendered, Unaffected, type Cluster } from './cluster.js';
 import { DeliveryChecks } from './delivery-checks.js';
 import { DeployedResults } from './deployed-results.js';
 import type { Deployed } from './deployed.js';
 import {
   chooseTopmost,
-  DataFiles,
   listCandidates,
-  listSharedSources,
   readWrittenManifests,
   type Entrypoint,
 } from './entrypoints.js';
 import { Provenance } from './provenance.js';
+import { openRemoteCharts } from './remote-charts.js';
 import { SelectedFiles } from './selected-files.js';
 
 interface Options extends RunContext {
@@ -67,7 +51,7 @@ export async function renderDeployed(
   options: Options,
 ): Promise<Deployed> {
   const selected = new SelectedFiles(survey, options.namedPaths ?? options.paths);
-  const results = new DeployedResults(survey.repository.root, selected);
+  const results = new DeployedResults(survey, selected);
   try {
     await new RepositoryRenderer(survey, selected, results, options).render();
     return results;
@@ -77,27 +61,16 @@ export async function renderDeployed(
   }
 }
 
-/** No selected file is an input of a delivery, and no other delivery needs its objects. */
-class Unaffected extends NotRendered {}
-
-const noRemoteCharts: ChartProvider = {
-  resolve: (chart) =>
-    Promise.reject(new ChartUnavailable(`the chart ${describeChart(chart)} is remote`)),
-  findRepositoryUrl: (alias) => Promise.resolve(`@${alias}`),
-};
-
 class RepositoryRenderer {
   readonly #survey: SurveyedRepository;
   readonly #selected: SelectedFiles;
   readonly #results: DeployedResults;
   readonly #options: Options;
   readonly #context: RenderContext;
-  readonly #dataFiles: DataFiles;
+  readonly #collector: ClusterCollector;
   readonly #provenance: Provenance;
   readonly #charts: ChartRenderer;
   readonly #checks: DeliveryChecks;
-  /** The files that a delivery applies, so that they are no entrypoint. */
-  readonly #delivered = new Set<string>();
 
   constructor(
     survey: SurveyedRepository,
@@ -117,7 +90,7 @@ class RepositoryRenderer {
     this.#context = {
       repository,
       directory: results.directory,
-      charts: noRemoteCharts,
+      charts: openRemoteCharts(run, results),
       cache,
       secrets,
       isOffline: true,
@@ -125,40 +98,60 @@ class RepositoryRenderer {
       isLocalOnly: (file) => !found.has(file) && isIgnoredByGit(file),
       signal,
     };
-    this.#dataFiles = new DataFiles(survey, host.sources);
     const provenance = new Provenance(index, selected);
     this.#provenance = provenance;
     const deps = { context: this.#context, selected, provenance, results };
     const checks = new ChartChecks(deps);
     const failures = new ChartFailures(deps, checks);
     this.#charts = new ChartRenderer({ ...deps, survey, run, checks, failures });
-    this.#checks = new DeliveryChecks({ ...deps, index, charts: checks, chartFailures: failures });
+    this.#checks = new DeliveryChecks({
+      ...deps,
+      run,
+      index,
+      charts: checks,
+      chartFailures: failures,
+    });
+    this.#collector = new ClusterCollector({
+      ...deps,
+      survey,
+      run,
+      charts: this.#charts,
+      checks: this.#checks,
+    });
   }
 
   async render(): Promise<void> {
-    const index = this.#survey.index ?? this.#context.repository.kustomizations;
-    const reach = new ClusterReach(this.#survey, this.#selected, index);
-    let candidates = listCandidates(this.#survey, this.#dataFiles);
-    const sharedSources = listSharedSources(this.#survey, this.#options.host.sources);
-    while (candidates.length > 0) {
-      const entrypoints = new Set(chooseTopmost(candidates, this.#survey.gitOps));
-      const clusters = new Map([...entrypoints].map((it): [Entrypoint, Delivery[]] => [it, []]));
-      const follow = async ([entrypoint, deliveries]: [Entrypoint, Delivery[]]): Promise<void> => {
-        if (!reach.mayReachSelection(entrypoint)) return;
-        for (const entry of await this.#renderEntrypoint(entrypoint))
-          deliveries.push(...(await this.#collect(entry, sharedSources)));
-      };
-      await inParallel(clusters, follow, maxParallelRenderers);
-      // The first delivery words a mistake that several share, so the order must be the same each time.
-      for (const delivery of [...clusters.values()].flat()) this.#addDelivery(delivery);
-      candidates = candidates.filter(
-        (it) => !entrypoints.has(it) && !this.#delivered.has(it.mainFile),
-      );
-    }
+    await this.#renderClusters();
     const roots = (this.#survey.index?.listTrees() ?? []).filter((it) => !it.top.isComponent);
     for (const chart of roots.flatMap(listChartEntries)) this.#charts.markDeclared(chart.localPath);
     await inParallel(roots, (root) => this.#renderRootWithCharts(root), maxParallelRenderers);
     await this.#charts.renderLocalCharts();
+  }
+
+  async #renderClusters(): Promise<void> {
+    const index = this.#survey.index ?? this.#context.repository.kustomizations;
+    const reach = new ClusterReach(this.#survey, this.#selected, index);
+    const hasOtherRoots = this.#options.run.settings.source.length > 0;
+    const collector = this.#collector;
+    let candidates = listCandidates(this.#survey, collector.dataFiles);
+    while (candidates.length > 0) {
+      const entrypoints = chooseTopmost(candidates, this.#survey.gitOps);
+      const clusters = new Map(entrypoints.map((it): [Entrypoint, Cluster[]] => [it, []]));
+      const follow = async ([entrypoint, found]: [Entrypoint, Cluster[]]): Promise<void> => {
+        if (!hasOtherRoots && !reach.mayReachSelection(entrypoint)) return;
+        for (const entry of await this.#renderEntrypoint(entrypoint))
+          found.push(await collector.collect(entrypoint, entry));
+      };
+      await inParallel(clusters, follow, maxParallelRenderers);
+      // The first delivery words a mistake that several share, so the order must be the same each time.
+      for (const [entrypoint, found] of clusters)
+        for (const cluster of found) this.#addCluster(cluster, entrypoint);
+      candidates = candidates.filter(
+        (it) => !clusters.has(it) && !collector.hasDelivered(it.mainFile),
+      );
+    }
+    for (const name of collector.unusedSources)
+      this.#results.warnings.add(`--source ${name} matches no GitRepository or OCIRepository`);
   }
 
   /** Its own check reports why an entrypoint cannot be rendered. A chart may have several cases. */
@@ -174,7 +167,7 @@ class RepositoryRenderer {
     if (entrypoint.type === 'files') return asWritten(entrypoint.files);
     const { tree, directory: path } = entrypoint;
     // The HelmReleases of a repository without charts are only counted, which needs no build.
-    if (!this.#leadsToDeliveries(tree)) return asWritten(tree.resources);
+    if (!this.#collector.leadsToDeliveries(tree)) return asWritten(tree.resources);
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);
     try {
       const context = { ...this.#context, requireBuildable: requireOnlyLocalWork };
@@ -186,104 +179,35 @@ class RepositoryRenderer {
           const name = `${object.kind} ${object.metadata.name ?? ''}`;
           this.#results.addNotRendered('delivery', name, position?.file ?? path, error);
         }
-      return [];
+      return [{ manifests: [], errors: [] }];
     }
   }
 
-  /** Renders the deliveries of one cluster. */
-  async #collect(entry: Rendering, sharedSources: readonly KubeObject[]): Promise<Delivery[]> {
-    const manifests = new KnownManifests();
-    for (const source of sharedSources) manifests.add(source, undefined, 'flux-system');
-    const firstIndex = manifests.count;
-    for (const { object, position } of entry.manifests) manifests.add(object, position);
-    const producer = { trees: entry.trees ?? [], owner: undefined };
-    this.#provenance.add(manifests.listManifests(firstIndex), entry.manifests, producer, manifests);
-
-    const deliveries = new Map<string, Delivery>();
-    await collectDeliveries(this.#createContext(manifests), {
-      firstIndex,
-      omitsDigests: true,
-      requireBuildable: (tree, { manifest }) => {
-        requireOnlyLocalWork(tree);
-        for (const file of tree.roles.keys()) this.#delivered.add(file);
-        for (const { localPath } of listChartEntries(tree)) this.#charts.markDeclared(localPath);
-        const isNeeded = this.#isAffected(manifest, [tree]) || this.#leadsToDeliveries(tree);
-        if (!isNeeded) throw new Unaffected('no selected file affects it');
-        this.#options.run.onProgress?.(`building ${this.#selected.nameOf(tree.top.directory)}`);
-      },
-      previewRelease: (release) => this.#charts.renderFluxRelease(release),
-      onDelivery: (delivery, preview) => {
-        const { key, objects, trees = [], manifest: owner, release } = delivery;
-        deliveries.set(key, delivery);
-        const all = [...delivery.manifests, ...preview];
-        this.#provenance.add(objects, all, { trees, owner }, manifests);
-        for (const { position } of all) if (position) this.#delivered.add(resolve(position.file));
-        if (release !== undefined) this.#markChartDelivered(release);
-      },
-    }).catch((error: unknown) => {
-      const owner = error instanceof DeliveryLimitError ? error.parent?.manifest : undefined;
-      if (owner === undefined) throw error;
-      this.#checks.addAtOwner(owner, ['spec'], {
-        code: 'build-failed',
-        message: errorMessage(error),
-      });
-    });
-    return [...deliveries.values()];
+  #addCluster(cluster: Cluster, entrypoint: Entrypoint): void {
+    const { coverage } = this.#results;
+    if (cluster.type !== 'parked') coverage.addDeployed([...entrypoint.files, ...cluster.files]);
+    for (const delivery of cluster.deliveries) {
+      if (delivery.manifest.kind !== 'HelmRelease')
+        coverage.addDelivery(this.#provenance.fileOf(delivery.manifest), {
+          isFollowed: !isUnrendered(delivery),
+        });
+      this.#addDelivery(delivery, cluster);
+    }
+    this.#checks.addOwnMistakes(cluster);
   }
 
-  #createContext(manifests: KnownManifests): DeliveryContext {
-    return {
-      ...this.#context,
-      manifests,
-      flux: findFluxInstallation([]),
-      defaultNamespace: undefined,
-      localSources: new Map(),
-      comparesRevisions: false,
-      hasOneCluster: false,
-      listCapabilities: () => this.#charts.capabilities,
-      templateRelease: (release, flags) => {
-        this.#markChartDelivered(release);
-        return this.#charts.renderArgoRelease(release, flags);
-      },
-    };
-  }
-
-  #markChartDelivered({ displayPath }: Release): void {
-    this.#delivered.add(resolve(displayPath, 'Chart.yaml'));
-  }
-
-  /** Whether a tree may have a further delivery that can be rendered, or an input of one. */
-  #leadsToDeliveries({ roles }: Tree): boolean {
-    const { gitOps, charts } = this.#survey;
-    return [...roles.keys()].some(
-      (file) =>
-        gitOps.deliveries.has(file) ||
-        gitOps.sources.has(file) ||
-        (charts.length > 0 && gitOps.releases.has(file)) ||
-        this.#dataFiles.has(file),
-    );
-  }
-
-  #isAffected(owner: KubeObject | undefined, trees: readonly Tree[]): boolean {
-    const isSelected = (tree: Tree): boolean =>
-      [...tree.roles.keys()].some((file) => this.#selected.has(file)) ||
-      listChartEntries(tree).some(({ localPath }) => this.#charts.isSelected(localPath));
-    return trees.some(isSelected) || (owner !== undefined && this.#provenance.isAffected(owner));
-  }
-
-  #addDelivery(delivery: Delivery): void {
+  #addDelivery(delivery: Delivery, cluster: Cluster): void {
     const { manifest: owner, trees = [], omissions = [], locations } = delivery;
     for (const { position } of delivery.manifests)
       if (trees.length === 0 && position) this.#results.markRendered(position.file);
     if (omissions.some((it) => it instanceof Unaffected) && locations.length === 0) return;
-    if (!this.#isAffected(owner, trees)) return;
+    if (!this.#collector.isAffected(owner, trees)) return;
     if (locations.length > 0) this.#results.deliveryCount++;
-    const isExample = this.#survey.gitOps.isBootstrapped && !this.#provenance.isDelivered(owner);
     this.#checks.addOmissions(
       { ...delivery, omissions: omissions.filter((it) => !(it instanceof Unaffected)) },
-      { isExample },
+      cluster,
     );
-    this.#checks.addBuild(delivery, owner);
+    this.#checks.addBuild(delivery, owner, cluster);
   }
 
   /** If this fails, the root is checked like any other that cannot be built. */
@@ -292,14 +216,17 @@ class RepositoryRenderer {
     if (
       entries.length === 0 ||
       this.#results.replaces(root) ||
-      !this.#isAffected(undefined, [root])
+      !this.#collector.isAffected(undefined, [root])
     )
       return;
     const { directory: path, file } = root.top;
     const report = (name: string, reason: NotRendered): void => {
       this.#results.addNotRendered('chart', name, file, reason);
     };
-    if (!entries.some(({ localPath }) => existsSync(localPath))) {
+    if (
+      !usesRemoteCharts(this.#options.run) &&
+      !entries.some(({ localPath }) => existsSync(localPath))
+    ) {
       for (const { fields } of entries)
         report(getString(fields, 'name'), new RemoteSource('it is remote'));
       return;
@@ -312,6 +239,7 @@ class RepositoryRenderer {
       });
       const { omittedCharts = [] } = build;
       for (const { name, reason } of omittedCharts) report(name, reason);
+      this.#checks.addUnpublishedCharts(build);
       // Without any of its charts, the ordinary check of a root says as much.
       if (omittedCharts.length < entries.length) this.#checks.addBuild(build, undefined);
     } catch (error) {
@@ -331,19 +259,3 @@ const isPatchOfDelivery = (object: KubeObject): boolean =>
     ['source', 'repoURL'],
     ['sources'],
   ].some((path) => isSet(object, 'spec', ...path));
-
-const listChartEntries = ({ layers }: Tree): HelmChartEntry[] =>
-  layers.flatMap(({ kustomization: { directory, content } }) =>
-    isJsonObject(content.value) ? listHelmCharts(directory, content.value) : [],
-  );
-
-/**
- * A build can go on without a remote base, and renders `helmCharts` without kustomize's own Helm.
- * @throws NotRendered for any other obstacle, such as a plugin whose paths are not known.
- */
-function requireOnlyLocalWork({ obstacles, references }: Tree): void {
-  const isRemote = (at: SourceField): boolean =>
-    references.some((it) => it.at === at && it.target.type === 'remote');
-  const obstacle = obstacles.find(({ at }) => fieldNameOf(at) !== 'helmCharts' && !isRemote(at));
-  if (obstacle !== undefined) throw new NotRendered(obstacle.reason);
-}

@@ -1,13 +1,19 @@
 // Finds what Flux and Argo CD objects may change in a directory, without rendering them. An editor
 // needs that while a file is unsaved, and any run needs it for a delivery that cannot be rendered.
 // In doubt, a patch counts as applied.
-import { join, resolve } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import { getOrCompute } from '../../append.js';
-import { completingField, variable } from '../../repository/clusters/gitops-files.js';
+import { closureOf, getOrCompute } from '../../append.js';
+import { variable } from '../../repository/clusters/gitops-files.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
+import { hasKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { isInside } from '../../repository/files/root.js';
 import {
@@ -17,6 +23,7 @@ import {
   type SourceFiles,
 } from '../../repository/files/source-files.js';
 import { Checkout, hasNamedSegment } from '../../repository/model/checkout.js';
+import type { Deployed } from '../deployed/deployed.js';
 import type { Survey } from '../host.js';
 import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';
@@ -45,34 +52,57 @@ export function findDeliveryEdits(
   survey: Survey,
   sources: SourceFiles,
 ): DeliveryEdits | undefined {
-  const finder = getOrCompute(
-    findersBySurvey,
-    survey.gitOps,
-    () => new EditFinder(survey, sources),
-  );
-  return finder.find(path);
+  if (survey.gitOps.listFilesNaming(path).length === 0) return undefined;
+  const all = finderOf(survey, sources).find(path);
+  if (all.length === 0) return undefined;
+  return {
+    edits: all.flatMap(({ edits }) => edits),
+    hasUnknownEdits: all.some((it) => it.hasUnknownEdits),
+    setsNamespace: all.some((it) => it.setsNamespace),
+    namespaces: all.flatMap(({ namespaces }) => namespaces),
+  };
 }
 
-/** Whether a delivery that names `path` may add fields to one of its objects. */
-export function mayDeliveryComplete(
-  candidate: Candidate,
+const finderOf = (survey: Survey, sources: SourceFiles): EditFinder =>
+  getOrCompute(findersBySurvey, survey.gitOps, () => new EditFinder(survey, sources));
+
+/** Returns the name of an unrendered delivery that may add fields to an object. */
+export type ExcuseFinder = (candidate: Candidate) => string | undefined;
+
+/** Returns undefined if no unrendered delivery names the path, which needs no parsing. */
+export function createExcuseFinder(
   path: string,
   survey: Survey,
   sources: SourceFiles,
-): boolean {
-  if (!mayHaveCompletingDelivery(path, survey)) return false;
-  const found = findDeliveryEdits(path, survey, sources);
-  if (found === undefined) return false;
-  return (
-    found.hasUnknownEdits ||
-    (found.setsNamespace && getString(candidate.object, 'kind') in namespacedReferences) ||
-    found.edits.some(({ target }) => mayBeSelected(candidate, target))
-  );
+  deployed: readonly Deployed[],
+): ExcuseFinder | undefined {
+  const isRendered = (file: string): boolean =>
+    deployed.some((it) => it.coverage.hasFollowed(file));
+  // The path `./` more often means the root of another repository.
+  if (survey.gitOps.listFilesNaming(path, { includesRoot: false }).every(isRendered))
+    return undefined;
+  return (candidate) => {
+    const kind = getString(candidate.object, 'kind');
+    // The check of a root knows exactly which subjects get Flux's `targetNamespace`.
+    const isJudgedByRoot = ({ value }: SourceField): boolean =>
+      kind === 'ClusterRoleBinding' &&
+      hasKustomization(path) &&
+      getString(value, 'spec', 'targetNamespace') !== '';
+    const mayComplete = ({ owner, edits, hasUnknownEdits, setsNamespace }: OwnEdits): boolean =>
+      hasUnknownEdits ||
+      (setsNamespace && kind in namespacedReferences && !isJudgedByRoot(owner)) ||
+      edits.some(({ target }) => mayBeSelected(candidate, target));
+    const found = finderOf(survey, sources)
+      .find(path)
+      .find((it) => !isRendered(it.owner.file) && mayComplete(it));
+    return found && describeOwner(found.owner);
+  };
 }
 
-/** This needs no parsing. The path `./` more often means the root of another repository. */
-export const mayHaveCompletingDelivery = (path: string, { gitOps }: Survey): boolean =>
-  gitOps.mayAddFields && gitOps.listFilesNaming(path, { includesRoot: false }).length > 0;
+const describeOwner = ({ value, file }: SourceField): string =>
+  isJsonObject(value)
+    ? `${getString(value, 'kind')} ${getString(value, 'metadata', 'name')}`
+    : `the template ${portableNameOf(file)}`;
 
 /** Returns how to check a delivered file that no kustomization lists. */
 export function toFileOptions(
@@ -97,59 +127,75 @@ export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): O
   return edits.namespaces.map((it) => ({ ...object, namespace: it || object.namespace }));
 }
 
+interface OwnEdits extends DeliveryEdits {
+  readonly owner: SourceField;
+}
+
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
-  readonly #editsByPath = new Map<string, DeliveryEdits | undefined>();
+  readonly #ownersByPath = new Map<string, SourceField[]>();
+  readonly #editsByOwner = new WeakMap<SourceField, OwnEdits>();
+  readonly #pathsByOwner = new WeakMap<SourceField, string[]>();
+  readonly #patchesByTree = new Map<Tree, Edit[]>();
   #checkout: Checkout | undefined;
-  #patchesOfDeliveries: SourceField[] | undefined;
 
   constructor(survey: Survey, sources: SourceFiles) {
     this.#survey = survey;
     this.#sources = sources;
   }
 
-  find(path: string): DeliveryEdits | undefined {
-    return getOrCompute(this.#editsByPath, path, () => this.#search(path));
+  find(path: string): OwnEdits[] {
+    return this.#listOwners(path).map((it) =>
+      getOrCompute(this.#editsByOwner, it, () => this.#readEdits(it)),
+    );
   }
 
-  #search(path: string): DeliveryEdits | undefined {
-    const { gitOps } = this.#survey;
-    if (gitOps.listFilesNaming(path).length === 0) return undefined;
-    const objects = [...gitOps.deliveries].flatMap((it) => this.#sources.objectsOf(it));
-    const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
-    const owners = objects.filter((object) => this.#mayDeliver(object, path, namingFiles));
-    if (owners.length + namingFiles.length === 0) return undefined;
-    const components = owners.flatMap((owner) => this.#readComponents(owner));
-    const patches = (this.#patchesOfDeliveries ??= this.#listPatchesOfDeliveries(objects));
+  #listOwners(path: string): SourceField[] {
+    return getOrCompute(this.#ownersByPath, path, () => {
+      const { gitOps } = this.#survey;
+      const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
+      return [...gitOps.deliveries]
+        .flatMap((it) => this.#sources.objectsOf(it))
+        .filter((object) => this.#mayDeliver(object, path, namingFiles));
+    });
+  }
+
+  #readEdits(owner: SourceField): OwnEdits {
+    const components = this.#readComponents(owner);
+    const patches = this.#listPatchesOf(owner);
     const isSet = (name: string, holders: readonly SourceField[]): boolean =>
       holders.some((it) => findSettings(it, name).length > 0 || isOperationOn(it, name));
-    const holders = [...owners, ...patches];
+    const holders = [owner, ...patches];
     return {
+      owner,
       edits: [
         ...holders.flatMap((it) => this.#readPatches(it)),
         ...components.flatMap((it) => (it === 'unknown' ? [] : listEdits(it, this.#sources))),
       ],
       hasUnknownEdits:
         components.some((it) => it === 'unknown' || hasUnknownEffects(it)) ||
-        objects.some((it) => namingFiles.includes(it.file) && hasTemplatedEdits(it)) ||
+        hasTemplatedEdits(owner) ||
         isSet('components', patches) ||
         isSet('commonLabels', holders),
       setsNamespace: namespaceSettings.some((name) => isSet(name, holders)),
-      namespaces: owners.map(namespaceOf),
+      namespaces: [namespaceOf(owner)],
     };
   }
 
   #mayDeliver(object: SourceField, path: string, namingFiles: readonly string[]): boolean {
+    if (hasTemplatedEdits(object)) return namingFiles.includes(object.file);
     if (!isDeliveryKind(object)) return false;
-    const names = listPaths(object);
+    const names = getOrCompute(this.#pathsByOwner, object, () => listPaths(object));
     // An object without a path delivers the root, is a patch, or gets any path from one.
     if (names.length === 0) return this.#mayHaveLocalSource(object, '*');
     return names.some((name) => {
       if (name.includes('{')) return namingFiles.includes(object.file);
       // Every repository has a root, so only the source tells whose root is meant.
       if (!hasNamedSegment(name)) return this.#mayHaveLocalSource(object, name);
-      return isInside(join(this.#survey.repository.root, name), path);
+      return this.#survey.gitOps.sourceRoots.some((root) =>
+        isInside(join(root, posix.join('/', name)), path),
+      );
     });
   }
 
@@ -180,12 +226,18 @@ class EditFinder {
       .map(({ value }) => getString(value, 'spec', 'url'));
   }
 
-  /** A parent or an overlay can give a delivery further settings. Their targets are not followed. */
-  #listPatchesOfDeliveries(objects: readonly SourceField[]): SourceField[] {
-    const { gitOps, index } = this.#survey;
-    const ofOverlays = (index?.listTrees() ?? [])
-      .filter(({ resources }) => resources.some((file) => gitOps.deliveries.has(file)))
-      .flatMap((tree) => listEdits(tree, this.#sources));
+  /** An ancestor or an overlay can give a delivery further settings. Their targets are not followed. */
+  #listPatchesOf(owner: SourceField): SourceField[] {
+    const treesOf = ({ file }: SourceField): readonly Tree[] =>
+      this.#survey.index?.treesByFile.get(file) ?? [];
+    const parentsOf = (child: SourceField): SourceField[] =>
+      [child.file, ...treesOf(child).map(({ top }) => top.directory)].flatMap((it) =>
+        this.#listOwners(it),
+      );
+    const objects = [...closureOf(parentsOf(owner), parentsOf)];
+    const ofOverlays = [...new Set([owner, ...objects].flatMap(treesOf))].flatMap((tree) =>
+      getOrCompute(this.#patchesByTree, tree, () => listEdits(tree, this.#sources)),
+    );
     const withNested = ({ at }: Edit): SourceField[] => [
       at,
       ...this.#readPatches(at).flatMap(withNested),
@@ -210,6 +262,9 @@ class EditFinder {
 
 const isDeliveryKind = ({ value }: SourceField): boolean =>
   /^(?:Kustomization|ResourceSet|Application|ApplicationSet)$/.test(getString(value, 'kind'));
+
+/** A delivery with none of these fields adds no field to an object, apart from a namespace. */
+const completingField = /\b(?:patches|components)["']?\s*:/;
 
 /** The patches in a template cannot be read: in that of a chart, or in a string of a generator. */
 function hasTemplatedEdits({ document, value }: SourceField): boolean {

@@ -3,6 +3,7 @@ import type { ParsedDocument } from '../../../apiserver/apimachinery/document-st
 import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js';
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
@@ -23,6 +24,7 @@ import {
   type SourceFiles,
 } from '../../repository/files/source-files.js';
 import type { ObjectName } from '../input.js';
+import { realPathOf } from '../survey.js';
 import type { BuiltObject } from './built-object.js';
 import { listDeliveredNames, type DeliveryEdits } from './delivery-edits.js';
 import { hasOpaquePlugin, listEdits, setsSelectors, type Edit, type ScopedEdit } from './edits.js';
@@ -270,3 +272,16 @@ export function withPatchesOf(delivery: TreeDelivery | undefined, tree: Tree): T
   );
   return { ...tree, layers };
 }
+
+/** Places a failed build of which only the line is known. */
+export const placeAtLine = (
+  message: string,
+  { file, line = 1 }: FilePosition,
+  nameOf: (file: string) => string,
+): Diagnostic => ({
+  file: nameOf(realPathOf(file)),
+  range: { line, column: 1, endColumn: 2 },
+  severity: 'error',
+  code: 'build-failed',
+  message,
+});

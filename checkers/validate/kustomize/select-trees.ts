@@ -4,14 +4,20 @@ import { dirname, relative } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { describeFailure } from '../../../client/describe-failure.js';
+import type { FileOptions } from '../../../client/diagnostics/check-file.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { readText, type SourceField } from '../../repository/files/source-files.js';
+import type { Deployed } from '../deployed/deployed.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
-import { findDeliveryEdits, mayDeliveryComplete, type DeliveryEdits } from './delivery-edits.js';
-import type { Candidate } from './target.js';
+import {
+  createExcuseFinder,
+  findDeliveryEdits,
+  type DeliveryEdits,
+  type ExcuseFinder,
+} from './delivery-edits.js';
 import type { Trace } from './trace-field.js';
 
 export interface SelectedTree {
@@ -19,8 +25,8 @@ export interface SelectedTree {
   readonly index: KustomizationIndex;
   /** The argument of `-k`, if that has selected the tree. */
   readonly requestedAs?: string;
-  /** Whether a delivery that was not rendered names the tree, and may add fields to an object. */
-  readonly mayBeCompleted?: (candidate: Candidate) => boolean;
+  /** It is set if a delivery that was not rendered names the tree. */
+  readonly findExcuse?: ExcuseFinder | undefined;
   /** It is set in place of `delivery` while an editor cannot render the deliveries. */
   readonly deliveryEdits?: DeliveryEdits | undefined;
   /** It is set if a Flux or Argo CD object has built the tree, with settings of its own. */
@@ -31,6 +37,8 @@ export interface SelectedTree {
 export interface TreeDelivery {
   /** Whether `${NAME}` in a built object is certainly sent as it is. */
   readonly isLiteral: boolean;
+  /** How and where its objects are applied. */
+  readonly applying?: Pick<FileOptions, 'isServerSide' | 'needsNamespace' | 'clusters'>;
   /** Returns the entries of its `patches`, where they are written. */
   listPatches(): SourceField[];
   /** Returns the setting or the variable that is responsible for a problem in place of `trace`. */
@@ -52,7 +60,10 @@ export interface Selection {
 /** Returns the trees that reach a selected file. */
 export function selectTrees(
   repositories: readonly SurveyedRepository[],
-  { isWithoutPrograms = false } = {},
+  {
+    isWithoutPrograms = false,
+    deployed = [],
+  }: { isWithoutPrograms?: boolean; deployed?: readonly Deployed[] } = {},
 ): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
@@ -60,7 +71,7 @@ export function selectTrees(
   const leftovers = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
   for (const survey of repositories) {
-    const { repository, index, gitOps, selectedFiles, isSearched } = survey;
+    const { repository, index, selectedFiles, isSearched } = survey;
     if (index === undefined) continue;
     const files = new Set(selectedFiles.map(realPathOf));
     const all = index.listTrees();
@@ -78,10 +89,12 @@ export function selectTrees(
       const deliveryEdits = isWithoutPrograms
         ? findDeliveryEdits(directory, survey, index.sources)
         : undefined;
-      const mayBeCompleted = (candidate: Candidate): boolean =>
-        deliveryEdits?.hasUnknownEdits ??
-        mayDeliveryComplete(candidate, directory, survey, index.sources);
-      trees.push({ tree, index, deliveryEdits, mayBeCompleted });
+      // An editor judges each known edit itself.
+      const findExcuse =
+        deliveryEdits?.hasUnknownEdits === false
+          ? undefined
+          : createExcuseFinder(directory, survey, index.sources, deployed);
+      trees.push({ tree, index, deliveryEdits, findExcuse });
     }
     if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
     if (unlisted.length === 0) continue;
@@ -92,8 +105,7 @@ export function selectTrees(
       if (commented.has(file) || isPlainlyPatch(file, index, all)) unlistedPatches.add(file);
       if (directories.has(dirname(file))) unlistedFiles.add(file);
     }
-    if (gitOps.mayAddFields)
-      for (const file of listLeftovers(unlisted, listed)) leftovers.add(file);
+    for (const file of listLeftovers(unlisted, listed)) leftovers.add(file);
   }
   return { trees, unlistedPatches, unlistedFiles, leftovers, partlyCheckedRoots };
 }
@@ -114,8 +126,8 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
 }
 
 /**
- * Returns the unlisted files with Flux objects that lie among listed ones. In a repository whose
- * patches supply fields such as `interval`, those are not meant to be complete.
+ * Returns the unlisted files with Flux objects that lie among listed ones. Patches often supply
+ * fields such as `interval`, so those files are not meant to be complete.
  */
 function listLeftovers(unlisted: readonly string[], listed: readonly string[]): string[] {
   const directories = new Set(listed.map((file) => dirname(file)));
@@ -175,3 +187,17 @@ const hasUnknownObjects = (directory: string, trees: readonly Tree[]): boolean =
 
 const kindAndNameOf = ({ value }: SourceField): string =>
   `${getString(value, 'kind')}/${getString(value, 'metadata', 'name')}`;
+
+/** The user applies an argument of `-k` by hand, so it needs no cluster. */
+export const listTops = (trees: readonly SelectedTree[]): string[] =>
+  trees.some((it) => it.requestedAs !== undefined) ? [] : trees.map(({ tree }) => tree.top.file);
+
+/** An object must pass in each of its deliveries. */
+export function applyingOf(trees: readonly SelectedTree[]): NonNullable<TreeDelivery['applying']> {
+  const all = trees.flatMap(({ delivery }) => delivery?.applying ?? []);
+  return {
+    isServerSide: all.some((it) => it.isServerSide),
+    needsNamespace: all.some((it) => it.needsNamespace),
+    clusters: all.flatMap((it) => it.clusters ?? []),
+  };
+}

@@ -42,7 +42,7 @@ import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
 import type { BuiltObject } from './built-object.js';
 import { placeFinding, Placement } from './placement.js';
-import type { SelectedTree } from './select-trees.js';
+import { applyingOf, listTops, type SelectedTree } from './select-trees.js';
 import { toCandidate } from './target.js';
 import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
 
@@ -114,7 +114,8 @@ export class TreeInputs {
     return this.#givenNames.get(file) ?? displayNameOf(file, index.repository);
   }
 
-  #add(input: Input, trees: readonly CheckedTree[]): void {
+  #add(given: Input, trees: readonly CheckedTree[]): void {
+    const input = { deployedAs: listTops(trees), ...given };
     this.inputs.push(input);
     for (const { tree } of trees) append(this.#inputsByTree, tree, input);
   }
@@ -189,27 +190,30 @@ export class TreeInputs {
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
     const { origin, document, isExternal } = built;
     const { placement, delivery, tree } = checked;
-    const mayBeCompleted =
-      checked.mayBeCompleted?.(toCandidate(built.object, origin, tree)) === true;
+    const excusedBy = checked.findExcuse?.(toCandidate(built.object, origin, tree));
+    const mayBeCompleted = excusedBy !== undefined;
+    const applying = applyingOf([checked]);
+    const key = [applying.isServerSide, applying.needsNamespace, document.text].join();
     const locate: FileOptions['locate'] = (problem, { fixes = [] }) =>
       placement.atBuiltField(problem, fixes, built);
     const name = this.#nameOf(origin.file, checked);
     return {
       name,
       role: mayBeCompleted ? 'incomplete' : 'complete',
-      ...(mayBeCompleted && { incompleteReason: unrenderedDeliveryReason }),
+      ...(mayBeCompleted && { excusedBy, incompleteReason: unrenderedDeliveryReason }),
       root: checked.name,
       objectId: isExternal
         ? document.text
         : [contentLineOf(origin.document), ...origin.path].join(),
       isExternal,
       check: (catalog, options) => {
-        const known = this.#validObjects.get(document.text);
+        const known = this.#validObjects.get(key);
         if (known !== undefined) return known;
         // The catalog prefers the CRDs that are nearest to this name, which are the root's own.
         const top = this.#nameOf(checked.tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
+          ...applying,
           completeness: mayBeCompleted ? 'partial' : 'complete',
           isListed: true,
           writtenIn: name,
@@ -223,7 +227,7 @@ export class TreeInputs {
         const dependsOnRoot =
           'subjects' in built.object || mayBeCompleted || result.unknownValues > 0;
         if (isBuiltIn && !dependsOnRoot && result.invalidObjects === 0)
-          this.#validObjects.set(document.text, result);
+          this.#validObjects.set(key, result);
         return result;
       },
       checkOrigin: (catalog, options) => checkDocument(name, origin.document, catalog, options),
@@ -245,30 +249,20 @@ export class TreeInputs {
     const treesWith = (role: TreeRole): CheckedTree[] =>
       unbuilt.filter((use) => use.role === role).map(({ checked }) => checked);
     const checkAlone = (completeness: Completeness, among: readonly CheckedTree[]): void => {
-      const isOverridden: FileOptions['isOverridden'] = (problem, object) =>
-        among.every(
-          (checked) =>
-            checked.placement.mayBeOverridden(problem, object, file) ||
-            (awaitsBuild(checked) &&
-              checked.placement.mayBeSuppliedByLabels(problem, object, file)) ||
-            isCompletedByFlux(problem, object, checked),
-        );
-      const isComplete: FileOptions['isComplete'] = (object) =>
-        completeness === 'partial' &&
-        among.some(
-          (it) =>
-            isCompleteIn(it, object, file) ||
-            (awaitsBuild(it) && !it.placement.mayComplete(object, file)),
-        );
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
-      const options = { completeness, isComplete, isListed: true, isOverridden };
+      const options = optionsAlone(file, completeness, among);
+      const [excusedBy] =
+        completeness === 'partial' ? among.flatMap((it) => listExcuses(it, file)) : [];
       const incompleteReason = explainIncomplete(among[0] ?? first.checked);
       const listBuiltNames: Input['listBuiltNames'] = (written) =>
         trees.flatMap((it) =>
           isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
         );
       const input = fileInput(name, options, unsavedText);
-      this.#add({ ...input, incompleteReason, listBuiltNames }, trees);
+      this.#add(
+        { ...input, deployedAs: listTops(among), excusedBy, incompleteReason, listBuiltNames },
+        trees,
+      );
     };
     const asResource = treesWith('resource');
     const asComplete = asResource.filter((it) => isCompleteFile(it, file));
@@ -291,15 +285,43 @@ export class TreeInputs {
   }
 }
 
-const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
-  hasCompleteFiles(checked) &&
-  checked.index.sources
+/** Returns how to check a file by itself, in place of the builds of these trees. */
+function optionsAlone(
+  file: string,
+  completeness: Completeness,
+  among: readonly CheckedTree[],
+): FileOptions {
+  const isOverridden: FileOptions['isOverridden'] = (problem, object) =>
+    among.every(
+      (checked) =>
+        checked.placement.mayBeOverridden(problem, object, file) ||
+        (awaitsBuild(checked) && checked.placement.mayBeSuppliedByLabels(problem, object, file)) ||
+        isCompletedByFlux(problem, object, checked),
+    );
+  const isComplete: FileOptions['isComplete'] = (object) =>
+    completeness === 'partial' &&
+    among.some(
+      (it) =>
+        isCompleteIn(it, object, file) ||
+        (awaitsBuild(it) && !it.placement.mayComplete(object, file)),
+    );
+  const applying = completeness === 'complete' && applyingOf(among);
+  return { completeness, isComplete, isListed: true, isOverridden, ...applying };
+}
+
+const listExcuses = ({ index, tree, findExcuse }: CheckedTree, file: string): string[] =>
+  index.sources
     .objectsOf(file)
-    .every(({ value }) => !isJsonObject(value) || isCompleteIn(checked, value, file));
+    .flatMap(({ value }) =>
+      isJsonObject(value) ? (findExcuse?.(toCandidate(value, { file, value }, tree)) ?? []) : [],
+    );
+
+const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
+  hasCompleteFiles(checked) && listExcuses(checked, file).length === 0;
 
 const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
   hasCompleteFiles(checked) &&
-  checked.mayBeCompleted?.(toCandidate(object, { file, value: object }, checked.tree)) !== true;
+  checked.findExcuse?.(toCandidate(object, { file, value: object }, checked.tree)) === undefined;
 
 const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolean =>
   !tree.top.isComponent &&

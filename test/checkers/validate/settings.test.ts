@@ -14,12 +14,13 @@ const invalid = configMap('web', 'data: {a: 1}');
 const validate = (...args) => runCli(['validate', ...args]);
 
 describe('.frontdesk.yaml', () => {
-  it('has a setting for each option that does not choose the inputs', () => {
+  it('has a setting for each option that does not choose the inputs or permit a download', () => {
     const schemaUrl = new URL('../../../../schemas/config.schema.json', import.meta.url);
     const { properties } = JSON.parse(readFileSync(schemaUrl, 'utf8')).properties.validate;
-    expect([...Object.keys(properties), 'paths', 'kustomize', 'signal'].sort()).toEqual(
-      Object.keys(validateOptionTable).sort(),
-    );
+    const downloads = ['download', 'downloadFrom', 'chartCache', 'source'];
+    expect(
+      [...Object.keys(properties), ...downloads, 'paths', 'kustomize', 'signal'].sort(),
+    ).toEqual(Object.keys(validateOptionTable).sort());
   });
 
   it('gives the release unless a flag does, and never that of `cluster`', async () => {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { ChartStore } from '../../../../checkers/try/downloads/chart-store.js';
+import { ChartStore } from '../../../../checkers/repository/downloads/chart-store.js';
 import { parseTag, parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
 import { resolveOptions } from '../../../../checkers/try/input/options.js';
 import { writeFiles } from '../run-try.js';

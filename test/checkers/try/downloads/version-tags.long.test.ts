@@ -1,6 +1,6 @@
 // A registry's tag may start with `v`, which Helm and Flux treat differently.
 import { expect, it } from '@jest/globals';
-import { ChartStore } from '../../../../checkers/try/downloads/chart-store.js';
+import { ChartStore } from '../../../../checkers/repository/downloads/chart-store.js';
 import { parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
 import { resolveOptions } from '../../../../checkers/try/input/options.js';
 import { writeFiles } from '../run-try.js';

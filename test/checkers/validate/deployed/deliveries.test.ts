@@ -443,12 +443,12 @@ ${source}
 
   it('shows no value from a Secret in the reason why its chart was not checked', async () => {
     const source = `    path: web
-    targetRevision: v1.0.0
     helm: {valueFiles: ["\${TENANT}.yaml"]}`;
     const postBuild = '  postBuild: {substituteFrom: [{kind: Secret, name: db}]}';
     useFiles({
       ...chart,
       [top]: kustomization('top', './argo', `  targetNamespace: argocd\n${postBuild}`),
+      '.gitignore': 'Correct_*',
       'cluster/secret.yaml': dbSecret('TENANT: Correct_Horse'),
       'argo/a.yaml': application(source),
     });

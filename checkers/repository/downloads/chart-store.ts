@@ -6,20 +6,21 @@ import { errorMessage } from '../../../runtime/error-message.js';
 import { isRecord } from '../../../runtime/fields.js';
 import { userCacheDir } from '../../../runtime/user-cache-dir.js';
 import { getOrCompute } from '../../append.js';
-import {
-  readChartMetadata,
-  unpackChart,
-  UnsafeArchive,
-} from '../../repository/helm/chart-files.js';
-import type { ChartProvider, PulledChart, RemoteChart } from '../../repository/model/chart.js';
-import type { TrySettings } from '../input/options.js';
+import { readChartMetadata, unpackChart, UnsafeArchive } from '../helm/chart-files.js';
+import type { ChartProvider, PulledChart, RemoteChart } from '../model/chart.js';
+import type { DownloadSettings } from './download-options.js';
 import { ChartCache } from './chart-cache.js';
 import { ChartNotFound, HelmPuller, PullFailure } from './helm-puller.js';
 import { findPermission } from './permission.js';
-import { ChartUnavailable, chartUrlOf, describeChart } from '../../repository/helm/remote-chart.js';
+import {
+  ChartNotPulled,
+  ChartUnavailable,
+  chartUrlOf,
+  describeChart,
+} from '../helm/remote-chart.js';
 
 export class ChartStore implements ChartProvider {
-  readonly #settings: TrySettings;
+  readonly #settings: DownloadSettings;
   readonly #directory: string;
   readonly #cacheRoot: string;
   readonly #helm: HelmPuller;
@@ -27,7 +28,7 @@ export class ChartStore implements ChartProvider {
   readonly #results = new Map<string, Promise<PulledChart>>();
 
   /** `directory` is for temporary files. */
-  constructor(settings: TrySettings, directory: string) {
+  constructor(settings: DownloadSettings, directory: string) {
     this.#settings = settings;
     this.#directory = directory;
     this.#cacheRoot = resolve(settings.chartCache ?? join(userCacheDir(), 'frontdesk', 'charts'));
@@ -66,8 +67,12 @@ export class ChartStore implements ChartProvider {
       }
     }
     const best = await cache.findBest();
-    if (best === undefined)
-      throw new ChartUnavailable(`the chart ${describeChart(chart)} ${reason}`, { isUnpublished });
+    if (best === undefined) {
+      const message = `the chart ${describeChart(chart)} ${reason}`;
+      throw failure === undefined || isUnpublished
+        ? new ChartUnavailable(message, { isUnpublished })
+        : new ChartNotPulled(message);
+    }
     const opened = await this.#open(chart, best);
     return {
       ...opened,

@@ -8,10 +8,10 @@ import { shorten } from '../../../runtime/shorten.js';
 import { getOrCompute } from '../../append.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { RemoteChart } from '../../repository/model/chart.js';
-import type { TrySettings } from '../input/options.js';
-import { parseUrlPrefix } from '../input/url-prefix.js';
-import { chartUrlOf, isInRange, repositoryUrlOf } from '../../repository/helm/remote-chart.js';
+import type { RemoteChart } from '../model/chart.js';
+import type { DownloadSettings } from './download-options.js';
+import { parseUrlPrefix } from './url-prefix.js';
+import { chartUrlOf, isInRange, repositoryUrlOf } from '../helm/remote-chart.js';
 import compareLoose from 'semver/functions/compare-loose.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 
@@ -47,7 +47,7 @@ interface Index {
   readonly env: NodeJS.ProcessEnv;
 }
 
-type PullSettings = Pick<TrySettings, 'timeoutMs' | 'signal'>;
+type PullSettings = Pick<DownloadSettings, 'timeoutMs' | 'signal'>;
 
 export class HelmPuller {
   readonly #settings: PullSettings;

@@ -1,14 +1,10 @@
 // Decides whether --download or --download-from allows a chart to be pulled.
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { RemoteChart } from '../../repository/model/chart.js';
-import type { TrySettings } from '../input/options.js';
-import { covers, parseUrlPrefix, type UrlPrefix } from '../input/url-prefix.js';
-import {
-  ChartUnavailable,
-  chartUrlOf,
-  repositoryUrlOf,
-} from '../../repository/helm/remote-chart.js';
+import type { RemoteChart } from '../model/chart.js';
+import type { DownloadSettings } from './download-options.js';
+import { covers, parseUrlPrefix, type UrlPrefix } from './url-prefix.js';
+import { ChartUnavailable, chartUrlOf, repositoryUrlOf } from '../helm/remote-chart.js';
 
 export type Permission =
   | { readonly type: 'allowed'; readonly usesPlainHttp: boolean }
@@ -28,7 +24,7 @@ const leadsTo = ({ repository }: RemoteChart, url: UrlPrefix): boolean =>
 /** @throws ChartUnavailable if the chart has no valid URL. */
 export function findPermission(
   chart: RemoteChart,
-  { download, downloadPrefixes }: Pick<TrySettings, 'download' | 'downloadPrefixes'>,
+  { download, downloadPrefixes }: Pick<DownloadSettings, 'download' | 'downloadPrefixes'>,
 ): Permission {
   const text = chartUrlOf(chart);
   const url = fallBackOnError(undefined, () => parseUrlPrefix(text));

@@ -14,8 +14,8 @@ import compareLoose from 'semver/functions/compare-loose.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { isRecord } from '../../../runtime/fields.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { chartUrlOf, isInRange } from '../../repository/helm/remote-chart.js';
-import type { RemoteChart } from '../../repository/model/chart.js';
+import { chartUrlOf, isInRange } from '../helm/remote-chart.js';
+import type { RemoteChart } from '../model/chart.js';
 
 const lockPollMs = 100;
 const lockRefreshMs = 1000;

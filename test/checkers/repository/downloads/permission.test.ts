@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { findPermission } from '../../../../checkers/try/downloads/permission.js';
+import { findPermission } from '../../../../checkers/repository/downloads/permission.js';
 import { isInRange, parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
 import { resolveOptions } from '../../../../checkers/try/input/options.js';
 

@@ -1,0 +1,48 @@
+// The user cannot edit a pulled chart, so a mistake that no value of the repository explains is
+// placed where the chart is named.
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { findPaths, isError } from '../../../client/diagnostics/problem.js';
+import { isInside } from '../../repository/files/root.js';
+import { isFile } from '../../repository/model/project-format.js';
+import type { Provenance } from '../deployed/provenance.js';
+import type { SelectedFiles } from '../deployed/selected-files.js';
+import type { Input } from '../input.js';
+import type { ChartCase } from './chart-case.js';
+
+interface PlacementDeps {
+  readonly provenance: Provenance;
+  readonly selected: SelectedFiles;
+}
+
+export const declaringFileOf = (
+  { owner, tree }: Pick<ChartCase, 'owner' | 'tree'>,
+  { provenance }: PlacementDeps,
+): string => tree?.top.file ?? (owner === undefined ? '.' : provenance.fileOf(owner));
+
+export function placeInRepository(input: Input, chartCase: ChartCase, deps: PlacementDeps): Input {
+  const { run, owner, tree } = chartCase;
+  const name = deps.selected.nameOf(declaringFileOf(chartCase, deps));
+  const move = (diagnostic: Diagnostic): Diagnostic[] => {
+    const { file, code, message, hint, object, field } = diagnostic;
+    if (!isInside(run.chart, file) && isFile(file)) return [{ ...diagnostic, through: undefined }];
+    // A warning about the chart's own text is for its authors.
+    if (!isError(diagnostic)) return [];
+    const mistake = { code, message, hint };
+    if (owner === undefined || tree !== undefined)
+      return [{ ...mistake, file: name, severity: 'error', object, field }];
+    const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (_, it) =>
+      chartField.test(it.join('.')),
+    );
+    return [{ ...deps.provenance.place(owner, path, mistake), ...(object && { object, field }) }];
+  };
+  return {
+    ...input,
+    name,
+    place: async (found, catalog) => {
+      const result = (await input.place?.(found, catalog)) ?? found;
+      return { ...result, diagnostics: result.diagnostics.flatMap(move) };
+    },
+  };
+}
+
+const chartField = /^spec\.(?:chartRef|chart\.spec\.chart|sources?\.(?:\d+\.)?chart)$/;

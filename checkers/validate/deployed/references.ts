@@ -1,0 +1,277 @@
+// Checks the references of a delivery against its cluster. A missing object is an error if that is
+// certain, and a warning if something unrendered could supply it.
+
+import { posix } from 'node:path';
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { closureOf, getOrCompute, groupBy, uniqueBy } from '../../append.js';
+import { describeObject } from '../../report.js';
+import { readText } from '../../repository/files/source-files.js';
+import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-sources.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
+import { hasHiddenValue } from '../../repository/model/hidden-values.js';
+import { MissingSource, RemoteSource } from '../../repository/model/not-rendered.js';
+import type { Target } from '../../repository/model/rendering.js';
+import {
+  findPaths,
+  hasPlaceholder,
+  memberAt,
+  type FieldPath,
+  type Problem,
+} from '../../../client/diagnostics/problem.js';
+import { correctTypo } from '../../suggest-name.js';
+import { isUnrendered, type Cluster } from './cluster.js';
+
+interface Reference {
+  readonly path: FieldPath;
+  readonly target: Target;
+  readonly isOptional: boolean;
+}
+
+const referenceField =
+  /^spec\.(?:(?:chart\.spec\.)?sourceRef|chartRef|(?:dependsOn|valuesFrom|postBuild\.substituteFrom)\.\d+)$/;
+
+function listReferences({ manifest }: Delivery): Reference[] {
+  const spec = getObject(manifest, 'spec');
+  if (!['Kustomization', 'HelmRelease'].includes(manifest.kind) || getBool(spec, 'suspend'))
+    return [];
+  const paths = findPaths({ ...spec, values: null }, ['spec'], (_, it) =>
+    referenceField.test(it.join('.')),
+  );
+  return paths.flatMap((path) => {
+    const value = memberAt(manifest, path);
+    if (!isJsonObject(value)) return [];
+    const target = targetOf(
+      path[1] === 'dependsOn' ? { ...value, kind: manifest.kind } : value,
+      manifest,
+    );
+    const isKnown = target.kind !== '' && target.name !== '' && !isUnknown(describeObject(target));
+    return isKnown ? { path, target, isOptional: getBool(value, 'optional') } : [];
+  });
+}
+
+const isUnknown = (text: string): boolean => hasPlaceholder(text) || hasHiddenValue(text);
+
+const isData = ({ kind }: Target): boolean => kind === 'ConfigMap' || kind === 'Secret';
+
+const sourceKinds = [
+  'GitRepository',
+  'OCIRepository',
+  'HelmRepository',
+  'HelmChart',
+  'Bucket',
+  'ExternalArtifact',
+];
+
+/** The kinds whose controllers create objects of another kind, and the names that they give those. */
+const creators = [
+  {
+    kind: 'ExternalSecret',
+    creates: 'Secret',
+    namesIn: (it: KubeObject) => [getString(it, 'spec', 'target', 'name') || it.metadata.name],
+  },
+  { kind: 'SealedSecret', creates: 'Secret', namesIn: (it: KubeObject) => [it.metadata.name] },
+  {
+    kind: 'ArtifactGenerator',
+    creates: 'ExternalArtifact',
+    namesIn: (it: KubeObject) =>
+      getObjects(it, 'spec', 'artifacts').map((each) => getString(each, 'name')),
+  },
+];
+
+/** Returns the objects of a kind that the cluster has, or that its controllers create. */
+function listTargets(kind: string, { manifests, localSources }: DeliveryContext): Target[] {
+  const own = { kind, namesIn: (it: KubeObject) => [it.metadata.name] };
+  const found = [own, ...creators.filter(({ creates }) => creates === kind)].flatMap((creator) =>
+    manifests
+      .listManifestsOf(creator.kind)
+      .flatMap((object) =>
+        creator
+          .namesIn(object)
+          .map((name = '') => ({ kind, namespace: object.metadata.namespace, name })),
+      ),
+  );
+  // Flux creates its first source and Kustomization itself.
+  const implied = ['GitRepository', 'OCIRepository', 'Kustomization'].includes(kind)
+    ? ['flux-system/flux-system', ...localSources.keys()]
+    : [];
+  return [
+    ...found,
+    ...implied.map((it) => ({ kind, namespace: posix.dirname(it), name: posix.basename(it) })),
+  ];
+}
+
+function listMissing(delivery: Delivery, context: DeliveryContext): Reference[] {
+  const mayEqual = (known = '', wanted = ''): boolean => known === wanted || isUnknown(known);
+  return listReferences(delivery).filter(
+    ({ target }) =>
+      context.manifests.findManifest(target) === undefined &&
+      !listTargets(target.kind, context).some(
+        (it) => mayEqual(it.name, target.name) && mayEqual(it.namespace, target.namespace),
+      ),
+  );
+}
+
+/** Returns the unbuilt trees that must be built before the references of these deliveries are judged. */
+export function findSkippedSuppliers(
+  { skippedTrees, context }: Pick<Cluster, 'skippedTrees' | 'context'>,
+  deliveries: readonly Delivery[],
+): Tree[] {
+  if (skippedTrees.length === 0) return [];
+  const texts = new Map<string, string>();
+  const missing = deliveries.flatMap((it) => listMissing(it, context)).map(({ target }) => target);
+  return uniqueBy(missing, describeObject).flatMap((target) => {
+    const definesKind = new RegExp(
+      `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b${isData(target) ? '|^\\w+Generator:' : ''}`,
+      'm',
+    );
+    const definitionsIn = ({ roles }: Tree): string[] =>
+      [...roles.keys()]
+        .map((file) => getOrCompute(texts, file, () => readText(file)))
+        .filter((it) => definesKind.test(it));
+    const hasSimilarName = (text: string): boolean =>
+      text.includes(target.name) ||
+      correctTypo(target.name, text.match(/(?<=\bname: )[\w.-]+/g) ?? []) !== undefined;
+    const likely = skippedTrees.filter((it) => definitionsIn(it).some(hasSimilarName));
+    // A prefix or a variable may give an object its name. Missing data is too common to look that far.
+    return likely.length > 0 || isData(target)
+      ? likely
+      : skippedTrees.filter((it) => definitionsIn(it).length > 0);
+  });
+}
+
+export const checkReferences = (delivery: Delivery, cluster: Cluster): Problem[] => [
+  ...listMissing(delivery, cluster.context).flatMap(
+    (it) => judgeMissing(it, delivery, cluster) ?? [],
+  ),
+  ...findCycle(delivery, cluster),
+];
+
+function judgeMissing(
+  reference: Reference,
+  delivery: Delivery,
+  cluster: Cluster,
+): Problem | undefined {
+  const { path, target, isOptional } = reference;
+  // `generated-name-not-used` reports a missing hash within one build.
+  const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
+  if (
+    siblings.some(
+      ({ metadata: { name = '' } }) =>
+        name !== target.name && name.replace(generatedSuffix, '') === target.name,
+    )
+  )
+    return undefined;
+
+  const correction = findCorrection(reference, delivery, cluster);
+  // Secrets and variables are often created by hand, or by Terraform.
+  const isOftenElsewhere = isOptional || target.kind === 'Secret' || path[1] === 'postBuild';
+  if (correction === undefined && (cluster.type !== 'whole' || isOftenElsewhere)) return undefined;
+  const supplier = findSupplier(target, cluster);
+  const isCertain = cluster.type === 'whole' && !isData(target) && supplier === undefined;
+  const field = [...path, correction?.field ?? 'name'];
+  return {
+    code: 'missing-reference',
+    ...(!isCertain && { severity: 'warning' }),
+    path: memberAt(delivery.manifest, field) === undefined ? [...path, 'name'] : field,
+    message: `${delivery.key} needs ${describeObject(target)}, which ${cluster.name} does not deliver`,
+    hint:
+      correction?.hint ??
+      (supplier && `${supplier} was not rendered completely, and may supply it`),
+  };
+}
+
+/** Returns the part of a reference that differs from an object which the cluster has. */
+function findCorrection(
+  { target, path }: Reference,
+  { key }: Delivery,
+  cluster: Cluster,
+): { field: keyof Target; hint: string } | undefined {
+  const { kind, namespace, name } = target;
+  const known = [...listTargets(kind, cluster.context), ...listPopularData(target, cluster)].filter(
+    (it) => describeObject(it) !== key,
+  );
+  const advice = adviseOnName(
+    name,
+    known.filter((it) => it.namespace === namespace).map((it) => it.name),
+  );
+  if (advice !== undefined) return { field: 'name', hint: advice.replace(/^; /, '') };
+  // An unknown overlay may set the namespaces of a partial cluster, and data is often replicated.
+  const moved =
+    cluster.type === 'whole' && !isData(target) ? known.find((it) => it.name === name) : undefined;
+  if (moved !== undefined)
+    return { field: 'namespace', hint: `it is in the namespace ${moved.namespace ?? ''}` };
+  const kinds = typeof path.at(-1) === 'number' ? ['ConfigMap', 'Secret'] : sourceKinds;
+  // A ConfigMap and a Secret often share their name.
+  const other =
+    path[1] === 'dependsOn' || isData(target)
+      ? undefined
+      : kinds.find((it) => cluster.context.manifests.findManifest({ ...target, kind: it }));
+  return other === undefined
+    ? undefined
+    : { field: 'kind', hint: `did you mean the kind ${other}?` };
+}
+
+const dataUsesByCluster = new WeakMap<Cluster, Map<string, Target[]>>();
+
+/** A ConfigMap or a Secret that more deliveries name than this one probably exists. */
+function listPopularData(target: Target, cluster: Cluster): Target[] {
+  const uses = getOrCompute(dataUsesByCluster, cluster, () =>
+    groupBy(
+      cluster.deliveries
+        .flatMap(listReferences)
+        .map((it) => it.target)
+        .filter(isData),
+      describeObject,
+    ),
+  );
+  const ownCount = uses.get(describeObject(target))?.length ?? 0;
+  return [...uses.values()]
+    .flatMap((same) => (same.length > ownCount ? same.slice(0, 1) : []))
+    .filter(({ kind }) => kind === target.kind);
+}
+
+/** Names what may have the object. Git delivers the objects of Flux, and hardly ever a remote chart. */
+function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): string | undefined {
+  if (entry.remoteBases !== undefined) return name;
+  return deliveries.find((delivery) => {
+    const { manifest, errors, remoteBases, omissions = [] } = delivery;
+    const templates = delivery.kind.templatesOf?.(manifest) ?? [];
+    if (templates.length > 0)
+      return templates.some((it) => [kind, 'Kustomization'].includes(getString(it, 'kind')));
+    if (manifest.kind === 'HelmRelease')
+      return (
+        isUnrendered(delivery) &&
+        getString(manifest, 'spec', 'chart', 'spec', 'sourceRef', 'kind') === 'GitRepository' &&
+        !omissions.some((it) => it instanceof RemoteSource || it instanceof MissingSource)
+      );
+    // A delivery whose own source is missing supplies nothing.
+    return (
+      errors.length > 0 ||
+      remoteBases !== undefined ||
+      (isUnrendered(delivery) && !omissions.some((it) => it instanceof MissingSource))
+    );
+  })?.key;
+}
+
+function findCycle(delivery: Delivery, { deliveries }: Cluster): Problem[] {
+  const dependenciesOf = (key: string): string[] =>
+    deliveries.find((it) => it.key === key)?.policy.dependencies.map(describeObject) ?? [];
+  return dependenciesOf(delivery.key).flatMap((key, index): Problem[] =>
+    closureOf([key], dependenciesOf).has(delivery.key)
+      ? [
+          {
+            code: 'invalid-value',
+            path: ['spec', 'dependsOn', index, 'name'],
+            message: `${delivery.key} never starts, because it ${key === delivery.key ? 'waits for itself' : `and ${key} wait for each other`}`,
+          },
+        ]
+      : [],
+  );
+}

@@ -1,0 +1,153 @@
+// Checks that the values of a release can be read. That needs no chart, so it covers remote ones too.
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { checkText } from '../../../client/diagnostics/check-file.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import {
+  hasPlaceholder,
+  type FieldPath,
+  type Problem,
+} from '../../../client/diagnostics/problem.js';
+import { quote } from '../../../client/diagnostics/wording.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { resolveValuesFile, sourcesOf } from '../../repository/argo/argo-application.js';
+import { parseFields, readText, type SourceField } from '../../repository/files/source-files.js';
+import { targetOf } from '../../repository/flux/flux-sources.js';
+import { InvalidValues, readValues } from '../../repository/flux/flux-values.js';
+import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
+import { NotRendered, Suspended, type LikelyMistake } from '../../repository/model/not-rendered.js';
+import { suggest } from '../../suggest-name.js';
+import type { ChartChecksDeps } from '../charts/chart-checks.js';
+import { readInline } from '../kustomize/edits.js';
+
+/** Returns the mistakes of a HelmRelease or an Application that was not rendered. */
+export function checkValues(
+  { manifest, omissions = [] }: Delivery,
+  context: DeliveryContext,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  if (omissions.length === 0 || omissions.some((it) => it instanceof Suspended)) return [];
+  if (manifest.kind === 'HelmRelease') return checkValuesFrom(manifest, context, deps);
+  if (manifest.kind !== 'Application' || !omissions.some((it) => it.needsDownload)) return [];
+  return sourcesOf(manifest).flatMap((source, index) => {
+    const parent = isSet(manifest, 'spec', 'sources')
+      ? ['spec', 'sources', index]
+      : ['spec', 'source'];
+    return checkArgoSource(source, [...parent, 'helm'], manifest, context, deps);
+  });
+}
+
+type ValuesDeps = Pick<ChartChecksDeps, 'provenance' | 'selected'>;
+
+/** The lines around a mistake may hold a credential, so there is no excerpt. */
+const explainSyntax = (documents: readonly SourceField[], { selected }: ValuesDeps): Diagnostic[] =>
+  documents
+    .slice(0, 1)
+    .filter(({ document }) => document.error !== undefined)
+    .flatMap(({ file, document }) => checkText(selected.nameOf(file), [document], 'the last'))
+    .map((it) => ({ ...it, excerpt: undefined, fixes: undefined }));
+
+function checkValuesFrom(
+  release: KubeObject,
+  context: DeliveryContext,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  const { provenance } = deps;
+  if (!provenance.isAffected(release)) return [];
+  return getObjects(release, 'spec', 'valuesFrom').flatMap((reference, index) => {
+    const data = context.manifests.findManifest(targetOf(reference, release));
+    const keys = ['data', 'stringData'].flatMap((it) => Object.keys(getObject(data, it) ?? {}));
+    // A controller may fill in an empty object.
+    if (keys.length === 0) return [];
+    const place = (mistake: Omit<Problem, 'path'>): Diagnostic =>
+      provenance.place(
+        release,
+        ['spec', 'valuesFrom', index, 'valuesKey' in reference ? 'valuesKey' : 'name'],
+        {
+          ...mistake,
+          // An unknown overlay or variable may change the data.
+          ...(!provenance.isDelivered(release) && { severity: 'warning' }),
+        },
+      );
+    try {
+      readValues({ ...release, spec: { valuesFrom: [reference] } }, context);
+      return [];
+    } catch (error) {
+      const message = errorMessage(error);
+      if (error instanceof InvalidValues) {
+        const [atCause] = explainSyntax(provenance.findValuesText(release, reference), deps);
+        return atCause ?? place({ code: 'build-failed', message });
+      }
+      if (!(error instanceof NotRendered)) throw error;
+      if (error.mistake === undefined || hasPlaceholder(message)) return [];
+      const hint = suggest(getString(reference, 'valuesKey'), keys, 'it has').replace(/^; /, '');
+      return place({ code: 'missing-reference', message, hint });
+    }
+  });
+}
+
+/** @param helm The path of the source's field `helm`. */
+function checkArgoSource(
+  source: JsonObject,
+  helm: FieldPath,
+  application: KubeObject,
+  context: DeliveryContext,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  const { provenance, selected } = deps;
+  const { root, kustomizations } = context.repository;
+  const isAffected = provenance.isAffected(application);
+  const isOptional = getBool(source, 'helm', 'ignoreMissingValueFiles');
+  const refs = sourcesOf(application).flatMap((it) => getString(it, 'ref') || []);
+  const ofFiles = getStrings(source, 'helm', 'valueFiles').flatMap((name, index) => {
+    const place = (mistake: Omit<Problem, 'path'>): Diagnostic[] =>
+      isAffected ? [provenance.place(application, [...helm, 'valueFiles', index], mistake)] : [];
+    // Any other file is a part of the chart, or depends on Argo CD's build environment.
+    const ref = /^\$(?!ARGOCD_)([\w-]+)\/[^$]*$/.exec(name)?.[1];
+    if (ref === undefined) return [];
+    if (!refs.includes(ref)) {
+      const hint = suggest(ref, refs, 'there is').replace(/^; /, '') || undefined;
+      return place({
+        code: 'missing-reference',
+        message: `no source has the ref ${quote(ref)}`,
+        hint,
+      });
+    }
+    try {
+      const file = context.repository.confine(
+        resolveValuesFile(name, { chart: root, root, isOptional }, application, context),
+      );
+      const isEncrypted = readText(file).startsWith('\0GITCRYPT');
+      return !isEncrypted && (isAffected || selected.has(file))
+        ? explainSyntax(kustomizations.sources.documentsOf(file), deps)
+        : [];
+    } catch (error) {
+      if (!(error instanceof NotRendered)) throw error;
+      return error.mistake === undefined ? [] : place(describeMissingPath(error.mistake));
+    }
+  });
+  const inline = isSet(source, 'helm', 'valuesObject') ? '' : getString(source, 'helm', 'values');
+  if (!isAffected || parseFields('', inline)[0]?.document.error === undefined) return ofFiles;
+  const at = provenance.find(application, [...helm, 'values']);
+  const [atCause] = explainSyntax(at === undefined ? [] : readInline(at), deps);
+  const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
+  return [...ofFiles, atCause ?? provenance.place(application, [...helm, 'values'], mistake)];
+}
+
+export const describeMissingPath = ({
+  message,
+  advice = '',
+  isCertain = false,
+}: LikelyMistake): Omit<Problem, 'path'> => ({
+  ...(!isCertain && { severity: 'warning' }),
+  code: 'missing-file',
+  message,
+  hint: advice.replace(/^; /, '') || undefined,
+});
