@@ -46,6 +46,7 @@ const rules: readonly Rule[] = [
       nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
     },
   },
+  { round: 1, key: /^podDisruptionBudget$/, value: { maxUnavailable: 1 } },
   { round: 1, key: /^tolerations$/, value: [{ key: name, operator: 'Exists' }] },
   {
     round: 1,
