@@ -28,6 +28,22 @@ export function requireHelm(): void {
 export const describeFailedStart = (end: Extract<CommandEnd, { type: 'not-started' }>): string =>
   `helm ${end.isMissing ? 'is not on PATH' : end.description}`;
 
+const environmentIn = (directory: string): NodeJS.ProcessEnv => ({
+  ...isolatedEnvironment(devNull),
+  HELM_CACHE_HOME: directory,
+  HELM_PLUGINS: join(directory, 'plugins'),
+  HELM_DEBUG: 'false',
+});
+
+/** Resolves to NaN if Helm prints no version such as `v4.2.0+g3e5ed4b`. */
+export async function readHelmMajorVersion({ directory, signal }: HelmContext): Promise<number> {
+  const end = await runRenderer(['helm', 'version', '--short'], {
+    env: environmentIn(directory),
+    signal,
+  });
+  return end.type === 'exited' ? Number(/\d+/.exec(end.stdout)?.[0]) : NaN;
+}
+
 /** @throws NotRendered if Helm cannot be started. */
 export async function runHelmTemplate(
   { path, args, values, discovery }: HelmRun,
@@ -43,12 +59,7 @@ export async function runHelmTemplate(
       writeFileSync(copy, content);
       return { copy, name: file === undefined ? 'the inline values' : portableNameOf(file) };
     });
-    let env = givenEnv ?? {
-      ...isolatedEnvironment(devNull),
-      HELM_CACHE_HOME: directory,
-      HELM_PLUGINS: join(directory, 'plugins'),
-      HELM_DEBUG: 'false',
-    };
+    let env = givenEnv ?? environmentIn(directory);
     const flags = copies.map(({ copy }) => `--values=${copy}`);
     // The chart's name is the first segment of each written path, and may be `..`.
     const outputDirectory = join(directory, 'output', 'chart');

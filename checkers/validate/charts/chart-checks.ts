@@ -3,13 +3,14 @@
 import { dirname, join } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { checkDocument, checkFile } from '../../../client/diagnostics/check-file.js';
+import { checkDocument, type FileOptions } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { listWithDependencies } from '../../repository/helm/chart-dependencies.js';
+import { readHelmMajorVersion } from '../../repository/helm/helm-template.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
 import type { CompleteChart } from '../../repository/model/chart.js';
@@ -34,7 +35,7 @@ import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
-import type { Input, RunOptions } from '../input.js';
+import type { Input } from '../input.js';
 import { listPatchEdits } from '../kustomize/edits.js';
 import { placeAtLine, Placement } from '../kustomize/placement.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
@@ -46,7 +47,8 @@ import { CaseValues } from './case-values.js';
 import { findRefusedDependencies } from './case-warnings.js';
 import { appliesTo, NeedsValues, type ChartCase } from './chart-case.js';
 import { atTemplate, atValue, findLiteralLine, mistakeKeyOf } from './chart-diagnostics.js';
-import { ChartPlacement, type Cause } from './chart-placement.js';
+import { ChartPlacement } from './chart-placement.js';
+import { awaitsValue, dependsOnReleaseName } from './excuses.js';
 import { MarkedChart } from './marked-chart.js';
 import { declaringFileOf, placeInRepository } from './pulled-chart.js';
 
@@ -81,6 +83,7 @@ export class ChartChecks {
   readonly foundMistakes = new Set<string>();
   /** The results of the built-in objects without a mistake, by their text. Cases share most objects. */
   readonly #validObjects = new Map<string, FileResult>();
+  #helmVersion: Promise<number> | undefined;
 
   constructor(deps: ChartChecksDeps) {
     this.#deps = deps;
@@ -191,9 +194,13 @@ export class ChartChecks {
             for (const it of result.diagnostics) this.foundMistakes.add(mistakeKeyOf(it));
           return result;
         },
-        place: async (result, catalog) => {
+        place: async (checked, catalog) => {
+          const result = (await this.#needsServerSideCheck(chartCase, checked))
+            ? this.#check(name, document, catalog, { isServerSide: true }, problems)
+            : checked;
           const wanted = result.diagnostics.filter(
-            (it) => appliesTo(chartCase, it) && !dependsOnReleaseName(it, each, catalog),
+            (it) =>
+              appliesTo(chartCase, it) && !dependsOnReleaseName(it, chartCase, document, catalog),
           );
           const placed = await Promise.all(
             wanted.map((it) => this.#place(it, problems.get(it), each)),
@@ -209,6 +216,16 @@ export class ChartChecks {
     }
   }
 
+  /**
+   * Helm 4 installs with a server-side apply, which rejects a repeated variable or port. A create
+   * warns about those, so only an object with such a warning needs Helm's version.
+   */
+  async #needsServerSideCheck({ owner, tree }: ChartCase, { diagnostics }: FileResult) {
+    if ((owner ?? tree) !== undefined) return false;
+    if (!diagnostics.some(({ code }) => code === 'server-warning')) return false;
+    return (await (this.#helmVersion ??= readHelmMajorVersion(this.#deps.context))) >= 4;
+  }
+
   #markRendered({ run }: ChartCase): void {
     const { results } = this.#deps;
     for (const { file } of run.values) if (file) results.usedValues.add(file);
@@ -222,7 +239,7 @@ export class ChartChecks {
     name: string,
     document: ParsedDocument,
     catalog: KindCatalog,
-    options: RunOptions,
+    options: FileOptions,
     problems: Map<Diagnostic, Problem>,
   ): FileResult {
     const known = this.#validObjects.get(document.text);
@@ -417,32 +434,6 @@ export class ChartChecks {
       hint: needsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
     };
   }
-}
-
-/** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
-const dummyValue = /^<.*>$|(?:change|replace)[ _-]?me|^todo$/i;
-
-/** Whether a mistake comes from a value that another layer, or an absent chart, would supply. */
-function awaitsValue({ input, value }: Cause, chartCase: ChartCase): boolean {
-  const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
-  if (input === 'empty') return isPartial || lacksChart;
-  if (!isPartial || value === undefined) return false;
-  return (hasUnknownValues && value.isDefault) || dummyValue.test(stringOrEmpty(value.value));
-}
-
-/** Whether a name is too long only because of the release name that `helm template` invents. */
-function dependsOnReleaseName(
-  { code, field }: Diagnostic,
-  { chartCase, document }: ChartObject,
-  catalog: KindCatalog,
-): boolean {
-  const mayBeAboutLength = code === 'invalid-value' || code === 'server-warning';
-  if (!mayBeAboutLength || (chartCase.owner ?? chartCase.tree) !== undefined) return false;
-  const text = document.text.replaceAll(/release-name-(?=[a-z])/g, '');
-  return (
-    text !== document.text &&
-    !checkFile('', text, catalog).diagnostics.some((it) => it.field === field)
-  );
 }
 
 function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {

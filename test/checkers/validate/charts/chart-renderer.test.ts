@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { onTestFinished } from '../../../support/cleanup.js';
+import { findProgram } from '../../../support/kubectl.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { chart, check, edit, validate } from '../check.js';
@@ -161,4 +164,19 @@ it('failOnUnchecked fails for a chart, a root and a delivery, unless they are ig
   );
   expect(await check({ ignore: 'not-built:web,not-built:root,not-built:apps' })).toEqual([]);
   expect(await validate({ failOnUnchecked: false })).toMatchObject({ ok: true });
+});
+
+it.each([
+  ['v3.19.0', 'server-warning'],
+  ['v4.2.0', 'duplicate-value'],
+])('a repeated variable under Helm %s is a %s', async (version, code) => {
+  useFiles({
+    ...edit(chart, 'web/templates/pod.yaml', 'env:', 'env:\n        - {name: PORT, value: a}'),
+    'bin/helm': `#!/bin/sh\n[ $1 = version ] && exec echo ${version}\nexec '${await findProgram('helm')}' "$@"`,
+  });
+  chmodSync('bin/helm', 0o755);
+  const { PATH } = process.env;
+  onTestFinished(() => void (process.env.PATH = PATH));
+  process.env.PATH = resolve('bin') + delimiter + PATH;
+  expect((await validate()).diagnostics).toMatchObject([{ code }]);
 });
