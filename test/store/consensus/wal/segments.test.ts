@@ -87,6 +87,21 @@ describe('WAL segments', () => {
     expect((await withWal()).term(3)).toBe(2);
   });
 
+  it('keep a compaction that followed a snapshot in the same segment', async () => {
+    await withWal(async (wal) => {
+      await wal.save({ snapshot: snapshotAt(2, 2), entries: [entry(3, 2), entry(4, 2)] });
+      wal.compactTo(snapshotAt(3, 2));
+      await roll(wal);
+    });
+    expect(await withWal()).toMatchObject({ firstIndex: 4, lastIndex: 4 });
+  });
+
+  it('are created with room for a frame above the segment size', async () => {
+    const truncate = jest.spyOn(fs, 'ftruncateSync');
+    await withWal((wal) => wal.save({ entries: [entry(1, 1, 5_000)] }));
+    expect(truncate.mock.calls.map(([, size]) => size)).toEqual([fs.statSync(pathOf(0)).size]);
+  });
+
   it('are told from other files, of which only an unfinished segment is deleted', async () => {
     await withWal(fillThreeSegments);
     const name = listFiles()[0]!;

@@ -21,6 +21,54 @@ const revisionsIn = (backend: Backend): string[] =>
   });
 
 describe('compaction', () => {
+  it.each([
+    { keysPerBatch: 2, revisionsPerBatch: 99, isResumed: false },
+    { keysPerBatch: 99, revisionsPerBatch: 2, isResumed: false },
+    { keysPerBatch: 2, revisionsPerBatch: 99, isResumed: true },
+  ])('goes from the lowest key to the highest at the pace %j', async ({ isResumed, ...pace }) => {
+    const [backend, clock] = [memoryBackend(), new SteppedClock()];
+    const open = () =>
+      openMachine(
+        { ...recordCommits(backend).backend, close: () => Promise.resolve() },
+        { clock, compaction: { ...pace, pauseMs: 10 } },
+      );
+    let machine = open();
+    const puts = command(...Array.from('\0/Aa\xff', (key) => putOp(key)));
+    // The second compaction must not start a pass beside the first.
+    apply(
+      machine,
+      puts,
+      puts,
+      command(putOp('z')),
+      { type: 'compact', revision: 3 },
+      { type: 'compact', revision: 4 },
+    );
+    await clock.settle(0);
+    if (isResumed) {
+      await machine.close();
+      expect(clock.timerCount).toBe(0);
+      machine = open();
+    }
+    for (const remaining of [9, 7, 6]) {
+      await clock.settle(10);
+      await machine.flush();
+      expect(revisionsIn(backend)).toHaveLength(remaining);
+    }
+    await finishCompaction(machine, clock);
+    await machine.close();
+    open();
+    expect(clock.timerCount).toBe(0);
+  });
+
+  it('starts no batch if the store closes while the hash is computed', async () => {
+    const clock = new SteppedClock();
+    const machine = openMachine(memoryBackend(), { clock });
+    apply(machine, command(putOp('a')), { type: 'compact', revision: 2 });
+    await machine.close();
+    await clock.settle(0);
+    expect(clock.timerCount).toBe(0);
+  });
+
   it('removes exactly the key versions that no retained revision needs', async () => {
     const clock = new SteppedClock();
     const backend = memoryBackend();

@@ -1,4 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
+import { sortedMap } from '../../../../store/backend/sorted-map.js';
 import { KeyIndex } from '../../../../store/state/mvcc/key-index.js';
 
 /** Returns an index of one key. In its history, a negative number is the revision of a delete. */
@@ -19,6 +20,23 @@ function indexOf(history: readonly number[]): KeyIndex {
 }
 
 describe('KeyIndex', () => {
+  it.each([
+    [256, 1_024, 256],
+    [257, 3, 2 * 257],
+    [1, 1_025, 2],
+  ])(
+    'looks up %i keys of %i bytes twice with %i searches of the tree',
+    (count, length, searches) => {
+      const index = new KeyIndex();
+      const keys = Array.from({ length: count }, (_, i) => `${i}`.padEnd(length));
+      const search = jest.spyOn(Object.getPrototypeOf(sortedMap()) as Map<string, unknown>, 'get');
+      for (const key of [...keys, ...keys]) index.get(key);
+      const calls = search.mock.calls.length;
+      search.mockRestore();
+      expect(calls).toBe(searches);
+    },
+  );
+
   it.each([
     [[2, 4], 1, 0],
     [[2, 4], 3, 0],

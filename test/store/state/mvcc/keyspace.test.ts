@@ -53,6 +53,25 @@ describe('the keyspace', () => {
     },
   );
 
+  it('counts its puts, deletes and live keys', () => {
+    const machine = openMachine(memoryBackend());
+    apply(machine, command(putOp('a'), putOp('b'), putOp('c')), command(deleteOp('a', 'c')));
+    expect(machine.status()).toMatchObject({ puts: 3, deletes: 2, keys: 1 });
+  });
+
+  it.each([{}, { minModRevision: 1 }])(
+    'streams a range in slices that are not empty: %j',
+    async (filter) => {
+      const machine = openMachine(memoryBackend(), { sliceBudget: 1 });
+      apply(machine, command(...Array.from('abcde', (key) => putOp(key))));
+      const sizes: number[] = [];
+      await machine.reader.rangeTo({ ...all, ...filter, limit: 2 }, ({ length }) =>
+        sizes.push(length),
+      );
+      expect(sizes).toEqual([1, 1]);
+    },
+  );
+
   it('stores values that share or exceed an allocation slab', async () => {
     const { backend } = recordCommits(memoryBackend());
     const machine = openMachine({ ...backend, volatile: false });

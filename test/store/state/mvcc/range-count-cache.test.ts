@@ -42,6 +42,17 @@ describe('RangeCountCache', () => {
     ]);
   });
 
+  it('lets the next page at the current revision finish in one slice', () => {
+    const machine = openMachine(memoryBackend(), { sliceBudget: 100 });
+    apply(machine, command(...Array.from({ length: 1_001 }, (_, i) => putOp(`k${i}`))));
+    machine.reader.range({ ...firstPage, limit: 1 });
+    const nextPage = command(rangeOp('k0\0', { end: bytes('z'), limit: 1 }));
+    expect(machine.applySteps(2, 1, [nextPage]).next()).toMatchObject({
+      done: true,
+      value: [{ result: { responses: [{ count: 1_000, more: true }] } }],
+    });
+  });
+
   it('is not used for a revision that a transaction is still writing', () => {
     const machine = openMachine(memoryBackend());
     const puts = Array.from({ length: 1_001 }, (_, i) => putOp(`k${i}`));

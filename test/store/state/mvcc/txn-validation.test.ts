@@ -1,4 +1,4 @@
-// Tests validation of very large txns. test/contracts/txn-cases.ts covers the general rules.
+// Tests validation of very large and nested txns. test/contracts/txn-cases.ts covers the general rules.
 import { expect, it } from '@jest/globals';
 import type { Op } from '../../../../store/index.js';
 import { checkTxn } from '../../../../store/state/mvcc/txn-validation.js';
@@ -20,3 +20,15 @@ it('checkTxn finds one duplicate key among 60,000 operations nested 300 deep', (
     checkTxn(txnOf(nest(twice, 300)));
   }).toThrow('duplicate');
 });
+
+it.each(['success', 'failure'])(
+  'checkTxn subtracts the enclosing operations in the %s branch',
+  (branch) => {
+    const nested: Op = { type: 'txn', txn: txnOf([putOp('a'), putOp('b')]) };
+    const txn = { ...txnOf([]), [branch]: [nested] };
+    checkTxn(txn, 3);
+    expect(() => {
+      checkTxn(txn, 2);
+    }).toThrow('too many operations');
+  },
+);

@@ -3,6 +3,9 @@ import { describe, expect, it } from '@jest/globals';
 import { memoryBackend } from '../../../../store/backend/backend.js';
 import type { Compare, KeyValueStore, Txn } from '../../../../store/kv.js';
 import { defaultSliceBudget } from '../../../../store/state/work-meter.js';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
+import { loadState } from '../../../../store/state/state.js';
+import { tryShortTxn } from '../../../../store/state/mvcc/txn.js';
 import { restoreIndex } from '../../../../store/state/mvcc/index-restore.js';
 import type { Command } from '../../../../store/state/command.js';
 import { ModelStore } from '../../../contracts/model-store.js';
@@ -137,7 +140,15 @@ describe('the number of slices follows the costs in work-meter.ts', () => {
       10,
       [comparing(names.map((key) => ({ key: bytes(key), ...exists })))],
     ],
-    ['a comparison of versions', 400, 0, [comparing([{ ...all, ...exists }])]],
+    // The attempt on the fast path uses up one slice.
+    ['a comparison of versions', 8, 1 + 9, [comparing([{ ...all, ...exists }])]],
+    ['a comparison that fails at once', 8, 0, [comparing([{ ...all, ...exists, number: 9 }])]],
+    [
+      'a range sorted by value',
+      400,
+      19,
+      [command(rangeOp('k', { ...all, sort: { target: 'value', order: 'none' } }))],
+    ],
     [
       'a comparison of values',
       400,
@@ -162,6 +173,37 @@ describe('the number of slices follows the costs in work-meter.ts', () => {
     await machine.flush();
     // Each entry is a slice, and the search for leased keys takes ten more.
     expect([...restoreIndex(backend, 4)]).toHaveLength(39 + 10);
+  });
+});
+
+describe('tryShortTxn', () => {
+  const exists = { result: 'greater', target: 'version', number: 0 } as const;
+
+  it.each<[string, Compare, number | undefined]>([
+    ['a live key', { key: bytes('k10'), ...exists }, 2 + 50],
+    ['a key with an empty end', { ...between('k10', ''), ...exists }, 2 + 50],
+    ['a missing key', { key: bytes('none'), ...exists, result: 'equal' }, 1 + 50],
+    ['16 keys', { ...between('k10', 'k26'), ...exists }, 16 + 50],
+    ['17 keys', { ...between('k10', 'k27'), ...exists }, undefined],
+  ])('runs and charges a put only after a small comparison: %s', (_name, compare, work) => {
+    const backend = memoryBackend();
+    const { keyspace } = loadState(
+      backend,
+      { clock: new SteppedClock() },
+      runToCompletion(restoreIndex(backend, 1)),
+    );
+    for (const key of names) keyspace.put(bytes(key), bytes(''), 0n);
+    keyspace.finalize();
+    const context = {
+      keyspace,
+      compactRevision: 0,
+      hasLease: () => false,
+      now: () => keyspace.openRevision,
+    };
+    const meter = { work: 0 };
+    const result = tryShortTxn(context, txnOf([putOp('new')], [compare]), meter);
+    expect(result && meter.work).toBe(work);
+    expect(keyspace.openRevision).toBe(work === undefined ? 2 : 3);
   });
 });
 

@@ -138,6 +138,42 @@ describe('a watch from history', () => {
 });
 
 describe('IntervalTree', () => {
+  it('keeps ranges apart whose bounds join to the same text', () => {
+    const tree = new IntervalTree<number>();
+    const ranges = [
+      ['a', 'undefined'],
+      ['a', ''],
+      ['a', undefined],
+      ['a', 'bz'],
+      ['ab', 'z'],
+    ] as const;
+    for (const [item, [start, end]] of ranges.entries()) tree.add({ start, end }, item);
+    const found: number[] = [];
+    tree.forKey('x', (item) => found.push(item));
+    expect(found).toEqual([2, 4]);
+  });
+
+  it('examines few ranges for a key, and none that was removed', () => {
+    const tree = new IntervalTree<number>();
+    const examined = new Set<number>();
+    const ranges = Array.from({ length: 128 }, (_, i) => ({
+      get start() {
+        examined.add(i);
+        return `${100 + i}`;
+      },
+      end: `${101 + i}`,
+    }));
+    for (const [item, range] of ranges.entries()) tree.add(range, item);
+    for (let i = 0; i < 2; i++) tree.remove(ranges[70]!, 70);
+    // The first lookup builds the tree.
+    for (let i = 0; i < 2; i++) {
+      examined.clear();
+      tree.forKey('170', () => undefined);
+    }
+    expect(examined).not.toContain(70);
+    expect(examined.size).toBeLessThanOrEqual(Math.log2(128));
+  });
+
   it('matches a linear scan under random additions and removals', () => {
     const key = fc.constantFrom('', 'a', 'aa', 'ab', 'b', 'c', '\xff', '\0').map(bytes);
     const range = fc.tuple(key, key).map(([start, end]) => toStringRange(start, end));

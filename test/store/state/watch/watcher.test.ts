@@ -124,6 +124,15 @@ describe("a watch's queue", () => {
     expect(countQueued(machine, watch)).toBe(count);
   });
 
+  it('is not refilled from history until it is empty', () => {
+    const machine = openMachine(memoryBackend(), { watchers: { ...limits, maxQueueBatches: 3 } });
+    const { watch } = startWatch(machine);
+    putMany(machine, 9);
+    watch.take();
+    watch.take();
+    expect(countQueued(machine, watch)).toBe(1);
+  });
+
   it('holds 8 MiB by default', () => {
     const machine = openMachine(memoryBackend());
     const { watch } = startWatch(machine);
@@ -190,7 +199,7 @@ describe('watches of the same history', () => {
 
   it('share a small previous value only within one synchronous run', async () => {
     const machine = openMachine(memoryBackend());
-    putMany(machine, 2);
+    putMany(machine, 2, 'k', 'small');
     const takeEvent = () =>
       startWatch(machine, { startRevision: 3, prevKv: true }).watch.take()?.events[0];
     for (let run = 0; run < 2; run++) {
@@ -251,16 +260,18 @@ describe('after a snapshot is installed', () => {
     expect(takeRevisions(watch)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
   });
 
-  it('a watch forgets the revision that it had partly replayed', async () => {
+  it('a watch forgets a revision that was partly published', async () => {
     const [backend, both] = [memoryBackend(), command(putOp('a'), putOp('b'))];
     const [machine, leader] = [
       openMachine(memoryBackend(), { sliceBudget: 1 }),
       openMachine(backend),
     ];
-    for (const each of [machine, leader, leader]) apply(each, both);
+    apply(leader, both);
     await leader.flush();
     const { watch } = startWatch(machine, { startRevision: 2 });
-    expect(watch.take()).toBeUndefined();
+    const steps = machine.applySteps(1, 1, [both]);
+    // Two slices write the keys, and the third offers the first change.
+    for (let i = 0; i < 3; i++) steps.next();
     await machine.install(backend, await machine.preloadIndex(backend));
     expect(watch.take()?.events.map(({ kv }) => text(kv.key))).toEqual(['a', 'b']);
   });
