@@ -27,8 +27,9 @@ export function toViolation(error: FieldError, object: Json, type: Type): Violat
 
 function findPlace(error: FieldError, object: Json): Place {
   const { field, manifestField = field, key, isAtKey = false, value } = error;
-  const path =
-    manifestField === '<nil>' ? [] : resolvePath(toManifestField(manifestField, object), object);
+  // kube-apiserver prints a nil path and an empty one in these ways.
+  const isWholeObject = manifestField === '<nil>' || manifestField === '[]';
+  const path = isWholeObject ? [] : resolvePath(toManifestField(manifestField, object), object);
   if (key !== undefined && memberAt(object, [...path, key]) !== undefined)
     return { path: [...path, key], isAtKey };
   // The path of a CRD's schema or rule is exact, and its value may be a length or a type.

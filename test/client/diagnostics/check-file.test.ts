@@ -296,3 +296,8 @@ it('each of many objects without a separator is checked once', () => {
   const { objects, diagnostics } = checkFile('a.yaml', text, catalog);
   expect([objects, diagnostics.length]).toEqual([300, 299]);
 });
+
+it('an error about a whole object names no field', () => {
+  const text = object('ConfigMap', `data: {a: ${'a'.repeat(2 ** 20 + 1)}}`);
+  expect(check(text).map(renderShort).join()).toContain('error: ConfigMap a may not be more than');
+});
