@@ -58,7 +58,7 @@ describe('a list of 200,000 items is processed in linear time', () => {
       object('Pod', { spec: { topologySpreadConstraints: [spread] } }),
     );
     expect(found?.map(({ field }) => field)).toContain(
-      `spec.topologySpreadConstraints[0].matchLabelKeys[${many}]`,
+      `spec.topologySpreadConstraints[0][${many}]`,
     );
   });
 

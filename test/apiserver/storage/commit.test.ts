@@ -97,12 +97,14 @@ it("a write shares its object and its bytes with the cache, and a later write's 
   // A real store delivers the event before it acknowledges the write.
   store.txn = (txn) => backend.txn(txn).finally(settle);
   const decoded = [];
-  await cache.follow({ changed: ({ after }) => decoded.push(after.decoded?.size), lost() {} });
+  await cache.follow({ changed: ({ after }) => decoded.push(after?.decoded?.size), lost() {} });
   const [first, second] = [await update('w', grow), await update('w', grow)];
   const entry = storage.peek('a', 'w');
   expect(entry.bytes).toBe(second.bytes);
   expect([parse(first.bytes).size, first.decoded.size]).toEqual([1, 1]);
-  expect([decoded, entry.decoded, storage.codec.committing.size]).toEqual([[1, 2], undefined, 0]);
+  expect([decoded, entry.decoded]).toEqual([[1, 2], undefined]);
+  await update('w', () => ({ type: 'delete' }));
+  expect(storage.codec.committing.size).toBe(0);
 });
 
 describe('while another writer holds a lock', () => {

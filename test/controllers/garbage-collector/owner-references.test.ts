@@ -1,9 +1,19 @@
 // Tests garbage collection with ownerReferences that change, cross namespaces or name an unreadable
 // kind.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../cluster/testing/index.js';
+import { beforeEach, expect, it } from '@jest/globals';
+import { openFixture } from '../restart-fixture.js';
 
-const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
+let fixture;
+beforeEach(async () => {
+  fixture = await openFixture();
+});
+
+async function getSettled(object) {
+  await fixture.settle(0);
+  return fixture.client.get(object);
+}
+
+const expectGone = (object) => expect(getSettled(object)).rejects.toMatchObject({ code: 404 });
 
 const map = (namespace: string, name: string, more: object = {}) => ({
   apiVersion: 'v1',
@@ -14,7 +24,7 @@ const map = (namespace: string, name: string, more: object = {}) => ({
 it.each(['Foreground', 'Orphan'] as const)(
   'a dependent in another namespace does not block the deletion of its owner: %s',
   async (policy) => {
-    const admin = cluster.client();
+    const admin = fixture.client;
     await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
     const { metadata } = await admin.create(map('default', 'owner'));
     const reference = { apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid: metadata.uid };
@@ -22,37 +32,33 @@ it.each(['Foreground', 'Orphan'] as const)(
     const finalizers = ['example.com/stays'];
     await admin.create(map('other', 'foreign', { ownerReferences, finalizers }));
     await admin.delete(map('default', 'owner'), { propagationPolicy: policy });
-    await cluster.untilGone(map('default', 'owner'));
+    await expectGone(map('default', 'owner'));
     const foreign = await admin.get(map('other', 'foreign'));
     expect(foreign.metadata.ownerReferences).toEqual(ownerReferences);
-    await admin.patch(map('other', 'foreign'), { metadata: { finalizers: null } });
   },
 );
 
 it('an owner of an unreadable kind is assumed to exist', async () => {
-  const admin = cluster.client();
+  const admin = fixture.client;
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', name: 'a' };
   const gone = { apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: '1' };
   const owned = map('default', 'owned', { ownerReferences: [{ ...review, uid: '2' }, gone] });
   await admin.create(owned);
-  const { metadata } = await cluster.until(
-    owned,
-    (now) => now.metadata.ownerReferences?.length === 1,
-  );
+  const { metadata } = await getSettled(owned);
   expect(metadata.ownerReferences).toEqual([{ ...review, uid: '2' }]);
 });
 
 async function createOwner(name: string) {
-  const { metadata } = await cluster.client().create(map('default', name));
+  const { metadata } = await fixture.client.create(map('default', name));
   return { apiVersion: 'v1', kind: 'ConfigMap', name, uid: metadata.uid, blockOwnerDeletion: true };
 }
 
 it('a foreground deletion finishes if a blocking dependent has another live owner', async () => {
-  const admin = cluster.client();
+  const admin = fixture.client;
   const [deleted, live] = [await createOwner('deleted'), await createOwner('live')];
   await admin.create(map('default', 'shared', { ownerReferences: [deleted, live] }));
   await admin.delete(map('default', 'deleted'), { propagationPolicy: 'Foreground' });
-  await cluster.untilGone(map('default', 'deleted'));
+  await expectGone(map('default', 'deleted'));
   expect((await admin.get(map('default', 'shared'))).metadata.ownerReferences).toEqual([live]);
 });
 
@@ -60,14 +66,18 @@ it.each([
   ['removed', () => null],
   ['made non-blocking', (reference) => [{ ...reference, blockOwnerDeletion: false }]],
 ])('a foreground deletion finishes when the blocking reference is %s', async (_, change) => {
-  const admin = cluster.client();
+  const admin = fixture.client;
   const reference = await createOwner('owner');
   const finalizers = ['example.com/stays'];
   const dependent = map('default', 'dependent', { ownerReferences: [reference], finalizers });
   await admin.create(dependent);
   await admin.delete(map('default', 'owner'), { propagationPolicy: 'Foreground' });
-  await cluster.until(dependent, ({ metadata }) => metadata.deletionTimestamp !== undefined);
-  await admin.patch(dependent, { metadata: { ownerReferences: change(reference) } });
-  await cluster.untilGone(map('default', 'owner'));
+  expect((await getSettled(dependent)).metadata).toHaveProperty('deletionTimestamp');
+  await admin.patch(
+    dependent,
+    { metadata: { ownerReferences: change(reference) } },
+    { type: 'merge' },
+  );
+  await expectGone(map('default', 'owner'));
   expect((await admin.get(dependent)).metadata.finalizers).toEqual(finalizers);
 });

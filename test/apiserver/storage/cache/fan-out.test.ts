@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
+import { FanOut } from '../../../../apiserver/storage/cache/fan-out.js';
 import type { CacheEntry } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import { until } from '../../../support/until.js';
 import { filterOf, list, openCachedPods, putPod, watch } from './cached-pods.js';
@@ -103,5 +104,60 @@ describe('the watches of a removed kind', () => {
     unblock();
     await until(() => client.isEnded);
     expect(client.lines).toEqual([`ADDED a/p@${revision}`, `ADDED a/q@${revision}`]);
+  });
+});
+
+describe('the pace of FanOut', () => {
+  const connection = {};
+
+  function queueOf(count, readBytes = 0) {
+    const queue = { fanOut: new FanOut(), served: 0 };
+    const sendPostponed = () => {
+      queue.served += 1;
+      return readBytes;
+    };
+    for (let index = 0; index < count; index++)
+      queue.fanOut.enqueue({ connection, postponeNewest() {}, sendPostponed });
+    return queue;
+  }
+
+  it.each([
+    [100, 0, 12],
+    [960, 0, 20],
+    [4800, 0, 48],
+    [100, 2 * 65_536, 4],
+  ])(
+    'for %i watchers that read %i bytes is %i in an iteration, after the response',
+    async (count, readBytes, sends) => {
+      const queue = queueOf(count, readBytes);
+      const totals = [];
+      for (let iteration = 0; iteration < 500 && queue.served < count; iteration++)
+        totals.push(await setImmediate().then(() => queue.served));
+      expect([totals[1], totals.find((total) => total > 0), totals.at(-1)]).toEqual([
+        0,
+        sends,
+        count,
+      ]);
+    },
+  );
+
+  it("allows 48 sends to the writer's connection before its response", () => {
+    const queue = queueOf(50);
+    void queue.fanOut.beforeResponse({ connection });
+    expect(queue.served).toBe(48);
+  });
+
+  it.each([
+    [{ namespace: 'a', name: 'p' }, 24],
+    [{ namespace: 'a' }, 48],
+    [{ name: 'n' }, 72],
+    [{ namespace: 'a', name: 'first' }, 0],
+  ])('holds the response to %j for %i sends', async (write, sends) => {
+    const queue = queueOf(96);
+    // Each change is a quarter of the 80 MiB of one pass.
+    for (const path of ['a/first', 'a/p', 'a/q', 'n'])
+      queue.fanOut.charge({ path, readBytes: 2 ** 20 }, 20);
+    await queue.fanOut.beforeResponse(write);
+    expect(queue.served).toBe(sends);
   });
 });

@@ -120,6 +120,23 @@ describe('a load', () => {
     expect([pathsOf(cache.all()), range.mock.calls.length]).toEqual(['a/x a/y b/w b/x', 2]);
   });
 
+  it('is not disturbed by the failure of one from before a reset', async () => {
+    const { cache, store, backend } = await openWidgets();
+    const [first, second] = [createLatch(), createLatch()];
+    const range = jest
+      .spyOn(store, 'range')
+      .mockImplementation((query) => second.then(() => backend.range(query)));
+    range.mockImplementationOnce(() => first.then(() => Promise.reject(new StoreError('timeout'))));
+    const failing = cache.ready({ type: 'any' });
+    cache.reset();
+    const loading = cache.ready({ type: 'any' });
+    first.open();
+    await expect(failing).rejects.toMatchObject({ code: 504 });
+    second.open();
+    await loading;
+    expect(range).toHaveBeenCalledTimes(2);
+  });
+
   it('gives up after five resets', async () => {
     const { cache, store, backend } = await openWidgets();
     const range = jest
@@ -142,6 +159,18 @@ it.each([
     cache.count('a', 2),
     cache.count(undefined, 9),
   ]).toEqual([count, count, 2, 4]);
+});
+
+it('a cache has a snapshot for each revision from its last change to its own', async () => {
+  const { cache, write, revision } = await openWidgets({ initial });
+  await cache.ready(fresh);
+  await write({ '/registry/nodes/n': '' });
+  expect([-1, 0, 1, 2].map((offset) => cache.snapshotAt(revision + offset)?.revision)).toEqual([
+    undefined,
+    revision,
+    revision + 1,
+    undefined,
+  ]);
 });
 
 it('a changed resource gets a new cache, and the caches of other versions stay', async () => {
