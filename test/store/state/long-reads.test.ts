@@ -147,6 +147,14 @@ describe('a read over many keys', () => {
     expect(machine.reader.range({ key: bytes('new') }).count).toBe(1);
   });
 
+  it("in a write txn counts a put's previous value toward the limit", () => {
+    const { machine } = openSlow();
+    apply(machine, command(putOp('big', 'x'.repeat(2 ** 21)), putOp('small', 'x')));
+    const ranges = Array.from({ length: 128 }, () => rangeOp('big'));
+    const [done] = apply(machine, command(...ranges, putOp('small', '', { prevKv: true })));
+    expect(done?.type === 'txn' && done.result.responses.at(-1)).toEqual({ type: 'put' });
+  });
+
   it('rejects with "stopped" when the store closes', async () => {
     const { machine, turns } = openSlow();
     fill(machine);

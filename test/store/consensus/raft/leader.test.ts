@@ -11,7 +11,7 @@ import {
   heartbeatReply,
   receiversOf,
   rejection,
-  ScriptedMember,
+  type ScriptedMember,
   snapshot,
   startLeader,
   startNewLeader,

@@ -7,7 +7,7 @@ import {
   acceptance,
   heartbeat,
   heartbeatReply,
-  ScriptedMember,
+  type ScriptedMember,
   startFollower,
   startLeader,
 } from './scripted-member.js';
