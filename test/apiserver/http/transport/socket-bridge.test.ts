@@ -1,7 +1,55 @@
 import { once } from 'node:events';
-import { Socket } from 'node:net';
+import { connect as connectHttp2 } from 'node:http2';
+import { connect as connectTcp, Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { describe, expect, it } from '@jest/globals';
+import type { Output } from '../../../../apiserver/http/request-context.js';
+import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import { bridgeSocket } from '../../../../apiserver/http/transport/socket-bridge.js';
+import { createCa } from '../../../../apiserver/pki/certificates.js';
+import { systemClock } from '../../../../runtime/clock.js';
+
+const nowMs = systemClock.now();
+const config = {
+  bindAddress: '127.0.0.1',
+  port: 0,
+  serving: createCa('test', { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 }),
+  clientCas: [],
+  maxConnections: 10,
+  requestTimeoutMs: 600_000,
+  maxHttp2Streams: 10,
+};
+
+it('ends an HTTP/2 watch when a write is the first to meet the reset connection', async () => {
+  let output!: Output;
+  const writeBody = (started: Output) => (output = started);
+  const listener = await Listener.listen(
+    config,
+    () => Promise.resolve({ type: 'stream', code: 200, contentType: 'text/plain', writeBody }),
+    systemClock,
+    () => undefined,
+  );
+  const socket = connectTcp(listener.port, '127.0.0.1');
+  const session = connectHttp2('https://127.0.0.1', {
+    createConnection: () =>
+      connectTls({ socket, rejectUnauthorized: false, ALPNProtocols: ['h2'] }),
+    settings: { initialWindowSize: 1 << 24 },
+  });
+  session.on('error', () => undefined);
+  await once(session, 'connect');
+  session.setLocalWindowSize(1 << 24);
+  const watch = session.request().on('error', () => undefined);
+  await once(watch, 'response');
+
+  let isClosed = false;
+  output.onClose(() => (isClosed = true));
+  socket.resetAndDestroy();
+  output.write(Buffer.alloc(500_000));
+  await output.drained();
+
+  expect(isClosed).toBe(true);
+  await listener.close();
+});
 
 describe('bridgeSocket', () => {
   it.each(['end', 'close'])(
