@@ -11,8 +11,6 @@ const maxKnownCounts = 256;
 /** In all methods, `start` is the first path to include, without the filter's namespace. */
 export class CacheSnapshot {
   readonly revision: number;
-  /** False if it was taken amid a transaction's events, and has some changes after `revision`. */
-  readonly isExact: boolean;
   /** How often the cache had been reset when the snapshot was taken. */
   readonly resetCount: number;
   readonly #entries: EntryTree;
@@ -21,12 +19,11 @@ export class CacheSnapshot {
   readonly #knownCounts = new Map<string, number>();
 
   constructor(
-    at: Pick<CacheSnapshot, 'revision' | 'isExact' | 'resetCount'>,
+    at: Pick<CacheSnapshot, 'revision' | 'resetCount'>,
     entries: EntryTree,
     indexes: ReadonlyMap<string, EntryTree>,
   ) {
     this.revision = at.revision;
-    this.isExact = at.isExact;
     this.resetCount = at.resetCount;
     this.#entries = entries;
     this.#indexes = indexes;

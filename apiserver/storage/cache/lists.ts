@@ -55,13 +55,11 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
   do await cache.readyToSelect(version, query);
   while (!cache.isLoaded);
   const { revision } = cache;
+  const position = { prefix, startKey: prefix, revision, isContinued: false };
+  if (cache.isInTransaction) return fromStore(cache, query, position);
   if (query.limit === 0 || query.name !== undefined)
     return { revision, entries: await selected(cache.candidates(query), query.selects) };
-  const position = { prefix, startKey: prefix, revision, isContinued: false };
-  const snapshot = cache.takeSnapshot();
-  return snapshot.isExact
-    ? fromSnapshot(cache, snapshot, query, position)
-    : fromStore(cache, query, position);
+  return fromSnapshot(cache, cache.takeSnapshot(), query, position);
 }
 
 /** Reads the initial state for a watch of a historical revision, whose cache is empty. */

@@ -92,6 +92,11 @@ export class WatchCache {
     return Math.max(this.#source.revision, this.#loadedAt);
   }
 
+  /** True if the cache has applied some events of a large transaction that follows `revision`. */
+  get isInTransaction(): boolean {
+    return this.#changedAt > this.revision;
+  }
+
   get trace(): Tracer {
     return this.#source.trace;
   }
@@ -310,7 +315,7 @@ export class WatchCache {
 
   /** `revision` must not be before the last change, unless it is the cache's own. */
   takeSnapshot(revision = this.revision): CacheSnapshot {
-    const at = { revision, isExact: this.#changedAt <= revision, resetCount: this.#resetCount };
+    const at = { revision, resetCount: this.#resetCount };
     return new CacheSnapshot(at, this.#entries.cloneTree(), this.#indexes.cloneTrees());
   }
 

@@ -141,17 +141,20 @@ describe('a later page', () => {
     cache.retainSnapshot(snapshot);
     expect(cache.snapshotAt(snapshot.revision)).toBeUndefined();
   });
+});
 
-  it('shows the state at its revision while the cache applies a large transaction', async () => {
+describe('a list while the cache applies a large transaction', () => {
+  it.each([0, 1])('shows the state at its revision with a limit of %i', async (limit) => {
     const { cache, write } = await openWithPods(500);
     const { revision } = cache;
     let page: Promise<ListPage> | undefined;
     await cache.follow({
-      changed: () => void (page ??= list(cache, { limit: 1, version: { type: 'any' } })),
+      changed: () => void (page ??= list(cache, { limit, version: { type: 'any' } })),
       lost: () => undefined,
     });
     await write([{ ...deletePod('a/'), end: encodeKey(`${podPrefix}a0`) }]);
-    expect(await page).toMatchObject({ revision, remainingItemCount: 499 });
+    const { entries, remainingItemCount = 0, revision: listedAt } = await page!;
+    expect([listedAt, entries.length + remainingItemCount]).toEqual([revision, 500]);
   });
 });
 
