@@ -203,6 +203,12 @@ describe('apply --force under quotas', () => {
     expectReplacement(sized(resources)),
   );
 
+  it('deletes nothing for a Pod that a LimitRange makes too large', async () => {
+    const spec = { limits: [{ type: 'Container', defaultRequest: { cpu: '26' } }] };
+    await fixture.rest.create({ resource: 'limitranges', body: { metadata: { name: 'a' }, spec } });
+    await expectNoDeletion(sized({}), 'exceeded quota');
+  });
+
   it.each([
     { requests: { cpu: '25001m' } },
     { limits: { cpu: '26' } },

@@ -292,6 +292,14 @@ describe('a dependent', () => {
     expect(await fixture.names('secrets')).toEqual(['grandchild']);
   });
 
+  it('causes no error if it is deleted while it is queued', async () => {
+    const fixture = await openFixture();
+    beforeRequest('get', () => fixture.writeKey('secrets/default/a'));
+    await fixture.client.create(secret('a', dependentOf(missing)));
+    await fixture.settle(0);
+    expect(fixture.reports).toEqual([]);
+  });
+
   it('stays if it is cluster-scoped and names a namespaced owner', async () => {
     const fixture = await openFixture();
     const role = await fixture.client.create(clusterRole('a', dependentOf(missing)));

@@ -1,6 +1,7 @@
 // Tests garbage collection with ownerReferences that change, cross namespaces or name an unreadable
 // kind.
 import { beforeEach, expect, it } from '@jest/globals';
+import { mayHaveGcMetadata } from '../../../controllers/garbage-collector/owner-references.js';
 import { openFixture } from '../restart-fixture.js';
 
 let fixture;
@@ -80,4 +81,13 @@ it.each([
   );
   await expectGone(map('default', 'owner'));
   expect((await admin.get(dependent)).metadata.finalizers).toEqual(finalizers);
+});
+
+it.each([
+  [{ name: 'a' }, false],
+  [{ ownerReferences: [{}] }, true],
+  [{ deletionTimestamp: '2026-01-01T00:00:00Z' }, true],
+])('an entry with %j concerns the collector, as bytes and decoded: %s', (metadata, expected) => {
+  const entries = [{ text: Buffer.from(JSON.stringify({ metadata })) }, { decoded: { metadata } }];
+  expect(entries.map(mayHaveGcMetadata)).toEqual([expected, expected]);
 });
