@@ -213,20 +213,12 @@ function allocateNodePorts(
     byNumber.set(getInt(port, 'port'), requested);
   }
   if (!allocates) return [];
-  const protocols = new Set(
-    ports
-      .filter((port) => getInt(port, 'nodePort') !== 0)
-      .map((port) => `${getString(port, 'protocol')}/${getInt(port, 'nodePort')}`),
-  );
   for (const port of ports) {
     if (getInt(port, 'nodePort') !== 0) continue;
     const shared = owned ? undefined : byNumber.get(getInt(port, 'port'));
-    const canShare =
-      shared !== undefined && !protocols.has(`${getString(port, 'protocol')}/${shared}`);
-    const picked = canShare ? shared : pool.next();
+    const picked = shared ?? pool.next();
     if (picked === undefined) throw internalError('failed to allocate a nodePort: range is full');
     port['nodePort'] = picked;
-    protocols.add(`${getString(port, 'protocol')}/${picked}`);
     byNumber.set(getInt(port, 'port'), picked);
   }
   return [];

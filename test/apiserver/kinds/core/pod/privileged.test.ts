@@ -1,0 +1,24 @@
+import { expect, it } from '@jest/globals';
+import { forbidPrivileged } from '../../../../../apiserver/kinds/core/pod/privileged.js';
+import { lines, set } from '../../support.js';
+
+const workloads = [
+  'replicationcontrollers',
+  'daemonsets.apps',
+  'deployments.apps',
+  'replicasets.apps',
+  'statefulsets.apps',
+  'jobs.batch',
+];
+
+it.each([
+  ['podtemplates', 'template.spec'],
+  ['cronjobs.batch', 'spec.jobTemplate.spec.template.spec'],
+  ...workloads.map((resource) => [resource, 'spec.template.spec']),
+])('--allow-privileged=false covers %s', (resource, path) => {
+  const object = {};
+  set(object, path, { containers: [{ securityContext: { privileged: true } }] });
+  expect(lines(forbidPrivileged(resource, {}).validate(object))).toEqual([
+    `${path}.containers[0].securityContext.privileged: Forbidden: disallowed by cluster policy`,
+  ]);
+});
