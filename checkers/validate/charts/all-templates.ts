@@ -12,6 +12,7 @@ import {
   type ChartInput,
   type ChartRendering,
 } from '../../repository/helm/render-chart.js';
+import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
 import { TemplateFiles } from '../../repository/helm/template-files.js';
 import type { Capabilities } from '../../repository/model/chart.js';
 import type { Position } from '../../repository/model/rendering.js';
@@ -260,8 +261,11 @@ export class AllTemplates {
   #formatCommand(edits: Edits): string {
     const { chart, values, prepared } = this.#start.input;
     const { names } = prepared.askedApis;
+    // Helm has got a copy, to which the dependencies were added.
+    const lacksDependencies = prepared.path !== chart && dependenciesOf(chart).length > 0;
     const args = [
       portableNameOf(chart) || '.',
+      ...(lacksDependencies ? ['--dependency-update'] : []),
       '--kube-version',
       this.#capabilities.kubeVersion ?? '',
       ...(names.length === 0 ? [] : ['--api-versions', names.join()]),

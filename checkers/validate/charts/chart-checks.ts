@@ -46,7 +46,13 @@ import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
 import { findRefusedDependencies } from './case-warnings.js';
 import { appliesTo, NeedsValues, type ChartCase } from './chart-case.js';
-import { atTemplate, atValue, findLiteralLine, mistakeKeyOf } from './chart-diagnostics.js';
+import {
+  atTemplate,
+  atValue,
+  findLiteralLine,
+  findTrimmedIndent,
+  mistakeKeyOf,
+} from './chart-diagnostics.js';
 import { ChartPlacement } from './chart-placement.js';
 import { awaitsValue, dependsOnReleaseName } from './excuses.js';
 import { MarkedChart } from './marked-chart.js';
@@ -298,6 +304,10 @@ export class ChartChecks {
     if (cause.input === 'unknown') return undefined;
     if (awaitsValue(cause, chartCase))
       return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
+    const trimmed =
+      found.code === 'syntax' ? cause.line && findTrimmedIndent(cause.line) : undefined;
+    if (trimmed !== undefined)
+      return atTemplate({ ...diagnostic, hint: 'did you mean nindent?' }, file, trimmed, nameOf);
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
     return at === undefined

@@ -97,3 +97,9 @@ export function findLiteralLine(file: string, output = ''): TemplateLine | undef
 /** Identifies a mistake in the output of a template, whatever the values and the item of a list. */
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
   [file, code, object?.kind, field.replaceAll(/\[\d+\]/g, '')].join('\n');
+
+/** Returns the action at or below a line whose `{{-` removes the line break that its `indent` needs. */
+export const findTrimmedIndent = ({ template, line }: TemplateLine): TemplateLine | undefined =>
+  [template.at(line), template.at(line + 1)].find((it) =>
+    /^\s*\{\{-.*\| *indent\b/.test(textOf(it)),
+  );

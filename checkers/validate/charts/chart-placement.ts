@@ -56,6 +56,10 @@ export interface Cause {
 /** Matches an action that reads a helper, a variable, or a member of `with` or `range`. */
 const indirectInput = /\{\{[^}]*(?:\b(?:include|template|tpl)\b|\$\w|[\s(]\.(?![A-Z]))/;
 
+/** No value can fill a line such as `name: {{ .Chart.name }}`, which Helm 4 leaves empty. */
+const onlyBuiltInMember =
+  /^[^{]*\{\{-? *\$?\.(?:Chart|Release)\.(?!AppVersion)\w+(?: *\| *quote)? *-?\}\}[^{]*$/;
+
 /** Each costs a rendering. */
 const maxSuspects = 3;
 /** A case with more mistakes than this places the others in its templates. */
@@ -172,12 +176,7 @@ export class ChartPlacement {
     const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
     if (readsEmpty && !/\bdefault\b/.test(textOf(line))) return 'empty';
     if (problem === undefined || !looksEmpty(built) || !text.includes('{{')) return undefined;
-    // No value can fill an action such as `.Chart.name`.
-    if (
-      !/\.(?:Values|Files|Chart\.AppVersion)\b|\blookup\b/.test(text) &&
-      !indirectInput.test(text)
-    )
-      return undefined;
+    if (onlyBuiltInMember.test(textOf(line))) return undefined;
     // A text such as `web-` is no sign of an empty value if all that the line reads is known.
     if (!isEmpty(built ?? null) && !readsEmpty && !indirectInput.test(text)) return undefined;
     // A key that the template never writes is missing whatever the values are.

@@ -41,7 +41,7 @@ describe('allTemplates', () => {
   it.each([
     ['v1', 'apps/v1beta1', 2, 'unknown-kind'],
     ['nindent 4', 'nindent 2', 8, 'unknown-field'],
-    ['nindent 4', 'indent 4', 7, 'syntax'],
+    ['nindent 4', 'indent 4', 8, 'syntax'],
     ['toYaml .', 'toYaml .Values.image', 8, 'build-failed'],
     ['TCP', 'tcp', 11, 'invalid-value'],
   ])('warns about "%s" as "%s"', async (from, to, line, code) => {
