@@ -52,6 +52,7 @@ import {
   findLiteralLine,
   findTrimmedIndent,
   mistakeKeyOf,
+  withDiagnostics,
 } from './chart-diagnostics.js';
 import { ChartPlacement } from './chart-placement.js';
 import { awaitsValue, dependsOnReleaseName } from './excuses.js';
@@ -444,12 +445,4 @@ export class ChartChecks {
       hint: needsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
     };
   }
-}
-
-function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {
-  return {
-    ...result,
-    diagnostics,
-    invalidObjects: Math.min(result.invalidObjects, diagnostics.filter(isError).length),
-  };
 }

@@ -2,9 +2,10 @@
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
-import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
+import { isError, memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
@@ -103,3 +104,11 @@ export const findTrimmedIndent = ({ template, line }: TemplateLine): TemplateLin
   [template.at(line), template.at(line + 1)].find((it) =>
     /^\s*\{\{-.*\| *indent\b/.test(textOf(it)),
   );
+
+export function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {
+  return {
+    ...result,
+    diagnostics,
+    invalidObjects: Math.min(result.invalidObjects, diagnostics.filter(isError).length),
+  };
+}

@@ -160,7 +160,7 @@ describe('the second installation of a chart', () => {
     workload.spec.selector.matchLabels.release = 'shop';
     expect(await runTry(chart(workload), '--phases=install')).toMatchObject({
       code: 0,
-      lines: [expect.stringMatching(/^second-installation-fails: installed as "alt".*selector/)],
+      lines: [expect.stringMatching(/^second-installation-fails: installed as "alt".*selector/s)],
     });
   });
 });

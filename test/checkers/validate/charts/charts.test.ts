@@ -225,6 +225,13 @@ describe('an untrusted chart', () => {
     expect(requests).toEqual([]);
   });
 
+  it('is not given to Helm if its name is a path', async () => {
+    useFiles({ ...edit(chart, 'web/Chart.yaml', 'web', '../web'), ...namespace });
+    expect((await validate()).notRendered).toMatchObject([
+      { reason: '"../web" is no name for a chart' },
+    ]);
+  });
+
   it('reads no file from outside the repository', async () => {
     const outside = mkdtempSync(join(tmpdir(), 'frontdesk-outside-'));
     onTestFinished(() => rmSync(outside, { recursive: true }));
