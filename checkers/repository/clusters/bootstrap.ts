@@ -2,7 +2,7 @@
 // https://fluxcd.io/flux/installation/bootstrap/
 // https://fluxcd.control-plane.io/operator/flux-sync/
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { groupBy, maxBy } from '../../append.js';
@@ -14,13 +14,17 @@ import {
   selectString,
   type SourceField,
 } from '../files/source-files.js';
+import { withinSource } from '../flux/flux-sources.js';
 import { hasNamedSegment } from '../model/checkout.js';
-import { bootstrapFileName } from '../model/project-format.js';
 
 /** All paths are real ones. */
 export interface Bootstrap {
   /** Whether the repository shows where its clusters start. */
   readonly isBootstrapped: boolean;
+  /** The files with a Kustomization `flux-system` whose path is in this repository. */
+  readonly startFiles: ReadonlySet<string>;
+  /** The names of the sources and the Kustomizations that Flux creates itself. */
+  readonly syncNames: readonly string[];
   /** The directories that a FluxInstance applies. */
   readonly syncedDirectories: readonly string[];
   /** The directory that the repository seems to publish as the OCIRepository `flux-system`. */
@@ -32,10 +36,10 @@ export const isBootstrapKustomization = (object: Json | undefined): boolean =>
   getString(object, 'metadata', 'name') === 'flux-system';
 
 /** The sync of a FluxInstance, and the same in the values of the chart flux-instance. */
-const syncPaths = ['spec.sync.path', 'spec.values.instance.sync.path', 'instance.sync.path'];
+const syncPaths = ['spec.sync', 'spec.values.instance.sync', 'instance.sync'];
 
 /** Matches the name in `metadata`, but not that in the `sourceRef` which most Kustomizations have. */
-const bootstrapName = /^(?: {2}|metadata:.*)name: ["']?flux-system\b/m;
+const bootstrapName = /\bmetadata\b(?:(?!\bspec\b)[^]){0,500}?\bname\W+flux-system\b/;
 
 /** Most files do not match, and are not parsed. */
 const readMatching = (files: Iterable<string>, sign: RegExp): SourceField[] =>
@@ -63,8 +67,11 @@ export function findBootstrap(
   const ofChart = files
     .filter((it) => it.includes('flux-instance'))
     .flatMap((it) => resolveInside(root, it) ?? []);
-  const syncedDirectories = readMatching([...sources, ...ofChart], /\bsync\b/)
-    .flatMap((it) => syncPaths.flatMap((path) => selectFields(it, path)))
+  const syncs = readMatching([...sources, ...ofChart], /\bsync\b/).flatMap((it) =>
+    syncPaths.flatMap((path) => selectFields(it, path)),
+  );
+  const syncedDirectories = syncs
+    .flatMap((it) => selectFields(it, 'path'))
     .flatMap((at) =>
       listBases(at)
         .slice(-1)
@@ -75,11 +82,19 @@ export function findBootstrap(
     .filter((it) => selectString(it, 'spec.sourceRef.name') === 'flux-system')
     .flatMap((it) => selectFields(it, 'spec.path'))
     .flatMap(listBases);
+  // An example or a fixture has the bootstrap of another repository.
+  const hasLocalPath = ({ value }: SourceField): boolean =>
+    existsSync(join(root, withinSource(getString(value, 'spec', 'path').replace(/[^/]*\$.*/, ''))));
+  const starts = readMatching(deliveries, bootstrapName).filter(
+    (it) =>
+      isBootstrapKustomization(it.value) &&
+      selectString(it, 'spec.sourceRef.name') !== '' &&
+      hasLocalPath(it),
+  );
   return {
-    isBootstrapped:
-      syncedDirectories.length > 0 ||
-      [...deliveries].some((file) => basename(file) === bootstrapFileName) ||
-      readMatching(deliveries, bootstrapName).some(({ value }) => isBootstrapKustomization(value)),
+    isBootstrapped: syncedDirectories.length + starts.length > 0,
+    startFiles: new Set(starts.map(({ file }) => file)),
+    syncNames: ['flux-system', ...syncs.flatMap((it) => selectString(it, 'name') || [])],
     syncedDirectories: [...new Set(syncedDirectories)],
     publishedDirectory: maxBy([...groupBy(bases, (it) => it)], ([, uses]) => uses.length)?.[0],
   };

@@ -34,7 +34,7 @@ export interface ClusterCollectorDeps extends ChartChecksDeps {
   readonly checks: DeliveryChecks;
 }
 
-type ClusterStart = Pick<Cluster, 'type' | 'name' | 'entry'>;
+type ClusterStart = Pick<Cluster, 'type' | 'name' | 'entry' | 'impliedNames'>;
 
 export class ClusterCollector {
   readonly dataFiles: DataFiles;
@@ -64,11 +64,12 @@ export class ClusterCollector {
   }
 
   async collect(entrypoint: Entrypoint, entry: Rendering): Promise<Cluster> {
-    const { results, selected, provenance } = this.#deps;
+    const { results, selected, provenance, survey } = this.#deps;
     const type = results.coverage.classify(entrypoint, entry);
     // `flux bootstrap` writes to a subdirectory of the cluster's own.
     const name = portableNameOf(entrypoint.directory).replace(/\/flux-system$/, '') || '.';
-    const start = { type, entry, name };
+    const ofFlux = survey.gitOps.bootstrap.syncNames.map((it) => `flux-system/${it}`);
+    const start = { type, entry, name, impliedNames: [...ofFlux, ...this.#localSources.keys()] };
     const wanted = new Set<string>();
     for (;;) {
       const cluster = await this.#follow(start, wanted);

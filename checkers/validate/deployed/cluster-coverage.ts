@@ -1,11 +1,9 @@
 // Knows which files the clusters of a repository deploy. In doubt, a file counts as deployed.
-import { basename } from 'node:path';
 import { groupKindOf } from '../../group-kind.js';
 import { isBootstrapKustomization } from '../../repository/clusters/bootstrap.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isInside, portablePath } from '../../repository/files/root.js';
 import { isExcluded } from '../../repository/flux/flux-exclusions.js';
-import { bootstrapFileName } from '../../repository/model/project-format.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import type { Survey } from '../host.js';
 import type { Cluster } from './cluster.js';
@@ -53,7 +51,7 @@ export class ClusterCoverage {
   }
 
   /** Terraform may start a further cluster, which then has no bootstrap, but usually its place. */
-  classify({ directory, mainFile }: Entrypoint, { manifests }: Rendering): Cluster['type'] {
+  classify({ directory, mainFile, files }: Entrypoint, { manifests }: Rendering): Cluster['type'] {
     const { gitOps, repository } = this.#survey;
     const objects = manifests.map(({ object }) => object);
     if (
@@ -62,7 +60,8 @@ export class ClusterCoverage {
     )
       return 'whole';
     const mayBeApplied =
-      basename(mainFile) === bootstrapFileName ||
+      // A start that cannot be built has no objects.
+      files.some((it) => gitOps.bootstrap.startFiles.has(it)) ||
       /(?:^|\/)clusters?(?:\/|$)/.test(portablePath(repository.root, directory)) ||
       objects.some((it) => groupKindOf(it).group === 'argoproj.io' && gitOpsKindOf(it));
     return mayBeApplied || !this.isUndeployed(mainFile) ? 'partial' : 'parked';

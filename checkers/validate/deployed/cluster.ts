@@ -12,6 +12,8 @@ export interface Cluster {
   readonly type: 'whole' | 'partial' | 'parked';
   /** The directory of its entrypoint, as the report names it. */
   readonly name: string;
+  /** The sources and Kustomizations that exist without a manifest, each as `NAMESPACE/NAME`. */
+  readonly impliedNames: readonly string[];
   readonly context: DeliveryContext;
   readonly entry: Rendering;
   readonly deliveries: readonly Delivery[];

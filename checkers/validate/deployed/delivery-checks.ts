@@ -41,6 +41,7 @@ import { findText, type Provenance } from './provenance.js';
 import { checkReferences } from './references.js';
 import { checkValues, describeMissingPath } from './release-values.js';
 import type { SelectedFiles } from './selected-files.js';
+import { VariableNames } from './variable-names.js';
 
 export interface DeliveryChecksDeps {
   readonly run: Run;
@@ -57,6 +58,7 @@ type Mistake = Omit<Finding, 'at'>;
 
 export class DeliveryChecks {
   readonly #deps: DeliveryChecksDeps;
+  readonly #variableNames = new VariableNames();
 
   constructor(deps: DeliveryChecksDeps) {
     this.#deps = deps;
@@ -162,14 +164,14 @@ export class DeliveryChecks {
       owner,
     );
     for (const error of errors) this.#addError(error, trees, delivery, owner);
-    if (cluster?.type !== 'parked') this.#addUndefinedVariables(build);
+    if (cluster !== undefined && cluster.type !== 'parked')
+      this.#addUndefinedVariables(build, cluster);
   }
 
-  #addUndefinedVariables({
-    mistakes = [],
-    variables,
-    trees: [tree] = [],
-  }: Partial<DeliveryContent>): void {
+  #addUndefinedVariables(
+    { mistakes = [], variables, trees: [tree] = [] }: Partial<DeliveryContent>,
+    cluster: Cluster,
+  ): void {
     for (const { severity, use, message, advice = '' } of mistakes) {
       const hint = advice.replace(/^; /, '');
       // Before Flux 2.9, an undefined variable is empty.
@@ -183,11 +185,13 @@ export class DeliveryChecks {
         this.#addAtUse(use, { ...verdict, message, hint }, tree);
     }
     for (const use of variables?.uses ?? []) {
-      if (use.intended === undefined) continue;
+      const intended =
+        use.value === 'unknown' ? this.#variableNames.findIntended(use, cluster) : undefined;
+      if (intended === undefined) continue;
       const message = `no source of postBuild in the repository defines "${use.name}"`;
       this.#addAtUse(
         use,
-        { ...undefinedVariable, message, hint: `did you mean "${use.intended}"?` },
+        { ...undefinedVariable, message, hint: `did you mean "${intended}"?` },
         tree,
       );
     }

@@ -11,12 +11,12 @@ import {
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { closureOf, getOrCompute, groupBy, uniqueBy } from '../../append.js';
 import { describeObject } from '../../report.js';
-import { readText } from '../../repository/files/source-files.js';
+import { findStrings, readText } from '../../repository/files/source-files.js';
 import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-sources.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
+import type { Delivery } from '../../repository/model/delivery.js';
 import { hasHiddenValue } from '../../repository/model/hidden-values.js';
-import { MissingSource, RemoteSource } from '../../repository/model/not-rendered.js';
+import { MissingSource } from '../../repository/model/not-rendered.js';
 import type { Target } from '../../repository/model/rendering.js';
 import {
   findPaths,
@@ -85,8 +85,13 @@ const creators = [
   },
 ];
 
+type ClusterObjects = Pick<Cluster, 'context' | 'impliedNames'>;
+
 /** Returns the objects of a kind that the cluster has, or that its controllers create. */
-function listTargets(kind: string, { manifests, localSources }: DeliveryContext): Target[] {
+function listTargets(
+  kind: string,
+  { context: { manifests }, impliedNames }: ClusterObjects,
+): Target[] {
   const own = { kind, namesIn: (it: KubeObject) => [it.metadata.name] };
   const found = [own, ...creators.filter(({ creates }) => creates === kind)].flatMap((creator) =>
     manifests
@@ -97,9 +102,8 @@ function listTargets(kind: string, { manifests, localSources }: DeliveryContext)
           .map((name = '') => ({ kind, namespace: object.metadata.namespace, name })),
       ),
   );
-  // Flux creates its first source and Kustomization itself.
   const implied = ['GitRepository', 'OCIRepository', 'Kustomization'].includes(kind)
-    ? ['flux-system/flux-system', ...localSources.keys()]
+    ? impliedNames
     : [];
   return [
     ...found,
@@ -107,12 +111,12 @@ function listTargets(kind: string, { manifests, localSources }: DeliveryContext)
   ];
 }
 
-function listMissing(delivery: Delivery, context: DeliveryContext): Reference[] {
+function listMissing(delivery: Delivery, cluster: ClusterObjects): Reference[] {
   const mayEqual = (known = '', wanted = ''): boolean => known === wanted || isUnknown(known);
   return listReferences(delivery).filter(
     ({ target }) =>
-      context.manifests.findManifest(target) === undefined &&
-      !listTargets(target.kind, context).some(
+      cluster.context.manifests.findManifest(target) === undefined &&
+      !listTargets(target.kind, cluster).some(
         (it) => mayEqual(it.name, target.name) && mayEqual(it.namespace, target.namespace),
       ),
   );
@@ -120,12 +124,12 @@ function listMissing(delivery: Delivery, context: DeliveryContext): Reference[] 
 
 /** Returns the unbuilt trees that must be built before the references of these deliveries are judged. */
 export function findSkippedSuppliers(
-  { skippedTrees, context }: Pick<Cluster, 'skippedTrees' | 'context'>,
+  { skippedTrees, ...cluster }: ClusterObjects & Pick<Cluster, 'skippedTrees'>,
   deliveries: readonly Delivery[],
 ): Tree[] {
   if (skippedTrees.length === 0) return [];
   const texts = new Map<string, string>();
-  const missing = deliveries.flatMap((it) => listMissing(it, context)).map(({ target }) => target);
+  const missing = deliveries.flatMap((it) => listMissing(it, cluster)).map(({ target }) => target);
   return uniqueBy(missing, describeObject).flatMap((target) => {
     const definesKind = new RegExp(
       `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b${isData(target) ? '|^\\w+Generator:' : ''}`,
@@ -147,9 +151,7 @@ export function findSkippedSuppliers(
 }
 
 export const checkReferences = (delivery: Delivery, cluster: Cluster): Problem[] => [
-  ...listMissing(delivery, cluster.context).flatMap(
-    (it) => judgeMissing(it, delivery, cluster) ?? [],
-  ),
+  ...listMissing(delivery, cluster).flatMap((it) => judgeMissing(it, delivery, cluster) ?? []),
   ...findCycle(delivery, cluster),
 ];
 
@@ -194,13 +196,16 @@ function findCorrection(
   cluster: Cluster,
 ): { field: keyof Target; hint: string } | undefined {
   const { kind, namespace, name } = target;
-  const known = [...listTargets(kind, cluster.context), ...listPopularData(target, cluster)].filter(
+  const known = [...listTargets(kind, cluster), ...listPopularData(target, cluster)].filter(
     (it) => describeObject(it) !== key,
   );
-  const advice = adviseOnName(
-    name,
-    known.filter((it) => it.namespace === namespace).map((it) => it.name),
-  );
+  const names = known.filter((it) => it.namespace === namespace).map((it) => it.name);
+  const advice =
+    adviseOnName(name, names) ??
+    adviseOnName(
+      name,
+      names.map((it) => it.replace(generatedSuffix, '')),
+    );
   if (advice !== undefined) return { field: 'name', hint: advice.replace(/^; /, '') };
   // An unknown overlay may set the namespaces of a partial cluster, and data is often replicated.
   const moved =
@@ -212,7 +217,9 @@ function findCorrection(
   const other =
     path[1] === 'dependsOn' || isData(target)
       ? undefined
-      : kinds.find((it) => cluster.context.manifests.findManifest({ ...target, kind: it }));
+      : kinds.find((each) =>
+          listTargets(each, cluster).some((it) => it.name === name && it.namespace === namespace),
+        );
   return other === undefined
     ? undefined
     : { field: 'kind', hint: `did you mean the kind ${other}?` };
@@ -237,7 +244,7 @@ function listPopularData(target: Target, cluster: Cluster): Target[] {
     .filter(({ kind }) => kind === target.kind);
 }
 
-/** Names what may have the object. Git delivers the objects of Flux, and hardly ever a remote chart. */
+/** Names what may have the object. */
 function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): string | undefined {
   if (entry.remoteBases !== undefined) return name;
   return deliveries.find((delivery) => {
@@ -245,12 +252,7 @@ function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): s
     const templates = delivery.kind.templatesOf?.(manifest) ?? [];
     if (templates.length > 0)
       return templates.some((it) => [kind, 'Kustomization'].includes(getString(it, 'kind')));
-    if (manifest.kind === 'HelmRelease')
-      return (
-        isUnrendered(delivery) &&
-        getString(manifest, 'spec', 'chart', 'spec', 'sourceRef', 'kind') === 'GitRepository' &&
-        !omissions.some((it) => it instanceof RemoteSource || it instanceof MissingSource)
-      );
+    if (manifest.kind === 'HelmRelease') return isUnrendered(delivery) && mayChartSupply(delivery);
     // A delivery whose own source is missing supplies nothing.
     return (
       errors.length > 0 ||
@@ -258,6 +260,20 @@ function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): s
       (isUnrendered(delivery) && !omissions.some((it) => it instanceof MissingSource))
     );
   })?.key;
+}
+
+/** A published chart hardly ever has objects of Flux, unless its name or its values say so. */
+function mayChartSupply({ manifest, omissions = [] }: Delivery): boolean {
+  if (omissions.some((it) => it instanceof MissingSource)) return false;
+  const chart = getObject(manifest, 'spec', 'chart', 'spec');
+  return (
+    getString(chart, 'sourceRef', 'kind') === 'GitRepository' ||
+    getString(chart, 'chart') === 'flux2-sync' ||
+    findStrings(
+      getObject(manifest, 'spec', 'values'),
+      (key, text) => key === 'apiVersion' && text.includes('.toolkit.fluxcd.io/'),
+    ).length > 0
+  );
 }
 
 function findCycle(delivery: Delivery, { deliveries }: Cluster): Problem[] {

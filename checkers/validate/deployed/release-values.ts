@@ -22,25 +22,35 @@ import { parseFields, readText, type SourceField } from '../../repository/files/
 import { targetOf } from '../../repository/flux/flux-sources.js';
 import { InvalidValues, readValues } from '../../repository/flux/flux-values.js';
 import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
-import { NotRendered, Suspended, type LikelyMistake } from '../../repository/model/not-rendered.js';
+import {
+  NotRendered,
+  RemoteSource,
+  Suspended,
+  type LikelyMistake,
+} from '../../repository/model/not-rendered.js';
 import { suggest } from '../../suggest-name.js';
 import type { ChartChecksDeps } from '../charts/chart-checks.js';
 import { readInline } from '../kustomize/edits.js';
+import { findText } from './provenance.js';
 
-/** Returns the mistakes of a HelmRelease or an Application that was not rendered. */
+/** Returns the mistakes of a HelmRelease or an Application that no rendering has placed. */
 export function checkValues(
   { manifest, omissions = [] }: Delivery,
   context: DeliveryContext,
   deps: ValuesDeps,
 ): Diagnostic[] {
-  if (omissions.length === 0 || omissions.some((it) => it instanceof Suspended)) return [];
-  if (manifest.kind === 'HelmRelease') return checkValuesFrom(manifest, context, deps);
-  if (manifest.kind !== 'Application' || !omissions.some((it) => it.needsDownload)) return [];
+  if (omissions.some((it) => it instanceof Suspended)) return [];
+  if (manifest.kind === 'HelmRelease' && omissions.length > 0)
+    return checkValuesFrom(manifest, context, deps);
+  if (manifest.kind !== 'Application') return [];
+  const isRemote = omissions.some((it) => it.needsDownload || it instanceof RemoteSource);
   return sourcesOf(manifest).flatMap((source, index) => {
     const parent = isSet(manifest, 'spec', 'sources')
       ? ['spec', 'sources', index]
       : ['spec', 'source'];
-    return checkArgoSource(source, [...parent, 'helm'], manifest, context, deps);
+    const helm = [...parent, 'helm'];
+    const ofFiles = isRemote ? checkValueFiles(source, helm, manifest, context, deps) : [];
+    return [...ofFiles, ...checkInlineValues(source, helm, manifest, deps)];
   });
 }
 
@@ -94,7 +104,7 @@ function checkValuesFrom(
 }
 
 /** @param helm The path of the source's field `helm`. */
-function checkArgoSource(
+function checkValueFiles(
   source: JsonObject,
   helm: FieldPath,
   application: KubeObject,
@@ -106,7 +116,7 @@ function checkArgoSource(
   const isAffected = provenance.isAffected(application);
   const isOptional = getBool(source, 'helm', 'ignoreMissingValueFiles');
   const refs = sourcesOf(application).flatMap((it) => getString(it, 'ref') || []);
-  const ofFiles = getStrings(source, 'helm', 'valueFiles').flatMap((name, index) => {
+  return getStrings(source, 'helm', 'valueFiles').flatMap((name, index) => {
     const place = (mistake: Omit<Problem, 'path'>): Diagnostic[] =>
       isAffected ? [provenance.place(application, [...helm, 'valueFiles', index], mistake)] : [];
     // Any other file is a part of the chart, or depends on Argo CD's build environment.
@@ -133,12 +143,29 @@ function checkArgoSource(
       return error.mistake === undefined ? [] : place(describeMissingPath(error.mistake));
     }
   });
+}
+
+function checkInlineValues(
+  source: JsonObject,
+  helm: FieldPath,
+  application: KubeObject,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  const { provenance } = deps;
   const inline = isSet(source, 'helm', 'valuesObject') ? '' : getString(source, 'helm', 'values');
-  if (!isAffected || parseFields('', inline)[0]?.document.error === undefined) return ofFiles;
+  const error = provenance.isAffected(application)
+    ? parseFields('', inline)[0]?.document.error
+    : undefined;
+  if (error === undefined) return [];
   const at = provenance.find(application, [...helm, 'values']);
   const [atCause] = explainSyntax(at === undefined ? [] : readInline(at), deps);
   const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
-  return [...ofFiles, atCause ?? provenance.place(application, [...helm, 'values'], mistake)];
+  const placed = atCause ?? provenance.place(application, [...helm, 'values'], mistake);
+  // If a template has written the Application, only the text of the line can tell its place.
+  const line = inline.split('\n')[(error.line ?? 0) - 1] ?? '';
+  return [
+    { ...placed, range: placed.range ?? findText(provenance.fileOf(application), line.trim()) },
+  ];
 }
 
 export const describeMissingPath = ({

@@ -122,6 +122,31 @@ describe('a cluster that Flux starts from the repository', () => {
     expect(await check({ ignore: 'missing-reference:Kustomization/web' })).toEqual([]);
   });
 
+  it.each([
+    ['clusterNme', ['web/map.yaml:5 undefined-variable warning']],
+    ['clusterType', []],
+  ])('that has clusterName from outside, and also uses %s, has %j', async (name, expected) => {
+    const data = `data: {a: "\${clusterName}", b: "\${clusterName}",\n  c: "\${${name}}"}`;
+    useFiles({ ...fleet, 'web/map.yaml': object('v1 ConfigMap', 'map', data) });
+    expect(await check()).toEqual(expected);
+  });
+
+  it('fails if its own start cannot be built', async () => {
+    const file = 'prod/flux-system/kustomization.yaml';
+    useFiles({ ...fleet, [file]: 'resources: [gotk-sync.yaml, absent.yaml]' });
+    expect(await check()).toEqual([`${file}:1 missing-file`]);
+  });
+
+  it('may be started by a FluxInstance, which creates the objects of its own name', async () => {
+    useFiles({
+      ...edit(fleet, web, '{name: sources}', '{name: fleet},\n    {name: database}'),
+      [sync]: withSpec('fluxcd.controlplane.io/v1 FluxInstance', 'flux', [
+        'sync: {name: fleet, path: prod}',
+      ]),
+    });
+    expect(await check()).toEqual([`${web}:8 missing-reference`]);
+  });
+
   it('keeps a path within its source', async () => {
     useFiles(edit(edit(fleet, web, './web', '../web'), values, 'DOMAIN', 'DOMIAN'));
     expect(await check()).toEqual([`${values}:7 undefined-variable warning`]);
@@ -214,6 +239,11 @@ describe('a Pod without an image', () => {
       'missing-field',
       { 'clusters/b/a.yaml': kustomization('a', 'spare') },
     ],
+    [
+      'beside the bootstrap of another repository',
+      'missing-field',
+      { [sync]: kustomization('flux-system', 'other', 'suspend: true') },
+    ],
     ['of a suspended delivery', 'missing-field', { 'prod/spare.yaml': suspended() }],
     ['that Argo CD deploys', 'missing-field', { 'argo/a.yaml': application('a', '  path: spare') }],
     [
@@ -248,6 +278,35 @@ describe('a Pod without an image', () => {
     const template = object('scaffolder.backstage.io/v1beta3 Template', 'a, title: A', '---');
     useFiles({ [file]: template + pod('') });
     expect(await check()).toEqual([`${file}:8 missing-field`]);
+  });
+});
+
+describe('an excuse of an unlisted file', () => {
+  const root = { 'app/kustomization.yaml': 'resources: [pod.yaml]', 'app/pod.yaml': pod() };
+
+  it.each([
+    [
+      'a Flux object beside listed files',
+      'app/old.yaml',
+      `${pod('')}---\n${fleet[release]}`,
+      '4 missing-field',
+    ],
+    ['the name of a patch', 'app/dispatch.yaml', pod(''), '4 missing-field'],
+    [
+      'an unknown variable',
+      'app/old.yaml',
+      pod('image: "${IMAGE}", imagePullPolicy: never'),
+      '4 invalid-value',
+    ],
+    [
+      'a missing schema',
+      'app/old.yaml',
+      object('example.com/v1 Widget', 'Wrong', ''),
+      '3 invalid-value',
+    ],
+  ])('for %s hides no other mistake', async (_case, file, text, expected) => {
+    useFiles({ ...root, [file]: text });
+    expect(await check()).toEqual([`${file}:${expected}`]);
   });
 });
 
