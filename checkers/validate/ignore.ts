@@ -31,6 +31,7 @@ const codesWithPath: ReadonlySet<string> = new Set([
   'load-restriction',
   'no-effect',
   'literal-env-value',
+  'undefined-variable',
 ]);
 
 /** @throws Error with the reason. */

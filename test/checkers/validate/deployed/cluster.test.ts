@@ -150,6 +150,7 @@ describe('a cluster that Flux starts from the repository', () => {
   it('keeps a path within its source', async () => {
     useFiles(edit(edit(fleet, web, './web', '../web'), values, 'DOMAIN', 'DOMIAN'));
     expect(await check()).toEqual([`${values}:7 undefined-variable warning`]);
+    expect(await check({ ignore: 'undefined-variable:web' })).toEqual([]);
   });
 
   it('has neither the deliveries nor the CRDs of another cluster', async () => {
