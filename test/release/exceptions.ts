@@ -190,9 +190,17 @@ const deletesServiceInVain: Exception = {
   reason: "--force deleted a Service that asked for another's address, and now fails before that",
 };
 
+const refusesParentPath: Exception = {
+  file: 'test/checkers/try/gitops.long.test.ts',
+  title: /remote or outside the repository/,
+  message: /- +"parent": "\.\. leads out of the repository"/,
+  reason: 'Flux keeps a path within its source, so that .. is the root of the repository',
+};
+
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
   '8d5ad49d': [
+    { ...refusesParentPath, file: 'test/checkers/try/gitops/confinement.test.ts' },
     {
       file: 'test/checkers/validate/deployed/deliveries.test.ts',
       title: /shows no value from a Secret in the reason why its chart was not checked/,
@@ -213,8 +221,9 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'an invalid values-prod.yaml passed, because it was no case',
     },
   ],
-  '12faba05': [deletesServiceInVain],
+  '12faba05': [refusesParentPath, deletesServiceInVain],
   '31766d5b': [
+    refusesParentPath,
     refusesHelmCharts,
     rejectsKubectlFlags,
     describesNameLate,
@@ -232,6 +241,7 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   f2188568: [
+    refusesParentPath,
     refusesHelmCharts,
     rejectsKubectlFlags,
     describesNameLate,
@@ -251,6 +261,7 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   e6d70b6f: [
+    refusesParentPath,
     refusesHelmCharts,
     rejectsKubectlFlags,
     repeatsKeySilently,

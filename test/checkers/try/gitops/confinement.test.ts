@@ -53,7 +53,8 @@ it('try renders nothing that is remote or outside the repository, and gives each
   expect(Object.fromEntries(reasons)).toEqual({
     remote: 'its source https://git.example.com/other/project is remote',
     'no-source': 'its source, GitRepository "elsewhere", is not in the project',
-    parent: '.. leads out of the repository',
+    // Flux takes `..` for the root of its source, which has this link.
+    parent: 'chart/templates/a.yaml leads out of the repository',
     link: 'link leads out of the repository',
     'linked-file': 'linked-file/a.yaml leads out of the repository',
     'linked-base': 'link leads out of the repository',
