@@ -162,7 +162,7 @@ function checkInlineValues(
   const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
   const placed = atCause ?? provenance.place(application, [...helm, 'values'], mistake);
   // If a template has written the Application, only the text of the line can tell its place.
-  const line = inline.split('\n')[(error.line ?? 0) - 1] ?? '';
+  const line = inline.split('\n')[error.line - 1] ?? '';
   return [
     { ...placed, range: placed.range ?? findText(provenance.fileOf(application), line.trim()) },
   ];
