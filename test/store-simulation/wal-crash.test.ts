@@ -58,7 +58,7 @@ class LogMachine {
   }
 }
 
-/** What Raft requires to survive a crash (Figure 2). */
+/** The state that must survive a crash (Figure 2). */
 interface Model {
   readonly hardState: HardState;
   /** The log may have been compacted up to this index. */
