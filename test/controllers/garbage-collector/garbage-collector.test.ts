@@ -292,12 +292,12 @@ describe('a dependent', () => {
     expect(await fixture.names('secrets')).toEqual(['grandchild']);
   });
 
-  it('causes no error if it is deleted while it is queued', async () => {
+  it('is not retried if it is deleted while it is queued', async () => {
     const fixture = await openFixture();
-    beforeRequest('get', () => fixture.writeKey('secrets/default/a'));
+    const reads = beforeRequest('get', () => fixture.writeKey('secrets/default/a'));
     await fixture.client.create(secret('a', dependentOf(missing)));
-    await fixture.settle(0);
-    expect(fixture.reports).toEqual([]);
+    await fixture.settle();
+    expect(reads).toHaveBeenCalledTimes(1);
   });
 
   it('stays if it is cluster-scoped and names a namespaced owner', async () => {
