@@ -1,5 +1,5 @@
 // Finds out what a file that no kustomization lists is used for.
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { getOrCompute } from '../append.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
@@ -42,12 +42,13 @@ function isChartValues(path: string): boolean {
   return isChart(basename(directory) === 'ci' ? dirname(directory) : directory);
 }
 
-function readTemplateTexts(chart: string): string[] {
-  const directory = join(chart, 'templates');
-  const names = fallBackOnError([], () =>
-    readdirSync(directory, { recursive: true, encoding: 'utf8' }),
-  );
-  return names.map((name) => readText(join(directory, name)));
+/** It follows no symbolic link, which could lead out of the repository. */
+function readTextsBelow(path: string): string[] {
+  return fallBackOnError([], () => {
+    const stats = lstatSync(path);
+    if (!stats.isDirectory()) return stats.isFile() ? [readText(path)] : [];
+    return readdirSync(path).flatMap((name) => readTextsBelow(join(path, name)));
+  });
 }
 
 export class FileRoles {
@@ -71,7 +72,9 @@ export class FileRoles {
     const chart = this.#charts.get(directory);
     if (chart === undefined || basename(path) === 'Chart.yaml') return 'manifest';
     if (isInside(join(chart, 'crds'), path)) return 'chart-crd';
-    const templates = getOrCompute(this.#templateTexts, chart, () => readTemplateTexts(chart));
+    const templates = getOrCompute(this.#templateTexts, chart, () =>
+      readTextsBelow(join(chart, 'templates')),
+    );
     // A template may compute the name that it gives to `.Files`.
     const isRead = (text: string): boolean =>
       mentionsFile(text, { path, chart, text: '' }) ||
