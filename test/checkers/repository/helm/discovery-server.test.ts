@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { check, validate } from '../../validate/check.js';
@@ -46,6 +47,16 @@ metadata:
       diagnostics: [{ code: 'unknown-kind' }],
       counts: { objects: 2 },
     });
+  });
+
+  it("ignores the cluster of the user's environment", async () => {
+    useChart('v1');
+    // Helm would fail for a context that its kubeconfig lacks.
+    process.env.HELM_KUBECONTEXT = 'production';
+    onTestFinished(() => {
+      delete process.env.HELM_KUBECONTEXT;
+    });
+    expect(await validate()).toMatchObject({ diagnostics: [], counts: { objects: 1 } });
   });
 
   it('fails for a misspelled member of Capabilities', async () => {
