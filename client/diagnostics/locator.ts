@@ -55,6 +55,13 @@ export class Locator {
     this.#lineCounter = new LineCounter(source.text, source.firstLine);
   }
 
+  /** Returns a locator that shows no value, for a text that may have a credential anywhere. */
+  static forSecret(file: string, source: DocumentText): Locator {
+    const locator = new Locator(file, source);
+    locator.#holdsSecret = true;
+    return locator;
+  }
+
   get holdsSecret(): boolean {
     return (this.#holdsSecret ??= holdsSecret(this.#source.text, this.#isInSecretFile));
   }

@@ -28,6 +28,9 @@ const minHiddenLength = 4;
 export const isCredentialKey = (key: string): boolean =>
   /pass|secret$|token|key$|credential/i.test(key);
 
+/** Matches a string that breaks YAML unless it is quoted. One that starts with `{{` is a template. */
+const needsQuotes = /^(?!\{\{)(?:[@`%*&!|>,'"[\]{}]|.*(?::\s|:$|["'\\]))/;
+
 export class KnownSecrets {
   readonly #replacement: string | undefined;
   /** The name and data of each version of each Secret, by its JSON, since clusters share many. */
@@ -93,14 +96,16 @@ export class KnownSecrets {
 
   /**
    * A chart that fails has no Secrets, so a key such as `adminPassword` is the only evidence. Many
-   * such values are ordinary words, so only those that Helm's error quotes are added.
+   * such values are ordinary words, so only those are added that Helm's error quotes, or that the
+   * advice for a syntax error in Helm's output may quote.
    */
   addQuotedCredentials(values: readonly SourceField[], error: string): void {
     for (const field of values.flatMap(listDescendants)) {
       const key = fieldNameOf(field);
       if (typeof field.value !== 'string' || !isCredentialKey(key)) continue;
       const secret = toStored({ metadata: { name: 'values' }, stringData: { [key]: field.value } });
-      if (new Redactor([secret]).text(error).includes('[Secret ')) this.#add(secret);
+      if (needsQuotes.test(field.value) || new Redactor([secret]).text(error).includes('[Secret '))
+        this.#add(secret);
     }
   }
 

@@ -1,14 +1,15 @@
 // Turns a failure of Helm into an error at its cause, or into a chart that was not checked.
 import { basename, join } from 'node:path';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { checkText } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { Locator } from '../../../client/diagnostics/locator.js';
 import {
   findPaths,
   hasPlaceholder,
   type FieldPath,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
+import { explainSyntax } from '../../../client/diagnostics/syntax.js';
 import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
@@ -56,9 +57,8 @@ export class ChartFailures {
         return;
       case 'bad-values': {
         const { file, document } = explanation.content;
-        // The line above may hold a credential.
-        for (const it of checkText(nameOf(file), [document], 'the last'))
-          add({ ...it, excerpt: undefined });
+        const locator = Locator.forSecret(nameOf(file), document);
+        for (const it of explainSyntax(document, locator).diagnostics) add(it);
         return;
       }
       case 'bad-output': {

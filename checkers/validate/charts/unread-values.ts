@@ -60,15 +60,15 @@ export async function findUnreadValues(
       message: `no template reads ${path.join('.')}`,
       hint: `did you mean "${intended}"?`,
     } as const;
-    warnings.push(
-      atValue(
-        { ...mistake, file: at.file, severity: 'warning' },
-        { ...mistake, path, isAtKey: true },
-        at,
-        undefined,
-        selected.nameOf,
-      ),
+    const warning = atValue(
+      { ...mistake, file: at.file, severity: 'warning' },
+      { ...mistake, path, isAtKey: true },
+      at,
+      undefined,
+      selected.nameOf,
     );
+    // A misspelled key, such as `pasword`, does not show that its value is a credential.
+    warnings.push({ ...warning, excerpt: undefined });
   }
   return warnings;
 }

@@ -8,8 +8,9 @@ import {
   isSet,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { checkText } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { Locator } from '../../../client/diagnostics/locator.js';
+import { explainSyntax } from '../../../client/diagnostics/syntax.js';
 import {
   hasPlaceholder,
   type FieldPath,
@@ -56,13 +57,18 @@ export function checkValues(
 
 type ValuesDeps = Pick<ChartChecksDeps, 'provenance' | 'selected'>;
 
-/** The lines around a mistake may hold a credential, so there is no excerpt. */
-const explainSyntax = (documents: readonly SourceField[], { selected }: ValuesDeps): Diagnostic[] =>
+/** Any value may be a credential, so none is shown. */
+const explainValuesSyntax = (
+  documents: readonly SourceField[],
+  { selected }: ValuesDeps,
+): Diagnostic[] =>
   documents
     .slice(0, 1)
-    .filter(({ document }) => document.error !== undefined)
-    .flatMap(({ file, document }) => checkText(selected.nameOf(file), [document], 'the last'))
-    .map((it) => ({ ...it, excerpt: undefined, fixes: undefined }));
+    .flatMap(
+      ({ file, document }) =>
+        explainSyntax(document, Locator.forSecret(selected.nameOf(file), document)).diagnostics,
+    )
+    .map((it) => ({ ...it, fixes: undefined }));
 
 function checkValuesFrom(
   release: KubeObject,
@@ -92,7 +98,7 @@ function checkValuesFrom(
     } catch (error) {
       const message = errorMessage(error);
       if (error instanceof InvalidValues) {
-        const [atCause] = explainSyntax(provenance.findValuesText(release, reference), deps);
+        const [atCause] = explainValuesSyntax(provenance.findValuesText(release, reference), deps);
         return atCause ?? place({ code: 'build-failed', message });
       }
       if (!(error instanceof NotRendered)) throw error;
@@ -136,7 +142,7 @@ function checkValueFiles(
       );
       const isEncrypted = readText(file).startsWith('\0GITCRYPT');
       return !isEncrypted && (isAffected || selected.has(file))
-        ? explainSyntax(kustomizations.sources.documentsOf(file), deps)
+        ? explainValuesSyntax(kustomizations.sources.documentsOf(file), deps)
         : [];
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
@@ -158,7 +164,7 @@ function checkInlineValues(
     : undefined;
   if (error === undefined) return [];
   const at = provenance.find(application, [...helm, 'values']);
-  const [atCause] = explainSyntax(at === undefined ? [] : readInline(at), deps);
+  const [atCause] = explainValuesSyntax(at === undefined ? [] : readInline(at), deps);
   const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
   const placed = atCause ?? provenance.place(application, [...helm, 'values'], mistake);
   // If a template has written the Application, only the text of the line can tell its place.

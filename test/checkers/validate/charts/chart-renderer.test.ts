@@ -33,6 +33,18 @@ describe('a values file beside Chart.yaml', () => {
     expect(await check()).toEqual(found);
   });
 
+  it.each([
+    ['pasword: battery-staple', 'no-effect'],
+    ['workload: {kind: Pod}\npassword: @battery-staple', 'syntax'],
+    ['password: "@battery-staple"', 'syntax'],
+  ])('with %j has a finding that does not show the password', async (text, code) => {
+    const files = edit(chart, 'web/templates/pod.yaml', '.port | quote', '.password');
+    useFiles({ ...files, [prod]: text });
+    const { diagnostics } = await validate();
+    expect(diagnostics).toMatchObject([{ code }]);
+    expect(JSON.stringify(diagnostics)).not.toContain('staple');
+  });
+
   it('may lack a value that another layer has', async () => {
     useFiles({ ...needsHost, [prod]: 'port: 81', 'web/values.eu.yaml': 'host: eu' });
     expect(await validate()).toMatchObject({
