@@ -114,7 +114,7 @@ async function locateChart(
     location.isPinned === true &&
     getString(reference, 'name') !== 'flux-system'
   )
-    throw new Pinned();
+    throw new Pinned(location.path);
   const { repository } = location;
   const excludes = (file: string): boolean => isExcluded(file, repository.root, location.ignore);
   const valuesRoot = join(repository.root, location.prefix);

@@ -189,6 +189,19 @@ function findGeneratedArtifact(
   return { ...artifact, prefix: posix.join(artifact.prefix, root.directory) };
 }
 
+/** Returns the paths from which an ArtifactGenerator fills the source of a Kustomization. */
+export function listCopiedPaths(kustomization: KubeObject, manifests: KnownManifests): string[] {
+  const reference = getObject(kustomization, 'spec', 'sourceRef');
+  if (reference?.['kind'] !== 'ExternalArtifact') return [];
+  const copies = manifests
+    .listManifestsOf('ArtifactGenerator')
+    .flatMap((generator) => getObjects(generator, 'spec', 'artifacts'))
+    .filter(({ name }) => name === reference['name'])
+    .flatMap((artifact) => getObjects(artifact, 'copy'));
+  // `@repo/apps/*.yaml` gives `/apps/`.
+  return copies.map((copy) => getString(copy, 'from').replaceAll(/^@[^/]*|[^/]*[*?[{].*/g, ''));
+}
+
 /**
  * Returns the root on which all copies agree, if there is one. The root `repo/apps` means the
  * directory `apps` in the source that has the alias `repo`.

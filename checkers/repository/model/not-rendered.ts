@@ -71,8 +71,12 @@ export class Suspended extends NotRendered {
 }
 
 export class Pinned extends NotRendered {
-  constructor() {
+  /** The real path of a HelmRelease's chart in the work tree. */
+  readonly chart: string | undefined;
+
+  constructor(chart?: string) {
     super('its source is a tag or a commit, whose files may differ from these');
+    this.chart = chart;
   }
 }
 

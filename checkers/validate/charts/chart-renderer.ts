@@ -67,6 +67,8 @@ export class ChartRenderer {
   readonly #deps: ChartRendererDeps;
   /** The charts for which the repository declares a case, so that their defaults are not rendered. */
   readonly #declared = new Set<string>();
+  /** The charts that a HelmRelease takes from a tag or a commit, with values of its own. */
+  readonly #pinned = new Set<string>();
   /** The charts whose own cases have been rendered. */
   readonly #done = new Set<string>();
 
@@ -81,6 +83,10 @@ export class ChartRenderer {
 
   markDeclared(chart: string): void {
     this.#declared.add(realPathOf(chart));
+  }
+
+  markPinned(chart: string): void {
+    this.#pinned.add(chart);
   }
 
   /** Whether a selected file belongs to a chart or to one of its local dependencies. */
@@ -255,7 +261,9 @@ export class ChartRenderer {
     );
     if (cases.length === 0) return [];
     const hasUnknownValues =
-      isDeclared || survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
+      isDeclared ||
+      this.#pinned.has(chart) ||
+      survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
     const isDependency = this.#isLocalDependency(chart);
     try {
       const metadata = readYamlOrEmpty(context.repository.confine(join(chart, 'Chart.yaml')));

@@ -15,7 +15,7 @@ import { listHelmCharts, type HelmChartEntry } from '../../repository/helm/helm-
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Delivery, DeliveryContext, Release } from '../../repository/model/delivery.js';
 import { KnownManifests } from '../../repository/model/known-manifests.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
+import { NotRendered, Pinned } from '../../repository/model/not-rendered.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import type { ChartChecksDeps } from '../charts/chart-checks.js';
 import type { ChartRenderer } from '../charts/chart-renderer.js';
@@ -78,6 +78,10 @@ export class ClusterCollector {
       for (const { top } of suppliers) wanted.add(top.file);
       if (suppliers.length > 0) continue;
       for (const file of cluster.files) this.#delivered.add(file);
+      // If the build has failed, each part of the directory is tried as an entrypoint.
+      if (entrypoint.type === 'synced' && entry.errors.length === 0)
+        for (const { roles } of entry.trees ?? [])
+          for (const file of roles.keys()) this.#delivered.add(file);
       const unused = listUnusedSources(this.#localSources, cluster.context.manifests);
       this.unusedSources = this.unusedSources.filter((it) => unused.includes(it));
       return {
@@ -132,6 +136,9 @@ export class ClusterCollector {
         for (const { roles } of trees) for (const file of roles.keys()) files.add(file);
         for (const { position } of all) if (position) files.add(resolve(position.file));
         if (release !== undefined) this.#markChartDelivered(release);
+        for (const reason of delivery.omissions ?? [])
+          if (reason instanceof Pinned && reason.chart !== undefined)
+            charts.markPinned(reason.chart);
       },
     }).catch((error: unknown) => {
       const owner = error instanceof DeliveryLimitError ? error.parent?.manifest : undefined;

@@ -9,7 +9,7 @@ import { append, getOrCompute, groupBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
 import { isInside } from '../../repository/files/root.js';
-import { hasKustomization } from '../../repository/kustomize/program.js';
+import { hasKustomization, isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { bootstrapFileName } from '../../repository/model/project-format.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
@@ -25,19 +25,22 @@ export type Entrypoint = {
   readonly directory: string;
   /** The real paths of all files that it reads. */
   readonly files: readonly string[];
-  /** One of its files with a Flux or Argo CD object, or its kustomization. */
+  /** One of its files with a Flux or Argo CD object, its kustomization, or else its directory. */
   readonly mainFile: string;
 } & (
   | { readonly type: 'root'; readonly tree: Tree }
   | { readonly type: 'files' }
   | { readonly type: 'chart' }
+  /** The directory that a FluxInstance applies. */
+  | { readonly type: 'synced' }
 );
 
 /** Returns all that may be an entrypoint. Only the rendering of the others shows whether one is. */
 export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint[] {
   const { index, gitOps, files } = survey;
   const declaring = new Set([...gitOps.deliveries, ...gitOps.releases]);
-  if (declaring.size === 0) return [];
+  const synced = gitOps.bootstrap.syncedDirectories.map((it) => toSyncedEntrypoint(it, survey));
+  if (declaring.size === 0) return synced;
   const trees = index?.listTrees() ?? [];
   const roots = trees
     .filter(({ top, resources }) => !top.isComponent && resources.some((it) => declaring.has(it)))
@@ -48,16 +51,12 @@ export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint
 
   const listed = new Set(trees.flatMap(({ roles }) => [...roles.keys()]));
   const roles = new FileRoles();
-  // A FluxInstance applies the subdirectories too.
-  const directoryOf = (file: string): string =>
-    gitOps.bootstrap.syncedDirectories.find((it) => isInside(it, file) && !hasKustomization(it)) ??
-    dirname(file);
-  const filesByDirectory = groupBy(files.map(realPathOf), directoryOf);
+  const filesByDirectory = groupBy(files.map(realPathOf), (file) => dirname(file));
   const plain = new Map<string, string[]>();
   const templates = new Map<string, string[]>();
   for (const file of declaring) {
     const role = roles.of(file);
-    if (role === 'manifest' && !listed.has(file)) append(plain, directoryOf(file), file);
+    if (role === 'manifest' && !listed.has(file)) append(plain, dirname(file), file);
     if (role === 'chart-template') append(templates, listChartsAround(dirname(file)).at(-1), file);
   }
   const directories = [...plain].map(([directory, own]): Entrypoint => {
@@ -77,7 +76,19 @@ export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint
     mainFile: join(directory, 'Chart.yaml'),
     files: own,
   }));
-  return [...roots, ...directories, ...charts];
+  return [...synced, ...roots, ...directories, ...charts];
+}
+
+/** Without a kustomization, Flux applies the files and the kustomizations at every depth. */
+function toSyncedEntrypoint(directory: string, { index, files }: Survey): Entrypoint {
+  const listInputs = (path: string): string[] => [...(index?.findTree(path)?.roles.keys() ?? [])];
+  const inputs = hasKustomization(directory)
+    ? listInputs(directory)
+    : files
+        .map(realPathOf)
+        .filter((file) => isInside(directory, file))
+        .flatMap((file) => (isKustomizationFile(file) ? listInputs(dirname(file)) : file));
+  return { type: 'synced', directory, mainFile: directory, files: [...new Set(inputs)] };
 }
 
 /**
@@ -89,9 +100,8 @@ export function chooseTopmost(
   gitOps: GitOpsFiles,
 ): Entrypoint[] {
   const starts = candidates.filter(
-    ({ directory, files }) =>
-      gitOps.bootstrap.syncedDirectories.includes(directory) ||
-      files.some((file) => basename(file) === bootstrapFileName),
+    ({ type, files }) =>
+      type === 'synced' || files.some((file) => basename(file) === bootstrapFileName),
   );
   if (starts.length > 0) return starts;
   const pendingFiles = new Set(candidates.flatMap(({ files }) => files));

@@ -212,12 +212,11 @@ function findCorrection(
     cluster.type === 'whole' && !isData(target) ? known.find((it) => it.name === name) : undefined;
   if (moved !== undefined)
     return { field: 'namespace', hint: `it is in the namespace ${moved.namespace ?? ''}` };
-  const kinds = typeof path.at(-1) === 'number' ? ['ConfigMap', 'Secret'] : sourceKinds;
   // A ConfigMap and a Secret often share their name.
   const other =
     path[1] === 'dependsOn' || isData(target)
       ? undefined
-      : kinds.find((each) =>
+      : sourceKinds.find((each) =>
           listTargets(each, cluster).some((it) => it.name === name && it.namespace === namespace),
         );
   return other === undefined
@@ -246,7 +245,7 @@ function listPopularData(target: Target, cluster: Cluster): Target[] {
 
 /** Names what may have the object. */
 function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): string | undefined {
-  if (entry.remoteBases !== undefined) return name;
+  if (entry.remoteBases !== undefined || entry.errors.length > 0) return name;
   return deliveries.find((delivery) => {
     const { manifest, errors, remoteBases, omissions = [] } = delivery;
     const templates = delivery.kind.templatesOf?.(manifest) ?? [];

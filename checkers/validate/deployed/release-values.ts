@@ -25,6 +25,7 @@ import { InvalidValues, readValues } from '../../repository/flux/flux-values.js'
 import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
 import {
   NotRendered,
+  Pinned,
   RemoteSource,
   Suspended,
   type LikelyMistake,
@@ -44,13 +45,15 @@ export function checkValues(
   if (manifest.kind === 'HelmRelease' && omissions.length > 0)
     return checkValuesFrom(manifest, context, deps);
   if (manifest.kind !== 'Application') return [];
-  const isRemote = omissions.some((it) => it.needsDownload || it instanceof RemoteSource);
+  const lacksChart = omissions.some(
+    (it) => it.needsDownload || it instanceof RemoteSource || it instanceof Pinned,
+  );
   return sourcesOf(manifest).flatMap((source, index) => {
     const parent = isSet(manifest, 'spec', 'sources')
       ? ['spec', 'sources', index]
       : ['spec', 'source'];
     const helm = [...parent, 'helm'];
-    const ofFiles = isRemote ? checkValueFiles(source, helm, manifest, context, deps) : [];
+    const ofFiles = lacksChart ? checkValueFiles(source, helm, manifest, context, deps) : [];
     return [...ofFiles, ...checkInlineValues(source, helm, manifest, deps)];
   });
 }

@@ -165,16 +165,18 @@ class RepositoryRenderer {
     };
     if (entrypoint.type === 'chart') return this.#charts.renderEntrypoint(entrypoint.directory);
     if (entrypoint.type === 'files') return asWritten(entrypoint.files);
-    const { tree, directory: path } = entrypoint;
+    const { directory: path } = entrypoint;
+    const resources = entrypoint.type === 'root' ? entrypoint.tree.resources : [];
     // The HelmReleases of a repository without charts are only counted, which needs no build.
-    if (!this.#collector.leadsToDeliveries(tree)) return asWritten(tree.resources);
+    if (entrypoint.type === 'root' && !this.#collector.leadsToDeliveries(entrypoint.tree))
+      return asWritten(resources);
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);
     try {
       const context = { ...this.#context, requireBuildable: requireOnlyLocalWork };
       return [await renderEntrypoint(path, context)];
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      for (const { manifests } of asWritten(tree.resources))
+      for (const { manifests } of asWritten(resources))
         for (const { object, position } of manifests.filter((it) => gitOpsKindOf(it.object))) {
           const name = `${object.kind} ${object.metadata.name ?? ''}`;
           this.#results.addNotRendered('delivery', name, position?.file ?? path, error);
@@ -185,7 +187,7 @@ class RepositoryRenderer {
 
   #addCluster(cluster: Cluster, entrypoint: Entrypoint): void {
     const { coverage } = this.#results;
-    if (cluster.type !== 'parked') coverage.addDeployed([...entrypoint.files, ...cluster.files]);
+    if (cluster.type !== 'parked') coverage.addCluster(cluster, entrypoint);
     for (const delivery of cluster.deliveries) {
       if (delivery.manifest.kind !== 'HelmRelease')
         coverage.addDelivery(this.#provenance.fileOf(delivery.manifest), {

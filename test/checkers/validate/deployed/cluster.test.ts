@@ -29,6 +29,17 @@ const pod = (container = 'image: web'): string =>
   object('v1 Pod', 'web', `spec: {containers: [{name: web, ${container}}]}`);
 const addImage = `patches: [{target: {kind: Pod}, patch: '[{op: add, path: /spec/containers/0/image, value: a}]'}]`;
 
+const crd = (version: string, schema = '{type: object}'): string =>
+  withSpec('apiextensions.k8s.io/v1 CustomResourceDefinition', 'widgets.example.com', [
+    'group: example.com',
+    'names: {kind: Widget, plural: widgets}',
+    'scope: Namespaced',
+    `versions: [{name: ${version}, served: true, storage: true, schema: {openAPIV3Schema: ${schema}}}]`,
+  ]);
+const instance = withSpec('fluxcd.controlplane.io/v1 FluxInstance', 'flux', [
+  'sync: {name: fleet, path: prod}',
+]);
+
 const [web, release, values, sync] = [
   'prod/web.yaml',
   'web/release.yaml',
@@ -140,11 +151,62 @@ describe('a cluster that Flux starts from the repository', () => {
   it('may be started by a FluxInstance, which creates the objects of its own name', async () => {
     useFiles({
       ...edit(fleet, web, '{name: sources}', '{name: fleet},\n    {name: database}'),
-      [sync]: withSpec('fluxcd.controlplane.io/v1 FluxInstance', 'flux', [
-        'sync: {name: fleet, path: prod}',
-      ]),
+      [sync]: instance,
     });
     expect(await check()).toEqual([`${web}:8 missing-reference`]);
+  });
+
+  it.each([
+    ['beside it', web],
+    ['in a kustomization too', 'prod/more/web.yaml'],
+  ])(
+    'has the kustomizations below the path of a FluxInstance, with a delivery %s',
+    async (_case, file) => {
+      useFiles({
+        ...fleet,
+        [sync]: instance,
+        [web]: '',
+        'prod/sources.yaml': '',
+        'prod/more/kustomization.yaml': 'resources: [sources.yaml, web.yaml]',
+        'prod/more/sources.yaml': fleet['prod/sources.yaml'],
+        'prod/more/web.yaml': '',
+        [file]: fleet[web],
+        'web/pod.yaml': pod(''),
+      });
+      expect(await check()).toEqual(['web/pod.yaml:4 missing-field']);
+      expect(await check({ paths: 'web' })).toEqual(['web/pod.yaml:4 missing-field']);
+    },
+  );
+
+  it('has its deliveries checked if the path of its FluxInstance cannot be built', async () => {
+    useFiles({
+      ...edit(fleet, values, 'DOMAIN', 'DOMIAN'),
+      [sync]: instance,
+      'prod/more/kustomization.yaml': 'resources: [absent.yaml]',
+    });
+    expect(await check()).toEqual([
+      'prod/more/kustomization.yaml:1 missing-file',
+      `${values}:7 undefined-variable warning`,
+    ]);
+  });
+
+  it('shows nothing of a Secret with unreadable values, or with a name in a reference', async () => {
+    useFiles({
+      ...edit(
+        fleet,
+        release,
+        'ConfigMap, name: values}]',
+        'Secret, name: values}]\n  dependsOn: [{name: "${TOKEN}"}]',
+      ),
+      'sources/secret.yaml': object('v1 Secret', 'by-hand', 'stringData: {TOKEN: correct-horse}'),
+      [values]: object('v1 Secret', 'values', 'stringData: {values.yaml: "a: *battery-staple"}'),
+    });
+    const report = await validate();
+    expect(report.diagnostics.map(({ code }) => code)).toEqual([
+      'missing-reference',
+      'build-failed',
+    ]);
+    expect(JSON.stringify(report)).not.toMatch(/horse|staple/);
   });
 
   it('keeps a path within its source', async () => {
@@ -154,13 +216,6 @@ describe('a cluster that Flux starts from the repository', () => {
   });
 
   it('has neither the deliveries nor the CRDs of another cluster', async () => {
-    const crd = (version: string): string =>
-      withSpec('apiextensions.k8s.io/v1 CustomResourceDefinition', 'widgets.example.com', [
-        'group: example.com',
-        'names: {kind: Widget, plural: widgets}',
-        'scope: Namespaced',
-        `versions: [{name: ${version}, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]`,
-      ]);
     useFiles({
       ...fleet,
       'old/flux-system/gotk-sync.yaml': kustomization(
@@ -212,6 +267,12 @@ describe('a Pod without an image', () => {
   const file = 'spare/pod.yaml';
   const suspended = (...rest: string[]): string =>
     kustomization('spare', 'spare', 'suspend: true', ...rest);
+  const copying = (from: string): object => ({
+    'prod/spare.yaml': kustomization('spare', './').replace('GitRepository', 'ExternalArtifact'),
+    'prod/copy.yaml': withSpec('source.extensions.fluxcd.io/v1beta1 ArtifactGenerator', 'copy', [
+      `artifacts: [{name: flux-system, copy: [{from: '@repo/${from}', to: '@artifact/'}]}]`,
+    ]),
+  });
 
   it.each([
     ['that no cluster deploys', 'missing-field warning', {}],
@@ -245,6 +306,13 @@ describe('a Pod without an image', () => {
       'missing-field',
       { [sync]: kustomization('flux-system', 'other', 'suspend: true') },
     ],
+    [
+      'that a FluxInstance applies',
+      'missing-field',
+      { 'flux.yaml': instance.replace('prod', 'spare') },
+    ],
+    ['that an ArtifactGenerator copies', 'missing-field', copying('spare/*.yaml')],
+    ['beside what an ArtifactGenerator copies', 'missing-field warning', copying('web/*.yaml')],
     ['of a suspended delivery', 'missing-field', { 'prod/spare.yaml': suspended() }],
     ['that Argo CD deploys', 'missing-field', { 'argo/a.yaml': application('a', '  path: spare') }],
     [
@@ -256,6 +324,18 @@ describe('a Pod without an image', () => {
     useFiles({ ...fleet, [file]: pod(''), ...files });
     expect(await check()).toEqual([`${file}:4 ${expected}`]);
     expect(await check({ paths: file })).toEqual([`${file}:4 ${expected}`]);
+  });
+
+  it('is an error in .github if nothing shows that Flux deploys the repository', async () => {
+    useFiles({ ...fleet, [sync]: '', '.github/pod.yaml': pod('') });
+    expect(await check({ paths: '.github/pod.yaml' })).toEqual([
+      '.github/pod.yaml:4 missing-field',
+    ]);
+  });
+
+  it('is an error in a root that -k names, although no cluster deploys it', async () => {
+    useFiles({ ...fleet, [file]: pod(''), 'spare/kustomization.yaml': 'resources: [pod.yaml]' });
+    expect(await check({ kustomize: 'spare' })).toContain(`${file}:4 missing-field`);
   });
 
   it('keeps the error of a wrong value, although no cluster deploys it', async () => {
@@ -311,6 +391,63 @@ describe('an excuse of an unlisted file', () => {
   });
 });
 
+describe('an excuse of a file', () => {
+  const wrongPod = pod('imagePullPolicy: never');
+  const chart = { 'app/Chart.yaml': '{apiVersion: v2, name: app, version: 1.0.0}' };
+
+  it.each([
+    [
+      'for a patch that nothing uses',
+      'app/patches/a.yaml',
+      wrongPod,
+      '4 invalid-value warning',
+      { 'app/kustomization.yaml': 'resources: []' },
+    ],
+    ['for the size of what Helm installs', 'app/crds/a.yaml', pod(''), '4 missing-field', chart],
+    [
+      'for the length of a release name',
+      'app/templates/a.yaml',
+      object('v1 ConfigMap', '"{{ .Release.Name }}-a_b"', ''),
+      '3 invalid-value',
+      chart,
+    ],
+    [
+      "for a path outside a kustomization's directory",
+      'web/kustomization.yaml',
+      'resources: [../sources/absent.yaml]',
+      '1 missing-file',
+      fleet,
+    ],
+    [
+      'for an optional reference',
+      release,
+      fleet[release].replace('name: values', 'name: valuse, optional: true'),
+      '6 missing-reference warning',
+      fleet,
+    ],
+    [
+      'for the references of a suspended delivery',
+      web,
+      kustomization('web', 'web', 'suspend: true', 'dependsOn: [{name: absent}]', 'prun: true'),
+      '9 unknown-field warning',
+      fleet,
+    ],
+  ])('%s hides no other mistake', async (_case, file, text, expected, others) => {
+    useFiles({ ...others, [file]: text });
+    expect(await check({ paths: file })).toEqual([`${file}:${expected}`]);
+  });
+
+  it('for a CEL rule covers only an object that also lacks a field', async () => {
+    const schema = `{type: object, required: [size], properties: {size: {type: integer}}, x-kubernetes-validations: [{rule: 'self.size > 0'}]}`;
+    useFiles({
+      ...fleet,
+      'sources/crd.yaml': crd('v1', schema),
+      'spare/a.yaml': object('example.com/v1 Widget', 'a', 'size: 0'),
+    });
+    expect((await validate()).diagnostics).toMatchObject([{ code: 'cel-rule', severity: 'error' }]);
+  });
+});
+
 describe('an Application', () => {
   const app = 'argo/web.yaml';
   const files = {
@@ -342,6 +479,19 @@ describe('an Application', () => {
     },
   );
 
+  it('whose chart is pinned has a mistake in the values that it takes from a branch', async () => {
+    useFiles({
+      ...edit(
+        files,
+        app,
+        'https://charts.invalid\n    chart: web',
+        `${url}\n    path: web\n    targetRevision: v1.0.0`,
+      ),
+      'values/web.yaml': 'a: 1\n  b: 2\n',
+    });
+    expect(await check()).toEqual(['values/web.yaml:2 syntax']);
+  });
+
   it.each([
     [true, [`${app}:9 build-failed`]],
     [false, []],
@@ -359,14 +509,26 @@ describe('a chart whose defaults do not render', () => {
   const set = withSpec('argoproj.io/v1alpha1 ApplicationSet', 'web', [
     'template: {spec: {source: {path: web, helm: {valuesObject: {flag: "a"}}}}}',
   ]);
+  const pinned = [
+    withSpec('source.toolkit.fluxcd.io/v1 GitRepository', 'tagged', [
+      `url: ${url}`,
+      'ref: {tag: v1}',
+    ]),
+    withSpec('helm.toolkit.fluxcd.io/v2 HelmRelease', 'web', [
+      'chart: {spec: {chart: web, sourceRef: {kind: GitRepository, name: tagged}}}',
+      'values: {flag: a}',
+    ]),
+  ].join('---\n');
   const failure = ['web/templates/a.yaml:1 build-failed'];
 
   it.each([
     ['passes if an ApplicationSet may give another type', set, 'eq .Values.flag "a"', []],
+    ['passes if a pinned HelmRelease may give another type', pinned, 'eq .Values.flag "a"', []],
     ['fails without that ApplicationSet', pod(), 'eq .Values.flag "a"', failure],
     ['fails if no value can cure it', set, 'eq 1 "a"', failure],
   ])('%s', async (_case, other, action, expected) => {
     useFiles({
+      ...checkout,
       'argo/web.yaml': other,
       'web/Chart.yaml': '{apiVersion: v2, name: web, version: 1.0.0}',
       'web/values.yaml': 'flag: false',
