@@ -24,7 +24,7 @@ import { usesRemoteCharts, type Run } from '../prepare-run.js';
 import { Unaffected, type Cluster } from './cluster.js';
 import type { DeliveryChecks } from './delivery-checks.js';
 import { DataFiles, listSharedSources, type Entrypoint } from './entrypoints.js';
-import { findSkippedSuppliers } from './references.js';
+import { findSkippedSuppliers, hasAffectedReferences } from './references.js';
 import { noRemoteCharts } from './remote-charts.js';
 
 export interface ClusterCollectorDeps extends ChartChecksDeps {
@@ -73,7 +73,9 @@ export class ClusterCollector {
     const wanted = new Set<string>();
     for (;;) {
       const cluster = await this.#follow(start, wanted);
-      const affected = cluster.deliveries.filter((it) => provenance.isAffected(it.manifest));
+      const affected = cluster.deliveries.filter((it) =>
+        hasAffectedReferences(it, cluster, provenance),
+      );
       const suppliers = findSkippedSuppliers(cluster, affected);
       for (const { top } of suppliers) wanted.add(top.file);
       if (suppliers.length > 0) continue;

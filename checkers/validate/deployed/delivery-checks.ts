@@ -38,7 +38,7 @@ import { usesRemoteCharts, type Run } from '../prepare-run.js';
 import type { Cluster } from './cluster.js';
 import type { DeployedResults } from './deployed-results.js';
 import { findText, type Provenance } from './provenance.js';
-import { checkReferences } from './references.js';
+import { checkReferences, hasAffectedReferences } from './references.js';
 import { checkValues, describeMissingPath } from './release-values.js';
 import type { SelectedFiles } from './selected-files.js';
 import { VariableNames } from './variable-names.js';
@@ -69,7 +69,7 @@ export class DeliveryChecks {
     const { provenance, results } = this.#deps;
     for (const delivery of cluster.deliveries) {
       const { manifest: owner } = delivery;
-      const problems = provenance.isAffected(owner)
+      const problems = hasAffectedReferences(delivery, cluster, provenance)
         ? [...checkReferences(delivery, cluster), ...findUnbuiltKustomization(delivery)]
         : [];
       const found = [

@@ -27,6 +27,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import { correctTypo } from '../../suggest-name.js';
 import { isUnrendered, type Cluster } from './cluster.js';
+import type { Provenance } from './provenance.js';
 
 interface Reference {
   readonly path: FieldPath;
@@ -119,6 +120,20 @@ function listMissing(delivery: Delivery, cluster: ClusterObjects): Reference[] {
       !listTargets(target.kind, cluster).some(
         (it) => mayEqual(it.name, target.name) && mayEqual(it.namespace, target.namespace),
       ),
+  );
+}
+
+/** Whether a selected file affects the delivery, or may have renamed an object that it needs. */
+export function hasAffectedReferences(
+  delivery: Delivery,
+  cluster: ClusterObjects,
+  provenance: Provenance,
+): boolean {
+  const mayBeRenamed = ({ target }: Reference): boolean =>
+    !isData(target) &&
+    cluster.context.manifests.listManifestsOf(target.kind).some((it) => provenance.isAffected(it));
+  return (
+    provenance.isAffected(delivery.manifest) || listMissing(delivery, cluster).some(mayBeRenamed)
   );
 }
 

@@ -89,6 +89,11 @@ describe('a cluster that Flux starts from the repository', () => {
     expect(activities).not.toContain('building other');
   });
 
+  it('has an error at a reference to a delivery that the named file has renamed', async () => {
+    useFiles(edit(fleet, 'prod/sources.yaml', 'name: sources', 'name: charts'));
+    expect(await check({ paths: 'prod/sources.yaml' })).toEqual([`${web}:7 missing-reference`]);
+  });
+
   it.each([
     [web, 'name: sources', 'name: database', '7 missing-reference'],
     [web, 'name: sources', 'name: sources, namespace: shop', '7 missing-reference'],
