@@ -44,5 +44,7 @@ const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[
     .filter((entry) => !/^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/.test(entry))
     .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
 
-export const usesRemoteCharts = ({ options, settings }: Run): boolean =>
-  options.download === true || settings.downloadFrom.length > 0 || options.chartCache !== undefined;
+export const usesRemoteCharts = ({ options }: Pick<Run, 'options'>): boolean =>
+  options.download === true ||
+  (options.downloadFrom ?? []).length > 0 ||
+  options.chartCache !== undefined;

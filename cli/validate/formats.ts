@@ -8,7 +8,7 @@ import {
   portablePath,
 } from '../../checkers/repository/files/root.js';
 import { stdinName } from '../../checkers/validate/input.js';
-import type { Diagnostic, ValidateReport } from '../../checkers/validate/types.js';
+import type { Diagnostic, ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
 import { diagnosticCodes } from '../../client/diagnostics/diagnostic.js';
 import {
   describeDiagnostic,
@@ -23,7 +23,7 @@ import { plainScreen } from '../output/screen.js';
 import { summarizeNotRendered } from './not-rendered.js';
 import { formatText, summarizeTemplates, summarizeUnusedFiles } from './text-report.js';
 
-type Format = (report: ValidateReport, options: FailOptions) => string;
+type Format = (report: ValidateReport, options: ValidateOptions) => string;
 
 const summaries: Readonly<Record<string, string>> = diagnosticCodes;
 
@@ -32,7 +32,7 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
   json: formatJson,
   junit: (report, options) =>
     formatJUnit('frontdesk validate', [{ name: 'validate', cases: listCases(report, options) }]),
-  sarif: (report) =>
+  sarif: (report, options) =>
     formatSarifLog(
       listAnnotations(report),
       (code) => ({
@@ -40,13 +40,13 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
         help: 'Run `frontdesk validate` on the file to see the excerpt.',
       }),
       [
-        ...summarizeNotRendered(report.notRendered),
+        ...summarizeNotRendered(report, options),
         ...summarizeTemplates(report),
         ...summarizeUnusedFiles(report),
       ].map((it) => `Not checked: ${it}`),
     ),
-  github: (report) =>
-    defuseCommands(formatText(report, plainScreen)) +
+  github: (report, options) =>
+    defuseCommands(formatText(report, options, plainScreen)) +
     listAnnotations(report)
       .map((it) => formatAnnotation('validate', it))
       .join(''),

@@ -1,13 +1,19 @@
 // Says how many charts and deliveries were not rendered, why, and what would check them.
 import { groupBy } from '../../checkers/append.js';
 import { pluralize } from '../../checkers/report.js';
-import type { NotRenderedSource } from '../../checkers/validate/types.js';
+import { usesRemoteCharts } from '../../checkers/validate/prepare-run.js';
+import type {
+  NotRenderedSource,
+  ValidateOptions,
+  ValidateReport,
+} from '../../checkers/validate/types.js';
 
 /** Reasons beyond these are counted together. */
 const maxLines = 8;
 
 const phrases: Readonly<Record<Exclude<NotRenderedSource['cause'], 'other'>, string>> = {
-  remote: 'with a remote chart or source; use --download or --source',
+  remote:
+    'with a remote chart or source; use --download for a chart, or --source for a Flux source',
   'missing-dependency': 'with missing dependencies; run helm dependency build',
   'needs-values': 'whose defaults lack values; use --each-values',
 };
@@ -16,9 +22,16 @@ export const countDeliveries = (count: number): string =>
   count === 1 ? '1 delivery' : `${count} deliveries`;
 
 /** Returns lines such as `2 charts with missing dependencies; run helm dependency build`. */
-export function summarizeNotRendered(sources: readonly NotRenderedSource[] = []): string[] {
+export function summarizeNotRendered(
+  { notRendered: sources = [] }: ValidateReport,
+  options: ValidateOptions,
+): string[] {
+  // After a download, only the reason tells what is still missing, such as another prefix.
+  const explainsRemote = usesRemoteCharts({ options });
   const phraseOf = ({ cause, reason }: NotRenderedSource): string =>
-    cause === 'other' ? `, because ${reason}` : ` ${phrases[cause]}`;
+    cause === 'other' || (cause === 'remote' && explainsRemote)
+      ? `, because ${reason}`
+      : ` ${phrases[cause]}`;
   const groups = [...groupBy(sources, (it) => it.type + phraseOf(it)).values()];
   groups.sort((a, b) => b.length - a.length);
   const lines = groups.slice(0, maxLines).flatMap(([first, ...others]) => {

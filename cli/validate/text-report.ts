@@ -1,14 +1,18 @@
 // The report of `frontdesk validate` as text: the diagnostics, what was not checked, and the verdict.
 import { groupBy } from '../../checkers/append.js';
 import { pluralize } from '../../checkers/report.js';
-import type { ValidateReport } from '../../checkers/validate/types.js';
+import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
 import { printable } from '../../runtime/sanitize.js';
 import type { Screen } from '../output/screen.js';
 import { countDeliveries, summarizeNotRendered } from './not-rendered.js';
 
-export function formatText(report: ValidateReport, screen: Screen): string {
+export function formatText(
+  report: ValidateReport,
+  options: ValidateOptions,
+  screen: Screen,
+): string {
   const { diagnostics, counts, errors } = report;
   // A repository may have dozens of kinds without a schema, and their excerpts would say nothing.
   const schemaWarnings = diagnostics.filter(({ code }) => code === 'missing-schema');
@@ -17,7 +21,7 @@ export function formatText(report: ValidateReport, screen: Screen): string {
     ...diagnostics
       .filter(({ code }) => code !== 'missing-schema')
       .map((it) => renderDiagnostic(it, screen)),
-    formatGaps(report),
+    formatGaps(report, options),
     counts.objects === 0 && errors.length > 0 ? '' : formatVerdict(report),
   ];
   return sections.filter((section) => section !== '').join('\n');
@@ -60,8 +64,8 @@ export const summarizeUnusedFiles = ({
   ),
 ];
 
-function formatGaps(report: ValidateReport): string {
-  const { counts, notRendered } = report;
+function formatGaps(report: ValidateReport, options: ValidateOptions): string {
+  const { counts } = report;
   const gaps = [
     gap(
       counts.objectsWithoutSchema,
@@ -73,7 +77,7 @@ function formatGaps(report: ValidateReport): string {
       'object',
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
     ),
-    summarizeNotRendered(notRendered),
+    summarizeNotRendered(report, options),
     summarizeTemplates(report),
     summarizeUnusedFiles(report),
     gap(counts.chartTemplates, 'chart template', (it) => it),

@@ -54,7 +54,7 @@ export async function validate(argv: readonly string[]): Promise<number> {
     progress.stop();
   });
   if (output === 'text') {
-    process.stdout.write(defuseCommands(formatText(report, stdoutScreen())));
+    process.stdout.write(defuseCommands(formatText(report, options, stdoutScreen())));
   } else {
     const { formats } = await import('./formats.js');
     const { options: withSettings } = await applySettings(options);
@@ -64,7 +64,7 @@ export async function validate(argv: readonly string[]): Promise<number> {
   // Editors parse each line of the short format as a mistake.
   const gaps =
     output === 'short'
-      ? [...summarizeNotRendered(report.notRendered), ...summarizeTemplates(report)]
+      ? [...summarizeNotRendered(report, options), ...summarizeTemplates(report)]
       : [];
   for (const line of [...gaps.map((it) => `not checked: ${it}`), ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));

@@ -70,3 +70,21 @@ it.each([
   expect(stdout).toMatch(unused);
   expect(code).toBe(0);
 });
+
+it.each(['text', 'short', 'sarif', 'github'])(
+  '-o %s names the prefix that --download-from lacks for a chart',
+  async (format) => {
+    const source = { repoURL: 'https://charts.invalid', chart: 'web', targetRevision: '1.0.0' };
+    useFiles({
+      'web.yaml': {
+        apiVersion: 'argoproj.io/v1alpha1',
+        kind: 'Application',
+        metadata: { name: 'web' },
+        spec: { source },
+      },
+    });
+    const flags = ['--download-from=https://other.invalid', '--chart-cache=cache'];
+    const { stdout, stderr } = await validate('.', '-o', format, ...flags);
+    expect(stdout + stderr).toContain('--download-from https://charts.invalid');
+  },
+);
