@@ -82,6 +82,24 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
   const feature = findKindFeature(apiVersion, kind);
   if (feature !== undefined)
     return mistake('apiVersion', unserved, `it ${remedy(feature, release)}`);
+  const stableVersion = apiVersionOf(group, 'v1');
+  // A recent kind has alpha and beta versions that a cluster can enable, but that frontdesk lacks.
+  if (
+    group !== '' &&
+    /^v1(?:alpha|beta)\d$/.test(version) &&
+    findKindFeature(stableVersion, kind)
+  ) {
+    const skip = `--skip ${apiVersion}/${kind} if your cluster enables this version`;
+    return release.serves(stableVersion, kind)
+      ? mistake(
+          'apiVersion',
+          unserved,
+          `use ${stableVersion}, or ${skip}`,
+          undefined,
+          stableVersion,
+        )
+      : mistake('apiVersion', unserved, `use ${skip}`);
+  }
 
   const resources = catalog.resources.sort((a, b) => compareVersions(a.version, b.version));
   const inGroup = resources.filter((resource) => resource.group === group);

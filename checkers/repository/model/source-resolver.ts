@@ -110,7 +110,8 @@ export class SourceResolver extends RepositoryReader {
 
     if (!this.checkout.isDefaultBranch(source.branch)) throw branchError;
     const intended = this.#correctPath(path);
-    const message = `the repository has no ${this.describe(path)}`;
+    const owner = source.isMapped === true ? 'the directory of --source' : 'the repository';
+    const message = `${owner} has no ${this.describe(path)}`;
     const isThisWorkTree =
       !source.isPinned && (confidence === 'certain' || this.#isBootstrappedHere(source, path));
     // A missing path is a finding only if it looks like a typo, or if this work tree must have it.

@@ -2,7 +2,7 @@
 // kustomize decides: each build must be the same without the edit. So most runs need no more builds.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
 import { setTo } from '../../../client/diagnostics/problem.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
@@ -19,6 +19,13 @@ import { listSelectors, listUses, type Selector, type SelectorUse } from './sele
 
 /** Identifies a selector in all trees. */
 const idOf = ({ at }: Selector): string => [at.file, at.document.firstLine, ...at.path].join('\n');
+
+/** Flux's guide has users commit their patches beside an empty file, which `flux bootstrap` fills. */
+const awaitsBootstrap = ({ tree, index }: SelectedTree): boolean =>
+  tree.resources.some(
+    (file) =>
+      basename(file) === 'gotk-components.yaml' && index.sources.objectsOf(file).length === 0,
+  );
 
 interface Scope {
   /** Whether the user has named a file. */
@@ -37,7 +44,7 @@ export async function findUnmatchedEdits(
   const suspects = new Map<SelectedTree, SelectorUse[]>();
   for (const [selected, outcome] of outcomes) {
     const { tree, index, requestedAs } = selected;
-    if (outcome.type !== 'built' || tree.obstacles.length > 0) {
+    if (outcome.type !== 'built' || tree.obstacles.length > 0 || awaitsBootstrap(selected)) {
       for (const layer of tree.layers)
         for (const selector of listSelectors(layer, index.sources)) cleared.add(idOf(selector));
       continue;
