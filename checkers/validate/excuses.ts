@@ -5,8 +5,7 @@ import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
 import { uniqueBy } from '../append.js';
 import type { Deployed } from './deployed/deployed.js';
-import type { Input } from './input.js';
-import type { Results } from './summarize.js';
+import type { Input, Results } from './input.js';
 import type { ValidateReport } from './types.js';
 
 const incompleteCodes: ReadonlySet<DiagnosticCode> = new Set([

@@ -57,6 +57,8 @@ export interface Input {
   readonly checkOrigin?: Input['check'];
 }
 
+export type Results = ReadonlyMap<Input, FileResult>;
+
 export const unrenderedDeliveryReason = 'a delivery that is not rendered may patch this file';
 
 type Content = Uint8Array | 'too-large';

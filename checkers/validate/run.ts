@@ -19,7 +19,7 @@ import { excuseUndeployed, listExcusedFiles } from './excuses.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
 import type { IgnoreContext, IgnorePattern } from './ignore.js';
-import type { Input, RunOptions } from './input.js';
+import type { Input, Results, RunOptions } from './input.js';
 import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
 import { prepareRun, type Run } from './prepare-run.js';
@@ -34,7 +34,6 @@ import {
   listDiagnostics,
   selectResults,
   withUncheckedAsErrors,
-  type Results,
 } from './summarize.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
 

@@ -5,11 +5,9 @@ import { isError } from '../../client/diagnostics/problem.js';
 import { compareAscending } from '../../runtime/compare.js';
 import { groupBy } from '../append.js';
 import type { Inputs } from './collect-inputs.js';
-import { resultOf, type Input } from './input.js';
+import { resultOf, type Input, type Results } from './input.js';
 import { findingInput } from './kustomize/tree-inputs.js';
 import type { Diagnostic, DiagnosticCode, NotRenderedSource, ValidateCounts } from './types.js';
-
-export type Results = ReadonlyMap<Input, FileResult>;
 
 /** A diagnostic, and the input whose check has found it. */
 interface Found {

@@ -23,7 +23,7 @@ import {
   type SourceFiles,
 } from '../../repository/files/source-files.js';
 import { Checkout, hasNamedSegment } from '../../repository/model/checkout.js';
-import type { Deployed } from '../deployed/deployed.js';
+import type { ClusterCoverage } from '../deployed/cluster-coverage.js';
 import type { Survey } from '../host.js';
 import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';
@@ -74,7 +74,7 @@ export function createExcuseFinder(
   path: string,
   survey: Survey,
   sources: SourceFiles,
-  deployed: readonly Deployed[],
+  deployed: readonly { readonly coverage: ClusterCoverage }[],
 ): ExcuseFinder | undefined {
   const isRendered = (file: string): boolean =>
     deployed.some((it) => it.coverage.hasFollowed(file));

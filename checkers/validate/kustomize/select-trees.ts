@@ -10,7 +10,7 @@ import { KustomizationIndex } from '../../repository/kustomize/kustomization-ind
 import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { readText, type SourceField } from '../../repository/files/source-files.js';
-import type { Deployed } from '../deployed/deployed.js';
+import type { ClusterCoverage } from '../deployed/cluster-coverage.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import {
   createExcuseFinder,
@@ -63,7 +63,10 @@ export function selectTrees(
   {
     isWithoutPrograms = false,
     deployed = [],
-  }: { isWithoutPrograms?: boolean; deployed?: readonly Deployed[] } = {},
+  }: {
+    isWithoutPrograms?: boolean;
+    deployed?: readonly { readonly coverage: ClusterCoverage }[];
+  } = {},
 ): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
