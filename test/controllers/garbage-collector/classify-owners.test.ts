@@ -78,3 +78,15 @@ it('keeps an owner that was absent and has been restored', async () => {
   );
   expect(classified.hasLiveOwner).toBe(true);
 });
+
+it.each([{ apiVersion: 'serving.knative.dev/v1' }, { kind: 'Secret' }, { name: 'b' }])(
+  'keeps a live owner that differs from an absent one only in %j',
+  async (difference) => {
+    const gone = { apiVersion: 'v1', kind: 'Service', name: 'a', uid: 'none' };
+    const references = [gone, { ...gone, ...difference, uid: 'stays' }];
+    const classified = await classifyOwners(references, ({ uid }) =>
+      Promise.resolve(existingOwners.get(uid)),
+    );
+    expect(classified).toEqual({ absentUids: ['none'], waitingUids: [], hasLiveOwner: true });
+  },
+);
