@@ -57,6 +57,10 @@ function readArguments() {
 async function selectMutants({ targets, since, sample }) {
   const sources = [...new Set(listSources(targets))];
   const changes = since ? findChangedLines(sources, since) : undefined;
+  if (changes?.size === 0) {
+    console.error(`No source file has changed since ${since}.`);
+    return { files: [], mutants: [] };
+  }
   const { files, mutants } = await instrument(changes ? [...changes.keys()] : sources);
   const isChanged = ({ file, line, endLine }) =>
     changes.get(file).some(([first, last]) => line <= last && endLine >= first);
@@ -89,6 +93,9 @@ async function main() {
   const isPending = (mutant) =>
     args.survivors ? !results.isDetected(mutant) : results.statusOf(mutant) === 'untested';
   const pending = mutants.filter(isPending);
+  const savedCount = mutants.length - pending.length;
+  if (savedCount > 0 && !args.survivors)
+    console.error(`Reusing ${savedCount} saved results. After adding tests, pass --survivors.`);
   const tester = pending.length > 0 ? await startTester(files, pending, args) : undefined;
   for (const [index, mutant] of mutants.entries()) {
     if (isPending(mutant)) {
@@ -102,7 +109,7 @@ async function main() {
 }
 
 // Exit handlers stop the test processes and delete the sandbox.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 try {
   await main();
 } catch (error) {

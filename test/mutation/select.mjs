@@ -58,6 +58,12 @@ function testPatternsOf(source) {
   return [`${folder}/**`];
 }
 
+/** @param {string} pattern It may be the path of a file or folder, as for `npm test`. */
+function toTierPatterns(pattern) {
+  const name = pattern.replace(/^(?:\.\/)?test\//, '').replace(/(?:\.test\.ts|\/)$/, '');
+  return name.includes('*') ? [name] : [name, `${name}/**`];
+}
+
 /**
  * @param {string[]} sources
  * @param {string[]} [patterns] Replace the quick tests of the sources, and may match any tier.
@@ -65,7 +71,9 @@ function testPatternsOf(source) {
 export function listTests(sources, patterns) {
   const tiers = groupTestFiles();
   const files = patterns
-    ? Object.values(tiers).flat().filter(matcherOf(patterns))
+    ? Object.values(tiers)
+        .flat()
+        .filter(matcherOf(patterns.flatMap(toTierPatterns)))
     : tiers.quick.filter(matcherOf([...new Set(sources.flatMap(testPatternsOf))]));
   if (files.length === 0) throw new Error('found no tests; select some with --tests=PATTERN');
   return files;
