@@ -1,5 +1,6 @@
 // Remembers which rendering each object has come from. A Flux or Argo CD object is often put together
 // by patches, so its own patches, variables and values must be traced to their files in turn.
+import { join } from 'node:path';
 import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   stringOrEmpty,
@@ -25,7 +26,12 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import type { KnownManifests } from '../../repository/model/known-manifests.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { fieldAt, readText, type SourceField } from '../../repository/files/source-files.js';
+import {
+  fieldAt,
+  listDescendants,
+  readText,
+  type SourceField,
+} from '../../repository/files/source-files.js';
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
@@ -153,8 +159,26 @@ export class Provenance {
     const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
     if (at !== undefined) return { ...placeFinding({ ...mistake, at }, nameOf), object };
     const file = this.fileOf(owner);
-    const range = findText(file, stringOrEmpty(memberAt(owner, path)));
+    const text = stringOrEmpty(memberAt(owner, path));
+    const range = findText(file, text);
+    const value = range === undefined ? this.#findInValuesFiles(owner, text) : undefined;
+    // A neighboring line of a values file may have a credential.
+    if (value !== undefined)
+      return { ...placeFinding({ ...mistake, at: value }, nameOf), excerpt: undefined, object };
     return { file: nameOf(file), ...(range && { range }), severity, code, message, hint, object };
+  }
+
+  /** Returns the only value with this text in the values files of the chart that wrote an object. */
+  #findInValuesFiles(object: KubeObject, text: string): SourceField | undefined {
+    const run = this.#entries.get(object)?.manifest.helmRun;
+    if (run === undefined || text === '') return undefined;
+    const files = [join(run.chart, 'values.yaml'), ...run.values.flatMap((it) => it.file ?? [])];
+    const matches = [...new Set(files.map(realPathOf))]
+      .filter((file) => isInside(this.#index.repository.root, file))
+      .flatMap((file) => this.#index.sources.documentsOf(file))
+      .flatMap((document) => listDescendants(document))
+      .filter(({ value }) => value === text);
+    return matches.length === 1 ? matches[0] : undefined;
   }
 
   #trace(object: KubeObject, path: FieldPath): Trace | undefined {

@@ -510,6 +510,17 @@ describe('an Application', () => {
   });
 });
 
+it('an Application of a chart has a wrong path at the value that sets it', async () => {
+  useFiles({
+    ...checkout,
+    'apps/Chart.yaml': '{apiVersion: v2, name: apps, version: 1.0.0}',
+    'apps/values.yaml': 'team: shop\npath: wbe',
+    'apps/templates/web.yaml': application('web', '  path: {{ .Values.path }}'),
+    'web/pod.yaml': pod(),
+  });
+  expect(await check()).toEqual(['apps/values.yaml:2 missing-file']);
+});
+
 describe('a chart whose defaults do not render', () => {
   const set = withSpec('argoproj.io/v1alpha1 ApplicationSet', 'web', [
     'template: {spec: {source: {path: web, helm: {valuesObject: {flag: "a"}}}}}',
