@@ -69,14 +69,13 @@ function resemblesGroup(group: string, builtIn: string): boolean {
   );
 }
 
-export function classifyKind(apiVersion: string, kind: string, catalog: KindCatalog): UnknownKind {
+/** Classifies a built-in kind that only some of the supported releases serve. */
+function classifyRecentKind(
+  apiVersion: string,
+  kind: string,
+  catalog: KindCatalog,
+): UnknownKind | undefined {
   const { group, version } = parseApiVersion(apiVersion);
-  if (
-    configurationGroup.test(group) ||
-    apiVersion === 'builtin' ||
-    (apiVersion === 'v1' && kind === 'Config')
-  )
-    return { type: 'configuration' };
   const { release } = catalog;
   const unserved = describeUnserved(apiVersion, kind, catalog);
   const feature = findKindFeature(apiVersion, kind);
@@ -100,7 +99,21 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
         )
       : mistake('apiVersion', unserved, `use ${skip}`);
   }
+  return undefined;
+}
 
+export function classifyKind(apiVersion: string, kind: string, catalog: KindCatalog): UnknownKind {
+  const { group, version } = parseApiVersion(apiVersion);
+  if (
+    configurationGroup.test(group) ||
+    apiVersion === 'builtin' ||
+    (apiVersion === 'v1' && kind === 'Config')
+  )
+    return { type: 'configuration' };
+  const recent = classifyRecentKind(apiVersion, kind, catalog);
+  if (recent !== undefined) return recent;
+
+  const unserved = describeUnserved(apiVersion, kind, catalog);
   const resources = catalog.resources.sort((a, b) => compareVersions(a.version, b.version));
   const inGroup = resources.filter((resource) => resource.group === group);
   // The group of a CRD has a dot, and another group's kind of the same name is unrelated to it.
