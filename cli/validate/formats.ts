@@ -41,7 +41,7 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
       }),
       [
         ...summarizeNotRendered(report, options),
-        ...summarizeTemplates(report),
+        ...summarizeTemplates(report, options),
         ...summarizeUnusedFiles(report),
       ].map((it) => `Not checked: ${it}`),
     ),

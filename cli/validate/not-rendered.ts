@@ -15,8 +15,14 @@ const phrases: Readonly<Record<Exclude<NotRenderedSource['cause'], 'other'>, str
   remote:
     'with a remote chart or source; use --download for a chart, or --source for a Flux source',
   'missing-dependency': 'with missing dependencies; run helm dependency build',
-  'needs-values': 'whose defaults lack values; use --each-values',
+  'needs-values': 'with incomplete values; use --each-values',
 };
+
+const maxListedNames = 5;
+
+export const listFirst = (names: readonly string[]): string =>
+  names.slice(0, maxListedNames).join(', ') +
+  (names.length > maxListedNames ? ` and ${names.length - maxListedNames} more` : '');
 
 export const countDeliveries = (count: number): string =>
   count === 1 ? '1 delivery' : `${count} deliveries`;
@@ -38,7 +44,9 @@ export function summarizeNotRendered(
     if (first === undefined) return [];
     const count = others.length + 1;
     const things = first.type === 'chart' ? pluralize(count, 'chart') : countDeliveries(count);
-    if (count === 1) return `${things} (${first.name})${phraseOf(first)}`;
+    // Incomplete values may be a mistake, so the user must see which they are.
+    if (count === 1 || first.cause === 'needs-values')
+      return `${things} (${listFirst([first, ...others].map(({ name }) => name))})${phraseOf(first)}`;
     return things + phraseOf(first).replace(/^, because/, ', each because');
   });
   const rest = groups.slice(maxLines).flat().length;

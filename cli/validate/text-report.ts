@@ -6,7 +6,7 @@ import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
 import { printable } from '../../runtime/sanitize.js';
 import type { Screen } from '../output/screen.js';
-import { countDeliveries, summarizeNotRendered } from './not-rendered.js';
+import { countDeliveries, listFirst, summarizeNotRendered } from './not-rendered.js';
 
 export function formatText(
   report: ValidateReport,
@@ -27,20 +27,18 @@ export function formatText(
   return sections.filter((section) => section !== '').join('\n');
 }
 
-const maxListedFiles = 5;
-
-const listFirst = (files: readonly string[]): string =>
-  files.slice(0, maxListedFiles).join(', ') +
-  (files.length > maxListedFiles ? ` and ${files.length - maxListedFiles} more` : '');
-
 const gap = (count: number, noun: string, describe: (things: string) => string): string[] =>
   count === 0 ? [] : [describe(pluralize(count, noun))];
 
-export const summarizeTemplates = ({ unrenderedTemplates: files = [] }: ValidateReport): string[] =>
+export const summarizeTemplates = (
+  { unrenderedTemplates: files = [] }: ValidateReport,
+  { allTemplates = false }: ValidateOptions,
+): string[] =>
   gap(
     files.length,
     'template',
-    (it) => `${it} without output (${listFirst(files)}); use --all-templates, or values in ci/`,
+    (it) =>
+      `${it} without output (${listFirst(files)}); use ${allTemplates ? '' : '--all-templates, or '}values in ci/`,
   );
 
 export const summarizeUnusedFiles = ({
@@ -78,7 +76,7 @@ function formatGaps(report: ValidateReport, options: ValidateOptions): string {
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
     ),
     summarizeNotRendered(report, options),
-    summarizeTemplates(report),
+    summarizeTemplates(report, options),
     summarizeUnusedFiles(report),
     gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),

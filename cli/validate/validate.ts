@@ -53,18 +53,18 @@ export async function validate(argv: readonly string[]): Promise<number> {
   ).finally(() => {
     progress.stop();
   });
+  const { options: withSettings } = await applySettings(options);
   if (output === 'text') {
-    process.stdout.write(defuseCommands(formatText(report, options, stdoutScreen())));
+    process.stdout.write(defuseCommands(formatText(report, withSettings, stdoutScreen())));
   } else {
     const { formats } = await import('./formats.js');
-    const { options: withSettings } = await applySettings(options);
     process.stdout.write(formats[output](report, withSettings));
   }
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);
   // Editors parse each line of the short format as a mistake.
   const gaps =
     output === 'short'
-      ? [...summarizeNotRendered(report, options), ...summarizeTemplates(report)]
+      ? [...summarizeNotRendered(report, withSettings), ...summarizeTemplates(report, withSettings)]
       : [];
   for (const line of [...gaps.map((it) => `not checked: ${it}`), ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));

@@ -28,6 +28,8 @@ export interface ChartDependency {
   readonly version: string;
   readonly repository: string;
   readonly condition: string;
+  /** Whether `import-values` adds keys to the chart's own values. */
+  readonly importsValues: boolean;
   /** The absolute path of a dependency whose repository is `file://PATH`. */
   readonly directory: string | undefined;
   /** The file that declares it, and its index in that file's list. */
@@ -45,6 +47,7 @@ const readDependencies = (chart: string, name: string): ChartDependency[] =>
       version: getText(dependency, 'version'),
       repository,
       condition: getString(dependency, 'condition'),
+      importsValues: 'import-values' in dependency,
       directory: path === undefined ? undefined : resolve(chart, path),
       file: join(chart, name),
       index,

@@ -151,6 +151,7 @@ export class AllTemplates {
       isRequested: false,
       isPartial: true,
       isOptional: true,
+      knownValuesFiles: this.#start.chartCase.knownValuesFiles,
     };
   }
 

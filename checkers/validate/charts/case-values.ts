@@ -24,6 +24,7 @@ import {
   type SourceField,
 } from '../../repository/files/source-files.js';
 import { realPathOf } from '../survey.js';
+import type { ChartCase } from './chart-case.js';
 import type { TemplateText } from './template-text.js';
 import { listValuePaths } from './template-text.js';
 
@@ -53,17 +54,22 @@ export const isUnknown = (it: ChartValue | undefined): boolean =>
 export class CaseValues {
   readonly #run: HelmRun;
   readonly #findInline: (path: FieldPath) => SourceField | undefined;
+  readonly #isGivenElsewhere: (path: FieldPath) => boolean;
   readonly #scopes: readonly Scope[];
   /** The first one takes precedence. */
   readonly #sources: readonly ValuesSource[];
 
   constructor(
-    run: HelmRun,
+    { run, knownValuesFiles = [] }: Pick<ChartCase, 'run' | 'knownValuesFiles'>,
     files: SourceFiles,
     findInline: (path: FieldPath) => SourceField | undefined,
   ) {
     this.#run = run;
     this.#findInline = findInline;
+    this.#isGivenElsewhere = (path) =>
+      knownValuesFiles
+        .flatMap((file) => files.documentsOf(file))
+        .some((content) => fieldAt(content, ...path).value !== undefined);
     const texts = [
       ...run.values.map(({ file, content }) => ({ file, text: decodeText(content) })),
       { file: undefined, text: stringifyJson(parseSetFlags(run.args)) },
@@ -159,7 +165,7 @@ export class CaseValues {
   /** Returns the existing key that a path misspells, as `image` for `imgae.tag`. */
   findIntended(path: FieldPath): ChartValue | undefined {
     const depth = path.findIndex((_, end) => this.find(path.slice(0, end + 1)) === undefined);
-    if (depth < 0) return undefined;
+    if (depth < 0 || this.#isGivenElsewhere(path)) return undefined;
     const parent = path.slice(0, depth);
     const siblings = this.list().filter(
       (it) => it.path.length === depth + 1 && isWithin(it.path, parent),
@@ -178,7 +184,8 @@ export class CaseValues {
       const byDefault = this.find(path.slice(0, end + 1), { isDefault: true })?.value ?? null;
       const isScalarOnTheWay = end < path.length - 1 && !isJsonObject(value?.value ?? {});
       const hasOtherType = byDefault !== null && jsonKind(value?.value) !== jsonKind(byDefault);
-      if (isScalarOnTheWay || hasOtherType) return value;
+      const deletesMap = value?.value === null && isJsonObject(byDefault);
+      if (isScalarOnTheWay || hasOtherType || deletesMap) return value;
     }
     return undefined;
   }

@@ -15,12 +15,16 @@ export interface ChartCase {
   readonly isPulled?: boolean;
   /** The kustomization, if the case is an entry of its `helmCharts`. */
   readonly tree?: Tree | undefined;
-  /** For the defaults: whether an object that was not rendered, such as an ApplicationSet, names the chart. */
+  /** For a partial case: whether something else, such as an ApplicationSet, may override the defaults. */
   readonly hasUnknownValues?: boolean;
   /** Whether the user has asked for this chart, so that each gap in its check is a warning. */
   readonly isRequested: boolean;
   /** Whether the values may be one layer of several, as the defaults and a `values-prod.yaml` may. */
   readonly isPartial?: boolean;
+  /** If the case is a layer: the other layers of the chart, which may lie below it. */
+  readonly otherLayers?: readonly string[];
+  /** If the case is partial: the values files of all cases, which show what else may be given. */
+  readonly knownValuesFiles?: readonly string[] | undefined;
   /** Whether other cases stand for the chart if this one needs values. */
   readonly isOptional?: boolean;
   /** Whether a helper or a value may come from a chart that is absent: a dependency, or the parent. */

@@ -1,6 +1,6 @@
 // Turns the output of Helm into inputs. Their check finds the mistakes in the output,
 // and only then are those placed in the user's files, because that takes further renderings.
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -55,7 +55,8 @@ import {
   withDiagnostics,
 } from './chart-diagnostics.js';
 import { ChartPlacement } from './chart-placement.js';
-import { awaitsValue, dependsOnReleaseName } from './excuses.js';
+import { awaitsSubstitution, awaitsValue, dependsOnReleaseName } from './excuses.js';
+import { judgeOverLowerLayers } from './lower-layers.js';
 import { MarkedChart } from './marked-chart.js';
 import { declaringFileOf, placeInRepository } from './pulled-chart.js';
 
@@ -210,7 +211,7 @@ export class ChartChecks {
               appliesTo(chartCase, it) && !dependsOnReleaseName(it, chartCase, document, catalog),
           );
           const placed = await Promise.all(
-            wanted.map((it) => this.#place(it, problems.get(it), each)),
+            wanted.map((it) => this.#place(it, problems.get(it), each, catalog)),
           );
           return withDiagnostics(
             result,
@@ -270,6 +271,7 @@ export class ChartChecks {
     found: Diagnostic,
     given: Problem | undefined,
     object: ChartObject,
+    catalog: KindCatalog,
   ): Promise<Diagnostic | undefined> {
     const { chartCase, written, document } = object;
     const { nameOf } = this.#deps.selected;
@@ -288,32 +290,33 @@ export class ChartChecks {
       (trace && problem ? findFieldLine(text, firstLine, problem.path) : found.range?.line) ??
       firstLine;
     const file = realPathOf(written.file);
+    const output = text.split('\n')[line - firstLine] ?? '';
     // Only a failing case pays for further renderings.
     if (!isError(diagnostic))
-      return atTemplate(
-        diagnostic,
-        file,
-        findLiteralLine(file, text.split('\n')[line - firstLine]),
-        nameOf,
-      );
+      return atTemplate(diagnostic, file, findLiteralLine(file, output), nameOf);
 
-    const cause = await this.placementOf(chartCase).findCause({
+    const placement = this.placementOf(chartCase);
+    const cause = await placement.findCause({
       written: { ...written, file },
       line,
       problem,
     });
     if (cause.input === 'unknown') return undefined;
-    if (awaitsValue(cause, chartCase))
+    if (
+      awaitsValue(cause, chartCase) ||
+      awaitsSubstitution(found, output, chartCase, placement.values)
+    )
       return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
-    const trimmed =
-      found.code === 'syntax' ? cause.line && findTrimmedIndent(cause.line) : undefined;
-    if (trimmed !== undefined)
+    const trimmed = cause.line && findTrimmedIndent(cause.line);
+    if (found.code === 'syntax' && trimmed !== undefined)
       return atTemplate({ ...diagnostic, hint: 'did you mean nindent?' }, file, trimmed, nameOf);
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
-    return at === undefined
-      ? atTemplate(diagnostic, file, cause.line, nameOf)
-      : { ...atValue(diagnostic, problem, at, document, nameOf), through };
+    if (at === undefined) return atTemplate(diagnostic, file, cause.line, nameOf);
+    const placed = { ...atValue(diagnostic, problem, at, document, nameOf), through };
+    if (problem === undefined || cause.value?.isDefault === true) return placed;
+    const mistake = { diagnostic: placed, written, path: problem.path };
+    return judgeOverLowerLayers(mistake, chartCase, catalog, this.#deps.context);
   }
 
   /** Resolves to the first mistake that keeps Helm from reading the output of a template. */
@@ -339,11 +342,12 @@ export class ChartChecks {
         syntax[0] ??
         found[0];
       if (first === undefined) continue;
-      const placed = await this.#place(first, problems.get(first), {
-        chartCase,
-        written,
-        document,
-      });
+      const placed = await this.#place(
+        first,
+        problems.get(first),
+        { chartCase, written, document },
+        catalog,
+      );
       return placed === undefined ? [] : [placed];
     }
     return undefined;
@@ -353,7 +357,7 @@ export class ChartChecks {
     const { run } = chartCase;
     let placement = this.#placements.get(run);
     if (placement === undefined) {
-      const values = new CaseValues(run, this.#sources, (path) =>
+      const values = new CaseValues(chartCase, this.#sources, (path) =>
         this.#findInlineValue(chartCase, path),
       );
       placement = new ChartPlacement(run, values, (options) => {
@@ -392,19 +396,13 @@ export class ChartChecks {
     else results.addInput(input, [chartCase.run.chart]);
   }
 
-  /** @param rendered It is undefined if the case has failed, perhaps for lack of a disabled dependency. */
   addDependencyGaps(
     chart: string,
-    { omitted = [], outdated }: CompleteChart,
-    rendered: ChartCase | undefined,
+    { outdated }: CompleteChart,
+    missing: LacksDependency | undefined,
     request: ChartRequest,
   ): void {
-    const needed = omitted.find(
-      ({ condition }) =>
-        rendered === undefined || !this.placementOf(rendered).values.disables(condition),
-    );
-    if (needed !== undefined)
-      this.addNotRendered(chart, new LacksDependency(needed.reason), request);
+    if (missing !== undefined) this.addNotRendered(chart, missing, request);
     for (const warning of findRefusedDependencies(outdated, this.#deps.selected.nameOf))
       this.#deps.results.addInput(findingInput(warning, undefined), [chart]);
   }
@@ -436,13 +434,17 @@ export class ChartChecks {
     const file = join(chart, 'Chart.yaml');
     this.#deps.results.addNotRendered('chart', name, file, reason);
     if (!request.isRequested) return undefined;
+    const hint =
+      request.name === undefined
+        ? 'add ci/test-values.yaml, or use --each-values'
+        : `--each-values ${relative(chart, request.name)} shows what is missing`;
     return {
       file: this.#deps.selected.nameOf(file),
       range: { line: 1, column: 1, endColumn: 2 },
       severity: 'warning',
       code: 'not-built',
       message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
-      hint: needsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
+      hint: needsValues ? hint : undefined,
     };
   }
 }

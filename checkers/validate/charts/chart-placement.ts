@@ -224,7 +224,8 @@ export class ChartPlacement {
 
 function sampleLike(empty: Json): Json {
   if (Array.isArray(empty)) return ['sample'];
-  return isJsonObject(empty) ? { sample: 'sample' } : 'sample';
+  // The function `int` would turn a word into 0, as it does an empty value.
+  return isJsonObject(empty) ? { sample: 'sample' } : '1';
 }
 
 function otherThan(value: Json, text: string): Json {

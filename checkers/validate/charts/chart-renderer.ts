@@ -33,6 +33,7 @@ import type { ChartCase } from './chart-case.js';
 import type { ChartChecks } from './chart-checks.js';
 import type { ChartFailures } from './chart-failures.js';
 import { findCapabilities } from './cluster-apis.js';
+import { findMissingDependency } from './excuses.js';
 import { findUnreadValues } from './unread-values.js';
 import { findValuesFiles } from './values-files.js';
 
@@ -235,6 +236,13 @@ export class ChartRenderer {
     return this.#localDependencies.has(chart);
   }
 
+  #addRefusedPatterns(chart: string, patterns: readonly string[]): void {
+    for (const pattern of patterns) {
+      const reason = `one of the values files ${pattern} leads out of the repository`;
+      this.#deps.checks.addNotRendered(chart, new NotRendered(reason), { isRequested: true });
+    }
+  }
+
   /** @param isNeeded Whether the cases are rendered even if no selected file affects them. */
   async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
     const { context, selected, checks, survey } = this.#deps;
@@ -247,10 +255,7 @@ export class ChartRenderer {
     );
     const isRequested = hasRequested || selected.isNamed(chart);
     const isSelected = this.isSelected(chart);
-    for (const pattern of isSelected ? refusedPatterns : []) {
-      const reason = `one of the values files ${pattern} leads out of the repository`;
-      checks.addNotRendered(chart, new NotRendered(reason), { isRequested: true });
-    }
+    if (isSelected) this.#addRefusedPatterns(chart, refusedPatterns);
     const isAffected = (file: string | undefined): boolean =>
       isSelected || (file !== undefined && selected.has(file));
     const isDeclared = this.#declared.has(chart);
@@ -261,30 +266,36 @@ export class ChartRenderer {
     );
     if (cases.length === 0) return [];
     const hasUnknownValues =
+      hasRequested ||
       isDeclared ||
       this.#pinned.has(chart) ||
       survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
+    const { sources } = context.repository.kustomizations;
     const isDependency = this.#isLocalDependency(chart);
     try {
       const metadata = readYamlOrEmpty(context.repository.confine(join(chart, 'Chart.yaml')));
       if (metadata['type'] === 'library') return [];
       const prepared = await this.#prepare(chart);
-      const { omitted = [] } = prepared.complete;
       const render = async (file: string | undefined): Promise<Output[]> => {
         const input = inputOf(chart, prepared, file);
+        const missing = findMissingDependency(input, prepared.complete, sources);
+        const isLayer = file !== undefined && layers.includes(file);
+        const isPartial = file === undefined || isLayer;
         const given = {
           name: file && portableNameOf(file),
-          isRequested,
+          isRequested: isLayer ? selected.isNamed(file) : isRequested,
           hasUnknownValues,
-          isPartial: file === undefined || layers.includes(file),
+          isPartial,
+          otherLayers: isLayer ? layers.filter((it) => it !== file) : [],
+          knownValuesFiles: isPartial ? [...complete, ...layers] : [],
           isOptional: file === undefined && (cases.length > 1 || isDependency),
-          lacksChart: omitted.length > 0 || (isDependency && file === undefined),
+          lacksChart: missing !== undefined || (isDependency && file === undefined),
         };
         const { chartCase, output } = await this.#renderCase(given, input, 'helm', {
           isChecked: isAffected(file),
         });
         if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
-        if (isAffected(file)) checks.addDependencyGaps(chart, prepared.complete, chartCase, given);
+        if (isAffected(file)) checks.addDependencyGaps(chart, prepared.complete, missing, given);
         return clusters.includes(file) ? [output] : [];
       };
       return (await Promise.all(cases.map(render))).flat();

@@ -1,21 +1,53 @@
 // Recognizes a mistake in Helm's output that a real installation of the chart would not have.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
 import { checkFile } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
+import type { SourceFiles } from '../../repository/files/source-files.js';
+import type { CompleteChart } from '../../repository/model/chart.js';
+import { LacksDependency } from '../../repository/model/not-rendered.js';
+import type { HelmRun } from '../../repository/model/rendering.js';
+import { CaseValues, type ChartValue } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
 import type { Cause } from './chart-placement.js';
 
 /** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
-const dummyValue = /^<.*>$|(?:change|replace)[ _-]?me|^todo$/i;
+const dummyValue = /^<.*>$|<[\w-]+>|(?:change|replace)[ _-]?me|^todo$|^your[ _-]/i;
+/** Matches what a pipeline replaces: `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` and `ref+vault://`. */
+const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w+:)\S*$/;
+
+/** Helm replaces a list as a whole, so no other layer can add a field to an item. */
+const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
+  !isDefault &&
+  path.some((key) => typeof key === 'number') &&
+  isJsonObject(value) &&
+  !isEmpty(value);
 
 /** Whether a mistake comes from a value that another layer, or an absent chart, would supply. */
 export function awaitsValue({ input, value }: Cause, chartCase: ChartCase): boolean {
   const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
+  if (value !== undefined && isGivenItem(value)) return false;
   if (input === 'empty') return isPartial || lacksChart;
   if (!isPartial || value === undefined) return false;
+  // A default such as `port: 0` stands for a number that the other cases give.
+  if (value.value === 0 && chartCase.isOptional === true) return true;
   return (hasUnknownValues && value.isDefault) || dummyValue.test(stringOrEmpty(value.value));
+}
+
+/** Whether the faulty line of Helm's output has a value that a pipeline replaces before Helm runs. */
+export function awaitsSubstitution(
+  { code }: Diagnostic,
+  output: string,
+  { isPartial = false }: ChartCase,
+  values: CaseValues,
+): boolean {
+  if (!isPartial || code === 'unknown-field') return false;
+  return values
+    .listGiven()
+    .map(({ value }) => stringOrEmpty(value))
+    .some((text) => output.includes(text) && variable.test(text));
 }
 
 /** Whether a name is too long only because of the release name that `helm template` invents. */
@@ -32,4 +64,17 @@ export function dependsOnReleaseName(
     text !== document.text &&
     !checkFile('', text, catalog).diagnostics.some((it) => it.field === field)
   );
+}
+
+/** Returns the reason for the first missing dependency that the values do not disable. */
+export function findMissingDependency(
+  { chart, values }: Pick<HelmRun, 'chart' | 'values'>,
+  { omitted = [] }: CompleteChart,
+  sources: SourceFiles,
+): LacksDependency | undefined {
+  if (omitted.length === 0) return undefined;
+  const run = { chart, path: chart, args: [], values };
+  const given = new CaseValues({ run }, sources, () => undefined);
+  const needed = omitted.find(({ condition }) => !given.disables(condition));
+  return needed && new LacksDependency(needed.reason);
 }

@@ -2,6 +2,7 @@
 // Each pattern stands beside a message of Helm 3 or 4 that it matches.
 import { basename, join } from 'node:path';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   hasPlaceholder,
   isSamePath,
@@ -80,6 +81,13 @@ export function explainHelmFailure(
   const chartFile = files.documentsOf(realPathOf(join(run.chart, 'Chart.yaml')));
   const unparsable = [...chartFile, ...values.files].find(({ document }) => document.error);
   if (unparsable !== undefined) return { type: 'bad-values', content: unparsable };
+  const notMap = values.files.find(({ value }) => !isJsonObject(value ?? {}));
+  if (notMap !== undefined)
+    return {
+      type: 'failed',
+      message: 'a values file must be a map of "key: value" lines',
+      at: notMap,
+    };
   const templates = new TemplateFiles(run.chart);
   const [, template = '', reason = ''] = badOutput.exec(text) ?? [];
   const file = templates.locate(template)?.file;
@@ -180,8 +188,8 @@ export function mayNeedOtherChart(error: string, chart: string): boolean {
   if (unknownHelper.test(error)) return !error.includes(`template "${basename(chart)}.`);
   if (!missingInTemplate.test(error) || missesBuiltInObject(error)) return false;
   const [, key] = /^\$?\.values\.(\w+)/i.exec(failedAction.exec(error)?.[1] ?? '') ?? [];
-  const sharedKeys = ['global', ...dependenciesOf(chart).map((it) => it.alias || it.name)];
-  return key === undefined || sharedKeys.includes(key);
+  if (key === undefined || key === 'global') return true;
+  return dependenciesOf(chart).some((it) => it.importsValues || key === (it.alias || it.name));
 }
 
 function explainTemplateFailure(text: string, line: TemplateLine, values: CaseValues): Explanation {
@@ -189,7 +197,13 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
     .replace(failedAction, '$1: ')
     .replace(/^(?:parse|execution) error at \S+ /, '');
   const failure = { type: 'failed', message: toMessage(reason), line } as const;
-  if (text.includes('parse error at') || missesBuiltInObject(text, values)) return failure;
+  if (text.includes('parse error at')) return failure;
+  if (missesBuiltInObject(text, values)) {
+    // The helper is usually right, and its caller has passed `.` in place of `$`.
+    const [caller, helper] = Array.from(text.matchAll(templatePosition), ([it]) => basename(it));
+    if (caller === undefined || helper === undefined) return failure;
+    return { ...failure, message: `${failure.message}, in a call from ${caller}` };
+  }
   // Without a cluster, `lookup` finds nothing.
   const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
   const paths = values.listPathsIn(
@@ -206,8 +220,13 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   if (read.some(isUnknown)) return notRendered('it fails with a value that is unknown');
 
   const retyped = paths.map((path) => values.findRetyped(path)).find((it) => it !== undefined);
-  if (retyped !== undefined)
-    return { ...failure, at: retyped.locate(), lacksValue: isMissing && retyped.value === null };
+  if (retyped !== undefined) {
+    // A key with nothing below it, such as `image:`, deletes the whole map of the defaults.
+    const byDefault = values.find(retyped.path, { isDefault: true })?.value;
+    const deletesMap = isJsonObject(byDefault) && !isEmpty(byDefault);
+    const lacksValue = isMissing && retyped.value === null && !deletesMap;
+    return { ...failure, at: retyped.locate(), lacksValue };
+  }
   const intended = paths.map((path) => values.findIntended(path)).find((it) => it !== undefined);
   if (intended !== undefined && !isDeliberate) {
     // Either the template or the values have the wrong spelling, and other lines tell which.

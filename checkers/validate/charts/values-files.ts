@@ -1,5 +1,6 @@
 // Finds the values files that are cases of a chart without any delivery.
 import { basename, isAbsolute, join } from 'node:path';
+import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import { expandPathPattern } from '../../repository/files/path-pattern.js';
 import { leadsOut } from '../../repository/files/root.js';
 import { parseFields, readText } from '../../repository/files/source-files.js';
@@ -13,8 +14,10 @@ import { realPathOf } from '../survey.js';
 /** The chart-testing tool installs a chart once with each of these files. */
 const ciValues = 'ci/*-values.yaml';
 const layerName = /^values[-.](?!schema\.).+\.ya?ml$/;
+const exampleName = /[-.](?:example|sample|template|tmpl|tpl|dist)\.ya?ml$/;
 const encrypted = /^\0GITCRYPT|^\$ANSIBLE_VAULT|^sops:/m;
 const unquotedAction = /(?:^|[:-] ) *\{[{%]/m;
+const blockScalar = /^( *).*[:-] +[|>][-+\d]*\r?\n(?:\1 .*|\r?\n)*/gm;
 
 export interface ValuesFiles {
   /** Each has all the values of an installation. */
@@ -32,9 +35,20 @@ function needsOtherTool(file: string): boolean {
   const text = readText(file);
   if (encrypted.test(text)) return true;
   return (
-    unquotedAction.test(text) && parseFields(file, text).some(({ document }) => document.error)
+    unquotedAction.test(text.replaceAll(blockScalar, '')) &&
+    parseFields(file, text).some(({ document }) => document.error)
   );
 }
+
+/** A file such as `values-configmap.yaml` may be the object from which Flux takes the values. */
+function isManifest(file: string): boolean {
+  const text = readText(file);
+  return [/^apiVersion:/m, /^kind:/m, /^metadata:/m].every((key) => key.test(text));
+}
+
+/** A file that Git ignores has the settings and credentials of one developer. */
+const isUsable = (file: string): boolean =>
+  !exampleName.test(file) && !needsOtherTool(file) && !isManifest(file) && !isIgnoredByGit(file);
 
 export async function findValuesFiles(
   chart: string,
@@ -58,7 +72,7 @@ export async function findValuesFiles(
   const complete = [...new Set([...ciFiles, ...requested].map(realPathOf))];
   const layers = (await match('values*'))
     .filter((file) => layerName.test(basename(file)) && isInRepository(file))
-    .filter((file) => !run.matchesExclude(pathNameOf(file), '.') && !needsOtherTool(file))
+    .filter((file) => !run.matchesExclude(pathNameOf(file), '.') && isUsable(file))
     .map(realPathOf)
     .filter((file) => !complete.includes(file) && !results.usedValues.has(file));
   return { complete, layers, hasRequested: requested.length > 0, refusedPatterns };

@@ -68,6 +68,22 @@ describe('allTemplates', () => {
     });
   });
 
+  it('is not suggested if the settings have it', async () => {
+    useFiles({
+      ...chart,
+      [extra]: '{{ if false }}kind: Pod{{ end }}',
+      '.frontdesk.yaml': 'validate: {allTemplates: true}',
+    });
+    expect((await runCli(['validate', '.'])).stdout).toContain(`(${extra}); use values in ci/`);
+  });
+
+  it('names the line that gives a helper the wrong context', async () => {
+    useFiles(edit(files, extra, 'toYaml .', 'include "web.labels" .'));
+    expect((await validate({ allTemplates: true })).diagnostics).toMatchObject([
+      { message: expect.stringContaining('in a call from extra.yaml:8') },
+    ]);
+  });
+
   it('gives no map to a key that only resembles labels, or that values.yaml lacks', async () => {
     const actions = ['honorLabels', 'relabels', 'hasLabels'].map(
       (key) => `{{ with .Values.${key} }}{{ toJson . }}{{ end }}`,

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../../cli/in-process.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { findProgram } from '../../../support/kubectl.js';
 import { useFiles } from '../../../support/use-files.js';
@@ -28,6 +29,14 @@ describe('a values file beside Chart.yaml', () => {
     ['resources: {limit: {}}', [`${prod}:1 unknown-field`]],
     ['\0GITCRYPT\0: :', []],
     ['type: {{ env "TYPE" }}', []],
+    ['port: 80: 80\nconfig: |\n  a: {{ .Release.Name }}', [`${prod}:1 syntax`]],
+    ['port:80', [`${prod}:1 build-failed`]],
+    ['image:\n  # tag: v2', [`${prod}:1 build-failed`]],
+    ['type: $TYPE\nport: __PORT__', []],
+    ['type: ref+vault://a/b\nport: 8#{port}#', []],
+    ['type: "{{ type }}"', []],
+    ['type: Wrong\nport: $PORT', [`${prod}:1 invalid-value`]],
+    ['apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ntype: Opaque', []],
   ])('with %j has the findings %j', async (text, found) => {
     useFiles({ ...chart, [prod]: text });
     expect(await check()).toEqual(found);
@@ -51,6 +60,65 @@ describe('a values file beside Chart.yaml', () => {
       ok: true,
       notRendered: [{ name: `web with ${prod}`, cause: 'needs-values' }],
     });
+    expect((await validate({ paths: prod })).diagnostics).toMatchObject([
+      { hint: '--each-values values-prod.yaml shows what is missing' },
+    ]);
+  });
+
+  it('is named in the report if it is incomplete', async () => {
+    useFiles({ ...needsHost, [prod]: 'port: 81', 'web/values.eu.yaml': 'port: 82' });
+    expect((await runCli(['validate', '.'])).stdout).toMatch(
+      /2 charts \(.*values-prod.yaml.*\) with incomplete values/,
+    );
+  });
+
+  it('is no case if it is an example, or if Git ignores it', async () => {
+    useFiles({
+      ...chart,
+      'web/values.example.yaml': 'type: A',
+      [prod]: 'type: B',
+      '.gitignore': prod,
+    });
+    expect(await check()).toEqual([]);
+  });
+
+  it('is not blamed for a default that the files of eachValues override', async () => {
+    useFiles({
+      ...edit(chart, 'web/values.yaml', 'ClusterIP', 'Unset'),
+      [prod]: 'port: 81',
+      'web/eu.yaml': 'type: NodePort',
+    });
+    expect(await check({ eachValues: 'eu.yaml' })).toEqual([]);
+  });
+
+  const eu = 'web/values-prod-eu.yaml';
+  const withPorts = edit(
+    edit(chart, 'web/values.yaml', 'type:', 'ports: [{port: 80}]\ntype:'),
+    service,
+    '- port: {{ .Values.port }}',
+    '{{- toYaml .Values.ports | nindent 4 }}',
+  );
+
+  it.each([
+    ['prod', 'type: NodePort', []],
+    ['common', 'type: NodePort', []],
+    ['staging', 'type: NodePort', [`${eu}:1 forbidden-field warning`]],
+    ['prod', 'port: 81', [`${eu}:1 forbidden-field`]],
+  ])(
+    'with a node port, beside values-%s.yaml with "%s", has the findings %j',
+    async (name, text, found) => {
+      useFiles({
+        ...withPorts,
+        [`web/values-${name}.yaml`]: text,
+        [eu]: 'ports: [{port: 80, nodePort: 30080}]',
+      });
+      expect(await check({ paths: eu })).toEqual(found);
+    },
+  );
+
+  it('has an error for a list item that lacks a field', async () => {
+    useFiles({ ...withPorts, [prod]: 'ports: [{name: http}]' });
+    expect(await check()).toEqual([`${prod}:1 missing-field`]);
   });
 });
 
@@ -63,6 +131,23 @@ it.each([
     },
     ['web/values.yaml:5 invalid-value'],
   ],
+  [
+    'dummy defaults that ci/ overrides',
+    {
+      ...edit(chart, 'web/values.yaml', 'ClusterIP\nport: 80', 'YOUR_TYPE\nport: 0'),
+      'web/ci/a-values.yaml': 'type: NodePort\nport: 80',
+    },
+    [],
+  ],
+  [
+    'a key that only ci/ gives, and that resembles a default',
+    {
+      ...edit(chart, service, 'web', '{{ .Values.images.a }}'),
+      'web/ci/a-values.yaml': 'images: {a: b}',
+    },
+    [],
+  ],
+  ['a missing value that int turns into 0', edit(chart, service, '.port', '.listener | int'), []],
   [
     'a file for tpl',
     {
@@ -119,6 +204,21 @@ describe('a missing dependency', () => {
   it.each(['include "web.nme" .', '.Values.imgae.tag'])('does not excuse %s', async (action) => {
     useFiles(edit(files, service, 'web', `{{ ${action} }}`));
     expect(await check()).toEqual([`${service}:4 build-failed`]);
+  });
+
+  it('that is disabled does not excuse a case that lacks a value', async () => {
+    useFiles({
+      ...files,
+      [service]: needsHost[service],
+      'web/ci/a-values.yaml': 'db: {enabled: false}',
+    });
+    expect(await check()).toEqual([`${service}:4 build-failed`]);
+  });
+
+  it('may supply any key with import-values', async () => {
+    const importing = dependingOn('repository: "@other", import-values: [data]');
+    useFiles(edit(importing, service, 'web', '{{ .Values.images.a }}'));
+    expect(await validate()).toMatchObject({ diagnostics: [], notRendered: [{ name: 'web' }] });
   });
 
   it('may have a helper that the chart includes', async () => {
