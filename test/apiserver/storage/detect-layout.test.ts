@@ -18,9 +18,9 @@ it.each([
       [[ours, theirs]],
       [['pods/a/b']],
     ]) {
-      const store = await storeWith(paths.map((path) => `/root/${path}`));
+      const store = await storeWith(paths.map((path) => `/keys/${path}`));
       for (const preferred of ['frontdesk', 'kubernetes'])
-        expect(await detectLayout(store, '/root', preferred)).toBe(layout ?? preferred);
+        expect(await detectLayout(store, '/keys', preferred)).toBe(layout ?? preferred);
     }
   },
 );

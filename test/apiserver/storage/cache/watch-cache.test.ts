@@ -213,7 +213,7 @@ it('RevisionFetcher shares only a linearizable read that has not been sent, also
   const range = jest
     .fn(async () => ({ revision: 2 }))
     .mockReturnValueOnce(response.then(() => Promise.reject(new StoreError('timeout'))));
-  const fetcher = new RevisionFetcher({ range }, '/root');
+  const fetcher = new RevisionFetcher({ range }, '/keys');
   const fetch = () => fetcher.revision().catch(({ code }) => code);
   const results = [fetch(), Promise.resolve().then(fetch)];
   await settle();
@@ -221,7 +221,7 @@ it('RevisionFetcher shares only a linearizable read that has not been sent, also
   response.open();
   expect(await Promise.all(results)).toEqual([504, 504, 2, 2]);
   expect(range.mock.calls).toEqual(
-    Array(2).fill([{ key: encodeKey('/root/'), countOnly: true, linearizable: true }]),
+    Array(2).fill([{ key: encodeKey('/keys/'), countOnly: true, linearizable: true }]),
   );
 });
 
