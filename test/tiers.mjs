@@ -52,7 +52,7 @@ export const tierTable = [
       'contracts/etcd.long',
       'differential/{controllers/controllers,crd-versions,garbage-collection,upgrades}.long',
       'e2e/{etcdctl/etcdctl-streaming,kubectl-installed,real-etcd-kubectl}.long',
-      '{e2e/real-kubelet-streams,support/real-kubelet}.long',
+      '{e2e/real-kubelet-streams,support/programs/real-kubelet}.long',
       'playground/shell/etcdctl.long',
     ],
   },

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 import { startCluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/api-client.js';
+import { ApiClient } from '../support/clients/api-client.js';
 import { findOnPath } from './targets.js';
 
 const goal = { megabytes: 5, openSeconds: 2 };

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
-import { realCluster, writeSnapshot } from '../support/etcd-snapshot.js';
-import { openBackupProcess } from '../support/opened-backup.js';
+import { realCluster, writeSnapshot } from '../support/stores/etcd-snapshot.js';
+import { openBackupProcess } from '../support/servers/opened-backup.js';
 
 const count = Number(process.argv[2] ?? 100_000);
 const goal = { seconds: 15, mebibytes: 1536 };

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.js';
-import { freePorts } from '../support/free-ports.js';
+import { freePorts } from '../support/network/free-ports.js';
 import type { Case } from './case.js';
 import { Client, tokens } from './client.js';
 import type { Endpoint } from './http2-client.js';

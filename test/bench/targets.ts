@@ -4,7 +4,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildEarlier } from '../support/earlier-build.js';
+import { buildEarlier } from '../support/programs/earlier-build.js';
 import type { Target } from './server.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));

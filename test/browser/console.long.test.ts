@@ -2,9 +2,9 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { request } from 'node:http';
 import type { Page } from 'playwright-core';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
-import { missingEtcdPrograms } from '../support/describe-with-etcd.js';
-import type { LearnProcess } from '../support/learn-process.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
+import { missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
+import type { LearnProcess } from '../support/servers/learn-process.js';
 import { it, useConsolePage } from './console-page.js';
 
 describeWithBrowser('the console', (executablePath) => {

@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import { fileURLToPath } from 'node:url';
 import { startCluster, type Cluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/api-client.js';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
-import { openBackupProcess } from '../support/opened-backup.js';
+import { ApiClient } from '../support/clients/api-client.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
+import { openBackupProcess } from '../support/servers/opened-backup.js';
 import { it, useBrowser } from './console-page.js';
 
 const markup = '<img src=x onerror=alert(1)>';

@@ -2,7 +2,7 @@
 // tests share one cluster and run in order.
 import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, it, useConsolePage } from './console-page.js';
 
 describeWithBrowser('the lessons in the console', (executablePath) => {

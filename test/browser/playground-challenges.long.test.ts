@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { expect } from '@jest/globals';
 import { challenges } from '../../console/lessons/challenges/challenges.js';
 import { otherSolutions, wrongAttempts } from '../console/lessons/attempts.js';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it } from './console-page.js';
 import { laptopSize, playgroundUrl, usePlayground } from './playground-page.js';
 

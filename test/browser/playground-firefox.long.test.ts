@@ -1,7 +1,7 @@
 // Plays one lesson and one challenge in an installed Firefox.
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { whatIsStored } from '../../console/lessons/1-what-is-stored.js';
-import { findBrowser } from '../support/describe-with-browser.js';
+import { findBrowser } from '../support/programs/describe-with-browser.js';
 import { playInFirefox } from './firefox.js';
 import { buildPlayground, playgroundUrl } from './playground-page.js';
 

@@ -3,7 +3,7 @@
 import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
 import { storageOutputs } from '../console/lessons/storage-outputs.js';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
 import { laptopSize, usePlayground } from './playground-page.js';
 

@@ -1,7 +1,7 @@
 // Types the kinds of commands that public answers about etcd under Kubernetes use. The tests share
 // one cluster.
 import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it } from './console-page.js';
 import { laptopSize, usePlayground } from './playground-page.js';
 

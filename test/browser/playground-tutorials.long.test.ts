@@ -1,6 +1,6 @@
 // Types what the Kubernetes and etcd tutorials teach into the playground. The tests share one cluster.
 import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it } from './console-page.js';
 import { usePlayground } from './playground-page.js';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it } from './console-page.js';
 import { playgroundUrl, usePlayground } from './playground-page.js';
 

@@ -6,9 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import { startCluster, type Cluster } from '../../cluster/index.js';
 import { buildReport, renderReport } from '../../console/report/build-report.js';
-import { ApiClient } from '../support/api-client.js';
-import { configMaps } from '../support/controlled-cluster.js';
-import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { ApiClient } from '../support/clients/api-client.js';
+import { configMaps } from '../support/servers/controlled-cluster.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it, useBrowser } from './console-page.js';
 
 const markup = '</script><!--<img src=x onerror=alert(1)>';

@@ -5,10 +5,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { frontdeskEtcd } from '../support/etcd-process.js';
+import { frontdeskEtcd } from '../support/programs/etcd-process.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
 import { PeerLinks } from './peer-links.js';
-import { freePorts } from '../support/free-ports.js';
+import { freePorts } from '../support/network/free-ports.js';
 import { until } from '../support/until.js';
 
 const maxLogBytes = 20_000;

@@ -8,7 +8,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { runCommand, ServerProcess } from '../support/server-process.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.js';
 import { program as main } from '../support/program.js';
 import { until } from '../support/until.js';
 import { runCli } from './in-process.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll } from '@jest/globals';
 import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/free-ports.js';
+import { freePorts } from '../support/network/free-ports.js';
 import { program as main } from '../support/program.js';
 
 export const fastElectionFlags = ['--heartbeat-interval=20', '--election-timeout=200'];

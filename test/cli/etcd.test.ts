@@ -12,9 +12,9 @@ import {
   createServerCertificate,
 } from '../../apiserver/pki/certificates.js';
 import { FlagError, readSettings } from '../../cli/etcd/settings.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { etcdctl } from '../support/etcd-process.js';
-import { freePorts } from '../support/free-ports.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { etcdctl } from '../support/programs/etcd-process.js';
+import { freePorts } from '../support/network/free-ports.js';
 import {
   allocateEndpoints,
   EtcdChildProcess,

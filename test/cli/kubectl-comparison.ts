@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from '@jest/globals';
-import { Kubectl } from '../support/kubectl.js';
+import { Kubectl } from '../support/programs/kubectl.js';
 import { until } from '../support/until.js';
 import { runCli, type useCli } from './in-process.js';
 

@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Viewer } from '../console/viewer.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { Kubectl } from '../support/kubectl.js';
-import { LearnProcess } from '../support/learn-process.js';
+import { Kubectl } from '../support/programs/kubectl.js';
+import { LearnProcess } from '../support/servers/learn-process.js';
 import { program } from '../support/program.js';
-import { runCommand } from '../support/server-process.js';
+import { runCommand } from '../support/servers/server-process.js';
 
 let dir: string;
 beforeAll(async () => {

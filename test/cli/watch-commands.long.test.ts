@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { program } from '../support/program.js';
-import { runCommand, ServerProcess } from '../support/server-process.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.js';
 import { until } from '../support/until.js';
 
 let server: ServerProcess;

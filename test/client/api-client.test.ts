@@ -14,10 +14,10 @@ import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
 import { formatKubeconfig } from '../../cli/client/kubeconfig-writer.js';
 import { atRevision } from '../../cli/history/at.js';
 import { systemTimeMs } from '../../runtime/clock.js';
-import { clientOf, root, serverOf, sibling, team } from '../support/ca-hierarchy.js';
+import { clientOf, root, serverOf, sibling, team } from '../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { startForwardProxy } from '../support/forward-proxy.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { startForwardProxy } from '../support/network/forward-proxy.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 import { until } from '../support/until.js';
 
 function isRunning(pid) {

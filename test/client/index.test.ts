@@ -5,8 +5,8 @@ import { expect, it } from '@jest/globals';
 import { startCluster } from '../../cluster/index.js';
 import { root } from '../docs/pages.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/free-ports.js';
-import { Relay } from '../support/relay.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { Relay } from '../support/network/relay.js';
 
 /** Resolves only if the process exits by itself, with 0. */
 const run = (type, script) =>

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { connect, kinds, startInformer } from '../../client/index.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { program } from '../support/program.js';
-import { Relay, relayFaults } from '../support/relay.js';
+import { Relay, relayFaults } from '../support/network/relay.js';
 import { until } from '../support/until.js';
 import {
   describeWithRealCluster,

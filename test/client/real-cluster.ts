@@ -10,9 +10,9 @@ import { describe } from '@jest/globals';
 import { connect } from '../../client/index.js';
 import { root } from '../docs/pages.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { EnvtestCertificates } from '../support/envtest-certificates.js';
-import { EtcdProcess } from '../support/etcd-process.js';
-import { withRealApiServer } from '../support/real-apiserver.js';
+import { EnvtestCertificates } from '../support/certificates/envtest-certificates.js';
+import { EtcdProcess } from '../support/programs/etcd-process.js';
+import { withRealApiServer } from '../support/programs/real-apiserver.js';
 
 export const kubeProgram = (name) => join(process.env.KUBE_BIN_DIR ?? '/nonexistent', name);
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/api-client.js';
+import { ApiClient } from '../support/clients/api-client.js';
 import { onTestFinished } from '../support/cleanup.js';
 
 async function start(options) {

@@ -16,8 +16,8 @@ import {
   objects,
   start,
   widgets,
-} from '../support/cluster-in-process.js';
-import { configMap, crdVersion } from '../support/objects.js';
+} from '../support/servers/cluster-in-process.js';
+import { configMap, crdVersion } from '../support/objects/objects.js';
 
 let tempDir = '';
 beforeAll(async () => {

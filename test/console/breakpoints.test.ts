@@ -6,7 +6,12 @@ import type { OpenedConsole } from '../../cluster/server/serving/console.js';
 import type { Breakpoint } from '../../console/events.js';
 import { FaultInjector } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
-import { configmap, configmaps, TestServer, type HttpResponse } from '../support/running-server.js';
+import {
+  configmap,
+  configmaps,
+  TestServer,
+  type HttpResponse,
+} from '../support/servers/running-server.js';
 import { ManualClock } from '../store/state/manual-clock.js';
 import { Viewer, type ViewerStream } from './viewer.js';
 

@@ -12,9 +12,9 @@ import { KeyLayout } from '../../apiserver/storage/keys.js';
 import { connectEtcd } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
 import { startStore, type Store } from '../../store/start-store.js';
-import { freePorts } from '../support/free-ports.js';
-import { kinds } from '../support/kinds.js';
-import { configmap, configmaps, TestServer } from '../support/running-server.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { kinds } from '../support/objects/kinds.js';
+import { configmap, configmaps, TestServer } from '../support/servers/running-server.js';
 import { Viewer } from './viewer.js';
 
 interface Keys {

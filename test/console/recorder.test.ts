@@ -4,7 +4,7 @@ import { Recorder } from '../../console/recorder.js';
 import { RequestSampler } from '../../console/request-sampler.js';
 import type { ConsoleEvent } from '../../console/events.js';
 import { Trace } from '../../store/index.js';
-import { configmap, configmaps, TestServer } from '../support/running-server.js';
+import { configmap, configmaps, TestServer } from '../support/servers/running-server.js';
 import { ManualClock } from '../store/state/manual-clock.js';
 
 let server: TestServer;

@@ -3,8 +3,8 @@ import { describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../cluster/index.js';
 import { configFromOptions } from '../../cluster/flags/library-options.js';
 import { startServer } from '../../cluster/server/server.js';
-import { ApiClient } from '../support/api-client.js';
-import { configMaps, controlledCluster } from '../support/controlled-cluster.js';
+import { ApiClient } from '../support/clients/api-client.js';
+import { configMaps, controlledCluster } from '../support/servers/controlled-cluster.js';
 import { requestConsole, Viewer } from './viewer.js';
 
 const state = controlledCluster({ enableTestControls: true });

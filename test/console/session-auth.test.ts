@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { tmpdir } from 'node:os';
 import type { OpenedConsole } from '../../cluster/server/serving/console.js';
 import { SessionAuth } from '../../console/session-auth.js';
-import { configmap, configmaps, TestServer } from '../support/running-server.js';
+import { configmap, configmaps, TestServer } from '../support/servers/running-server.js';
 import { requestConsole, Viewer } from './viewer.js';
 
 let server: TestServer;

@@ -9,7 +9,7 @@ import { systemClock } from '../../runtime/clock.js';
 import { FaultInjector } from '../../store/index.js';
 import { runCli } from '../cli/in-process.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { configmaps, TestServer } from '../support/running-server.js';
+import { configmaps, TestServer } from '../support/servers/running-server.js';
 
 const secrets = '/api/v1/namespaces/default/secrets';
 const key = '/registry/secrets/default/bank';

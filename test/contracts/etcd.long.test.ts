@@ -2,8 +2,8 @@
 // process, which starts while the previous case runs.
 import { afterAll } from '@jest/globals';
 import { connectEtcd, type KeyValueStore } from '../../store/index.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess, etcdVersion } from '../support/etcd-process.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess, etcdVersion } from '../support/programs/etcd-process.js';
 import { keyValueStoreContract } from './key-value-store.js';
 
 /** A known deviation of etcd 3.4.23. */

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../../store/index.js';
-import { openInMemoryStore } from '../support/in-memory-store.js';
-import { LocalStore } from '../support/local-store.js';
+import { openInMemoryStore } from '../support/stores/in-memory-store.js';
+import { LocalStore } from '../support/stores/local-store.js';
 import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
 import { keyValueStoreContract } from './key-value-store.js';
 import { ModelStore } from './model-store.js';
-import { openStateMachine } from '../support/open-state-machine.js';
+import { openStateMachine } from '../support/stores/open-state-machine.js';
 
 keyValueStoreContract('ModelStore', () => Promise.resolve(new ModelStore()));
 

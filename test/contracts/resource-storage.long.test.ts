@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
 import { connectEtcd, openMember } from '../../store/index.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess } from '../support/etcd-process.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess } from '../support/programs/etcd-process.js';
 import { resourceStorageContract } from './resource-storage.js';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-contract-'));

@@ -1,6 +1,6 @@
 // Runs the ResourceStorage contract on the stores that need neither a disk nor another process.
 import { openMember } from '../../store/index.js';
-import { openInMemoryStore } from '../support/in-memory-store.js';
+import { openInMemoryStore } from '../support/stores/in-memory-store.js';
 import { ModelStore } from './model-store.js';
 import { resourceStorageContract } from './resource-storage.js';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createAutoscaler } from '../../controllers/autoscaler/autoscaler.js';
-import { reconcile } from '../support/reconcile.js';
-import { autoscaler, deployment, ownedPod } from '../support/workloads.js';
+import { reconcile } from '../support/servers/reconcile.js';
+import { autoscaler, deployment, ownedPod } from '../support/objects/workloads.js';
 
 /** Returns a function that reconciles Pods with the given CPU use. `null` is an unready Pod. */
 function start(spec = {}, requests = { cpu: '100m' }) {

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
 import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
 import { startControllers } from '../../controllers/registry.js';
-import { RestFixture } from '../support/rest-fixture.js';
+import { RestFixture } from '../support/servers/rest-fixture.js';
 import { createControllerApi } from '../../cluster/server/create-controller-api.js';
 
 let fixture: RestFixture;

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { startControllers } from '../../controllers/registry.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { KeyValueStore } from '../../store/index.js';
-import { withStoreLatency } from '../support/store-latency.js';
+import { withStoreLatency } from '../support/stores/store-latency.js';
 import { CrdFixture, crd, crdResource } from './crd-fixture.js';
 import { defaultConcurrency } from '../../runtime/in-parallel.js';
 import { createControllerApi } from '../../cluster/server/create-controller-api.js';

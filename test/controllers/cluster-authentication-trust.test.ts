@@ -7,7 +7,7 @@ import { expect, it } from '@jest/globals';
 import { mergeAuthenticationInfo } from '../../controllers/cluster-authentication-trust.js';
 import type { Cluster } from '../../cluster/index.js';
 import { createCa } from '../../apiserver/pki/certificates.js';
-import { start } from '../support/cluster-in-process.js';
+import { start } from '../support/servers/cluster-in-process.js';
 
 type Data = Readonly<Record<string, string>>;
 

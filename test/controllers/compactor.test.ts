@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { defaultCompactionIntervalMs, startCompactor } from '../../controllers/compactor.js';
-import { openInMemoryStore } from '../support/in-memory-store.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { openInMemoryStore } from '../support/stores/in-memory-store.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 
 const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 

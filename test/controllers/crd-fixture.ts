@@ -3,7 +3,11 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { coreControllers, startControllers } from '../../controllers/registry.js';
 import { serveCrds } from '../../apiserver/crd/crd-serving.js';
-import { RestFixture, type TestResponse, type TestRequest } from '../support/rest-fixture.js';
+import {
+  RestFixture,
+  type TestResponse,
+  type TestRequest,
+} from '../support/servers/rest-fixture.js';
 import { createControllerApi } from '../../cluster/server/create-controller-api.js';
 
 export const crdResource = {

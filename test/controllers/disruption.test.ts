@@ -1,7 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { disruptionController } from '../../controllers/disruption.js';
-import { reconcile, timeAt } from '../support/reconcile.js';
-import { daemonSet, disruptionBudget, ownedPod, statefulSet } from '../support/workloads.js';
+import { reconcile, timeAt } from '../support/servers/reconcile.js';
+import {
+  daemonSet,
+  disruptionBudget,
+  ownedPod,
+  statefulSet,
+} from '../support/objects/workloads.js';
 
 const set = statefulSet('web', { replicas: 4 });
 

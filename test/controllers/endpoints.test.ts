@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { endpointSliceController } from '../../controllers/endpoints/endpoint-slices.js';
 import { createEndpointsController } from '../../controllers/endpoints/endpoints.js';
-import { reconcile } from '../support/reconcile.js';
-import { deployment, ownedPod, service, summarize } from '../support/workloads.js';
+import { reconcile } from '../support/servers/reconcile.js';
+import { deployment, ownedPod, service, summarize } from '../support/objects/workloads.js';
 
 const endpointsController = createEndpointsController();
 const web = service('web');

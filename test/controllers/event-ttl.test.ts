@@ -1,9 +1,9 @@
 // Tests the expiry of Events that are no longer updated.
 import { expect, it } from '@jest/globals';
 import { eventTtlMs, eventScanIntervalMs } from '../../controllers/event-ttl.js';
-import { untilGone } from '../support/until-object.js';
+import { untilGone } from '../support/clients/until-object.js';
 import { systemClock } from '../../runtime/clock.js';
-import { start } from '../support/cluster-in-process.js';
+import { start } from '../support/servers/cluster-in-process.js';
 
 const event = (name: string) => ({
   apiVersion: 'v1',

@@ -2,9 +2,9 @@
 import { expect, it } from '@jest/globals';
 import type { KubeObject, LocalClient } from '../../cluster/index.js';
 import { getInt, isSet } from '../../apiserver/apimachinery/field-accessors.js';
-import { until, untilGone } from '../support/until-object.js';
-import { start } from '../support/cluster-in-process.js';
-import { DeferredTimerClock } from '../support/deferred-timer-clock.js';
+import { until, untilGone } from '../support/clients/until-object.js';
+import { start } from '../support/servers/cluster-in-process.js';
+import { DeferredTimerClock } from '../support/clocks/deferred-timer-clock.js';
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
 const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess } from '../support/etcd-process.js';
-import { freePorts } from '../support/free-ports.js';
-import { configMap, pod } from '../support/objects.js';
-import { dependentOf, secret } from '../support/owners.js';
-import { ServerProcess } from '../support/server-process.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess } from '../support/programs/etcd-process.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { configMap, pod } from '../support/objects/objects.js';
+import { dependentOf, secret } from '../support/objects/owners.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 import { until } from '../support/until.js';
 
 const killCount = Number(process.env['DELETION_KILLS'] ?? 1);

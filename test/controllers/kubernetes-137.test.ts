@@ -1,7 +1,7 @@
 // The behavior that Kubernetes 1.37 turns on in the controllers.
 import { expect, it } from '@jest/globals';
-import { cluster137 } from '../support/cluster-137.js';
-import { autoscaler, deployment, statefulSet } from '../support/workloads.js';
+import { cluster137 } from '../support/servers/cluster-137.js';
+import { autoscaler, deployment, statefulSet } from '../support/objects/workloads.js';
 
 const cluster = cluster137({ simulatedNodes: 1 });
 const conditionOf = ({ status }, type) => status?.conditions?.find((it) => it.type === type);

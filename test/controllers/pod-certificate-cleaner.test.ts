@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
-import { certificateRequest } from '../support/certificate-request.js';
-import { cluster137 } from '../support/cluster-137.js';
-import { DeferredTimerClock } from '../support/deferred-timer-clock.js';
+import { certificateRequest } from '../support/certificates/certificate-request.js';
+import { cluster137 } from '../support/servers/cluster-137.js';
+import { DeferredTimerClock } from '../support/clocks/deferred-timer-clock.js';
 import { until } from '../support/until.js';
 
 const clock = new DeferredTimerClock();

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
 import { coreControllers, startControllers } from '../../controllers/registry.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { RestFixture, type TestRequest } from '../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../support/servers/rest-fixture.js';
 import { createControllerApi } from '../../cluster/server/create-controller-api.js';
 
 const maps = { resource: 'configmaps' };

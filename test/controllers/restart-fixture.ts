@@ -16,8 +16,8 @@ import {
 } from '../../controllers/registry.js';
 import { simulatedControllers, Simulation } from '../../simulation/simulation.js';
 import { StoreError } from '../../store/index.js';
-import { namespace } from '../support/objects.js';
-import { RestFixture } from '../support/rest-fixture.js';
+import { namespace } from '../support/objects/objects.js';
+import { RestFixture } from '../support/servers/rest-fixture.js';
 import { onTestFinished } from '../support/cleanup.js';
 
 const keysOf = await readEncryptionConfig(`

@@ -1,8 +1,15 @@
 // The workloads of restarts.long.test.ts. `prepare` creates objects and returns the step that the
 // controllers must complete. `resources` are disturbed in turn, and `remaining` lists their objects
 // at the end, as Kubernetes leaves them.
-import { configMap, namespace, pod } from '../support/objects.js';
-import { dependentOf, held, secret, serving, widget, widgetCrd } from '../support/owners.js';
+import { configMap, namespace, pod } from '../support/objects/objects.js';
+import {
+  dependentOf,
+  held,
+  secret,
+  serving,
+  widget,
+  widgetCrd,
+} from '../support/objects/owners.js';
 import {
   claim,
   claimTemplate,
@@ -11,7 +18,7 @@ import {
   job,
   service,
   statefulSet,
-} from '../support/workloads.js';
+} from '../support/objects/workloads.js';
 
 async function createAndSettle(fixture, object) {
   const created = await fixture.client.create(object);

@@ -1,8 +1,8 @@
 // Tests the creation and deletion of ServiceCIDRs.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../cluster/index.js';
-import { until, untilGone } from '../support/until-object.js';
-import { start } from '../support/cluster-in-process.js';
+import { until, untilGone } from '../support/clients/until-object.js';
+import { start } from '../support/servers/cluster-in-process.js';
 
 const range = (name: string, ...cidrs: string[]) => ({
   apiVersion: 'networking.k8s.io/v1',

@@ -2,9 +2,14 @@
 // StorageVersionMigration rewrites them.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../cluster/index.js';
-import { until } from '../support/until-object.js';
-import { host, hostCrd, hostVersions, startConverter } from '../support/converted-hosts.js';
-import type { WebhookServer } from '../support/webhook-server.js';
+import { until } from '../support/clients/until-object.js';
+import {
+  host,
+  hostCrd,
+  hostVersions,
+  startConverter,
+} from '../support/mock-servers/converted-hosts.js';
+import type { WebhookServer } from '../support/mock-servers/webhook-server.js';
 
 let hook: WebhookServer;
 let cluster: Cluster;

@@ -1,8 +1,8 @@
 // Tests that the controllers change nothing on account of objects that they cannot see.
 import { expect, it } from '@jest/globals';
-import { namespace, pod } from '../support/objects.js';
-import { held, secret, serving, widget, widgetCrd } from '../support/owners.js';
-import { claimTemplate, deployment, service, statefulSet } from '../support/workloads.js';
+import { namespace, pod } from '../support/objects/objects.js';
+import { held, secret, serving, widget, widgetCrd } from '../support/objects/owners.js';
+import { claimTemplate, deployment, service, statefulSet } from '../support/objects/workloads.js';
 import { openFixture } from './restart-fixture.js';
 import { createServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';

@@ -12,7 +12,7 @@ import { expect, it } from '@jest/globals';
 import { runCli } from '../cli/in-process.js';
 import { Random } from '../store-simulation/random.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { Kubectl } from '../support/kubectl.js';
+import { Kubectl } from '../support/programs/kubectl.js';
 import {
   expectedDeletions,
   findDeletions,

@@ -6,7 +6,7 @@ import { createGenerator, dependsOnMapOrder, spec } from '../cli/output/json-pat
 import { onTestFinished } from '../support/cleanup.js';
 import { Random } from '../store-simulation/random.js';
 import { until } from '../support/until.js';
-import { startWebhook } from '../support/webhook-server.js';
+import { startWebhook } from '../support/mock-servers/webhook-server.js';
 import { realBinary, withOurServer, withRealServer } from './fields/servers.js';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);

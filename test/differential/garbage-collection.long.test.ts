@@ -13,9 +13,9 @@ import { expect, it } from '@jest/globals';
 import { connect } from '../../client/index.js';
 import { Random } from '../store-simulation/random.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { configMap, crd, namespace } from '../support/objects.js';
-import { dependentOf, held, serving, widgetCrd } from '../support/owners.js';
-import { ServerProcess } from '../support/server-process.js';
+import { configMap, crd, namespace } from '../support/objects/objects.js';
+import { dependentOf, held, serving, widgetCrd } from '../support/objects/owners.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 import { until } from '../support/until.js';
 import { realBinary, withRealServer } from './fields/servers.js';
 

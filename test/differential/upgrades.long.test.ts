@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/api-client.js';
+import { ApiClient } from '../support/clients/api-client.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { EnvtestCertificates } from '../support/envtest-certificates.js';
-import { EtcdProcess } from '../support/etcd-process.js';
-import { withRealApiServer } from '../support/real-apiserver.js';
+import { EnvtestCertificates } from '../support/certificates/envtest-certificates.js';
+import { EtcdProcess } from '../support/programs/etcd-process.js';
+import { withRealApiServer } from '../support/programs/real-apiserver.js';
 import {
   claimTemplate,
   deployment,
@@ -18,7 +18,7 @@ import {
   podTemplate,
   service,
   statefulSet,
-} from '../support/workloads.js';
+} from '../support/objects/workloads.js';
 
 const binary = join(process.env['KUBE_BIN_DIR'] ?? '', 'kube-apiserver');
 

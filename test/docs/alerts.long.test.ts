@@ -1,6 +1,6 @@
 // Runs Prometheus with the guide's configuration and the rule file, beside a cluster that fails.
 import { it } from '@jest/globals';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import { blocksOf } from './pages.js';
 import { pageTimeoutMs } from './run-page.js';
 import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.js';

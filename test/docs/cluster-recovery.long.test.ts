@@ -1,7 +1,7 @@
 // The procedures of run-a-cluster.md and back-up-and-restore.md, each after the failure that it is
 // for. See run-procedure.ts.
 import { it } from '@jest/globals';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import { pageTimeoutMs } from './run-page.js';
 import { runProcedure, sectionCommands } from './run-procedure.js';
 

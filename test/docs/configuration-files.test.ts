@@ -6,7 +6,7 @@ import { expect, it } from '@jest/globals';
 import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
 import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.js';
 import { parseAuthorizationConfiguration } from '../../cluster/server/auth/authorization-configuration.js';
-import { startAccessWebhook } from '../support/access-webhook.js';
+import { startAccessWebhook } from '../support/mock-servers/access-webhook.js';
 import { readPage } from './pages.js';
 
 it('the example AuthenticationConfiguration is valid', () => {

@@ -1,5 +1,5 @@
 // The procedures of troubleshoot.md in which stored data is at risk, each after its failure.
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import {
   asRoot,
   describeAsRoot,

@@ -5,8 +5,8 @@ import { expect, it } from '@jest/globals';
 import { optionalControllers } from '../../controllers/registry.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
-import { kinds } from '../support/kinds.js';
-import { TestServer } from '../support/running-server.js';
+import { kinds } from '../support/objects/kinds.js';
+import { TestServer } from '../support/servers/running-server.js';
 import { allPages, handwrittenPages, readPage, root } from './pages.js';
 
 const matches = (text: string, pattern: RegExp): string[] =>

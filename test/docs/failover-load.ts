@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiClient, type ApiResponse, type Json } from '../support/api-client.js';
-import { etcdctl } from '../support/etcd-process.js';
-import { configMap } from '../support/objects.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.js';
+import { etcdctl } from '../support/programs/etcd-process.js';
+import { configMap } from '../support/objects/objects.js';
 import { until } from '../support/until.js';
 
 const configmaps = '/api/v1/namespaces/default/configmaps';

@@ -1,6 +1,6 @@
 import { describe, it } from '@jest/globals';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { describeWithPodNetwork } from '../support/describe-with-pod-network.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { describeWithPodNetwork } from '../support/programs/describe-with-pod-network.js';
 import { blocksOf, handwrittenPages, isCommandBlock } from './pages.js';
 import { pageTimeoutMs, runPage } from './run-page.js';
 

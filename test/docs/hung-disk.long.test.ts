@@ -1,6 +1,6 @@
 // Hangs a server's disk, and checks its probes, its clients and the manual's load balancer.
 import { it } from '@jest/globals';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import { pageTimeoutMs } from './run-page.js';
 import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.js';
 

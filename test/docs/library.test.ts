@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { optionRows } from '../../cluster/flags/library-options.js';
 import { flags } from '../../cluster/flags/server-flags.js';
-import { Kubectl } from '../support/kubectl.js';
+import { Kubectl } from '../support/programs/kubectl.js';
 import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
 import { createProject } from './run-page.js';
 

@@ -5,8 +5,8 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { expect } from '@jest/globals';
-import { freePorts } from '../support/free-ports.js';
-import { findProgram, Kubectl } from '../support/kubectl.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { findProgram, Kubectl } from '../support/programs/kubectl.js';
 import { program } from '../support/program.js';
 import { blocksOf, isCommandBlock, root } from './pages.js';
 

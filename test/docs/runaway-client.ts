@@ -1,6 +1,6 @@
 // Fills the server of $KUBECONFIG with ConfigMaps; see procedure.sh.
 import { readFileSync } from 'node:fs';
-import { ApiClient } from '../support/api-client.js';
+import { ApiClient } from '../support/clients/api-client.js';
 
 const kubeconfig = readFileSync(process.env['KUBECONFIG']!, 'utf8');
 const api = new ApiClient(/server: (\S+)/.exec(kubeconfig)![1]!, kubeconfig);

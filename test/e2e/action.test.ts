@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
 import { enterRepository } from '../checkers/try/repository-files.js';
-import { service } from '../support/workloads.js';
+import { service } from '../support/objects/workloads.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const action = load(readFileSync(`${root}/action.yml`, 'utf8'));

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../support/api-client.js';
-import { ServerProcess } from '../support/server-process.js';
+import type { ApiClient } from '../support/clients/api-client.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 
 let server: ServerProcess;
 let api: ApiClient;

@@ -1,8 +1,8 @@
 // Tests concurrent requests for the same object, name, cluster IP or node port.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiResponse, ApiClient, Json } from '../support/api-client.js';
-import { expectFailure } from '../support/failure.js';
-import { ServerProcess } from '../support/server-process.js';
+import type { ApiResponse, ApiClient, Json } from '../support/clients/api-client.js';
+import { expectFailure } from '../support/clients/failure.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 
 const flags = [
   '--in-memory',

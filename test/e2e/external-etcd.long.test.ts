@@ -8,11 +8,11 @@ import { afterEach, expect, it } from '@jest/globals';
 import { connectEtcd, StoreError } from '../../store/index.js';
 import { codeOf, deleteOp, put, range, write } from '../contracts/operations.js';
 import { runEtcd } from '../store/etcd-server/running-etcd.js';
-import { ApiClient } from '../support/api-client.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess, etcdctl, frontdeskEtcd } from '../support/etcd-process.js';
-import { makeEtcdTls } from '../support/etcd-tls.js';
-import { ServerProcess } from '../support/server-process.js';
+import { ApiClient } from '../support/clients/api-client.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess, etcdctl, frontdeskEtcd } from '../support/programs/etcd-process.js';
+import { makeEtcdTls } from '../support/certificates/etcd-tls.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

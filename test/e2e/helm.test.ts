@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findProgram } from '../support/kubectl.js';
+import { findProgram } from '../support/programs/kubectl.js';
 import { KubectlFixture } from './kubectl-fixture.js';
 
 let fixture: KubectlFixture;

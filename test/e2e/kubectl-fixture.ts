@@ -5,9 +5,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { EtcdProcess } from '../support/etcd-process.js';
-import { Kubectl, type Output, type RunOptions } from '../support/kubectl.js';
-import { ServerProcess } from '../support/server-process.js';
+import { EtcdProcess } from '../support/programs/etcd-process.js';
+import { Kubectl, type Output, type RunOptions } from '../support/programs/kubectl.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 
 export type Command<T> = (text: TemplateStringsArray, ...values: readonly string[]) => Promise<T>;
 

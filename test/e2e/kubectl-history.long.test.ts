@@ -2,8 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { runCommand } from '../support/server-process.js';
-import type { Output } from '../support/kubectl.js';
+import { runCommand } from '../support/servers/server-process.js';
+import type { Output } from '../support/programs/kubectl.js';
 import { KubectlFixture, type Shell } from './kubectl-fixture.js';
 
 const crd = `

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { Kubectl } from '../support/kubectl.js';
-import { simulatedCluster } from '../support/reconcile.js';
-import { daemonSet, deployment, podTemplate, statefulSet } from '../support/workloads.js';
+import { Kubectl } from '../support/programs/kubectl.js';
+import { simulatedCluster } from '../support/servers/reconcile.js';
+import { daemonSet, deployment, podTemplate, statefulSet } from '../support/objects/workloads.js';
 
 const cluster = simulatedCluster();
 

@@ -2,9 +2,9 @@
 import { expect, it } from '@jest/globals';
 import { findLeader, startSimulatedMembers } from '../chaos/paused-controllers.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess } from '../support/etcd-process.js';
-import { ServerProcess } from '../support/server-process.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess } from '../support/programs/etcd-process.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 import { until } from '../support/until.js';
 
 const slicesPath =

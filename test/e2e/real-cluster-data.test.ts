@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { parseStoredObject, formatStoredValue } from '../../console/stored-value.js';
 import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
-import { realCluster } from '../support/etcd-snapshot.js';
-import { clientOf, openBackupProcess } from '../support/opened-backup.js';
-import { runCommand, ServerProcess } from '../support/server-process.js';
+import { realCluster } from '../support/stores/etcd-snapshot.js';
+import { clientOf, openBackupProcess } from '../support/servers/opened-backup.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.js';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-restored-'));
 const lists = realCluster.lists();

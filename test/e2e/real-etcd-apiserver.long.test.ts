@@ -2,12 +2,12 @@
 // etcd, the storage flags, and access with etcdctl.
 import { afterEach, expect, it } from '@jest/globals';
 import { rm } from 'node:fs/promises';
-import { ApiClient, type ApiResponse, type Json } from '../support/api-client.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess, etcdctl } from '../support/etcd-process.js';
-import { makeEtcdTls } from '../support/etcd-tls.js';
-import { configMap } from '../support/objects.js';
-import { runCommand, ServerProcess } from '../support/server-process.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess, etcdctl } from '../support/programs/etcd-process.js';
+import { makeEtcdTls } from '../support/certificates/etcd-tls.js';
+import { configMap } from '../support/objects/objects.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.js';
 
 const configmaps = '/api/v1/namespaces/default/configmaps';
 const services = '/api/v1/namespaces/default/services';

@@ -1,7 +1,7 @@
 // Reruns a representative subset of the kubectl suites on a real etcd. Set
 // FRONTDESK_TEST_ENGINE=etcd to run any other suite that way.
 import { it } from '@jest/globals';
-import { describeWithEtcd, missingEtcdPrograms } from '../support/describe-with-etcd.js';
+import { describeWithEtcd, missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
 
 if (missingEtcdPrograms().length > 0) {
   describeWithEtcd('kubectl with a real etcd', () => {

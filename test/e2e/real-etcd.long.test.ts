@@ -10,10 +10,10 @@ import {
   type KeyValueStore,
 } from '../../store/index.js';
 import { all, bytes, codeOf, collect, put, range, text } from '../contracts/operations.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/etcd-process.js';
-import { makeEtcdTls } from '../support/etcd-tls.js';
-import { FaultyPort } from '../support/faulty-port.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/programs/etcd-process.js';
+import { makeEtcdTls } from '../support/certificates/etcd-tls.js';
+import { FaultyPort } from '../support/network/faulty-port.js';
 import { until } from '../support/until.js';
 
 describeWithEtcd('the etcd client with a real etcd', () => {

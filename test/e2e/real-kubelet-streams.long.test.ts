@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { runIsolated, whyNoRealKubelet } from '../support/real-kubelet.js';
+import { runIsolated, whyNoRealKubelet } from '../support/programs/real-kubelet.js';
 
 const obstacle = whyNoRealKubelet();
 /** An interpreter with the package `kubernetes`, which every user can run. */

@@ -11,7 +11,7 @@ import {
   realNode,
   realPodFields,
   startRealKubelet,
-} from '../support/real-kubelet.js';
+} from '../support/programs/real-kubelet.js';
 import { until } from '../support/until.js';
 
 const [python] = process.argv.slice(2);

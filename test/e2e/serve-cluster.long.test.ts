@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ApiClient, type ApiResponse, type Json } from '../support/api-client.js';
-import { describeWithEtcd } from '../support/describe-with-etcd.js';
-import { etcdctl } from '../support/etcd-process.js';
-import { freePorts } from '../support/free-ports.js';
-import { ServerProcess } from '../support/server-process.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { etcdctl } from '../support/programs/etcd-process.js';
+import { freePorts } from '../support/network/free-ports.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 
 const names = ['m1', 'm2', 'm3'] as const;
 type Name = (typeof names)[number];

@@ -9,7 +9,7 @@ import {
   startSimulatedMembers,
 } from '../chaos/paused-controllers.js';
 import { onTestFinished } from '../support/cleanup.js';
-import { deployment, job, statefulSet } from '../support/workloads.js';
+import { deployment, job, statefulSet } from '../support/objects/workloads.js';
 
 const apps = '/apis/apps/v1/namespaces/default';
 const jobs = '/apis/batch/v1/namespaces/default/jobs';

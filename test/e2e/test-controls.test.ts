@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { onTestFinished } from '../support/cleanup.js';
-import { objects, widgets } from '../support/cluster-in-process.js';
-import { runCommand, ServerProcess } from '../support/server-process.js';
+import { objects, widgets } from '../support/servers/cluster-in-process.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.js';
 
 async function saved(name: string, text: string): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-'));

@@ -2,10 +2,10 @@
 // contain every change once and in order. Paginated and Exact lists at that version must return the
 // same snapshot.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../support/api-client.js';
-import { ManifestFuzzer } from '../support/manifest-fuzzer.js';
-import { ServerProcess } from '../support/server-process.js';
-import type { ReceivedEvent, WatchStream } from '../support/watch-stream.js';
+import type { ApiClient, Json } from '../support/clients/api-client.js';
+import { ManifestFuzzer } from '../support/objects/manifest-fuzzer.js';
+import { ServerProcess } from '../support/servers/server-process.js';
+import type { ReceivedEvent, WatchStream } from '../support/clients/watch-stream.js';
 
 const writers = 6;
 const writesEach = 120;

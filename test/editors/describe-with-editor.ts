@@ -1,6 +1,6 @@
 // Registers tests that need an editor on PATH. `.ci/run editors` installs it.
 import { describe } from '@jest/globals';
-import { findBrowser } from '../support/describe-with-browser.js';
+import { findBrowser } from '../support/programs/describe-with-browser.js';
 
 export function describeWithEditor(program: string, register: () => void): void {
   if (findBrowser([program]) !== undefined) describe(program, register);

@@ -22,7 +22,7 @@ import { join, posix, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { recordedCommits } from '../store/upgrade/server.js';
-import { hasHistory } from '../support/earlier-build.js';
+import { hasHistory } from '../support/programs/earlier-build.js';
 import { exceptions, skippedFiles, skippedTest, inapplicableTests } from './exceptions.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));

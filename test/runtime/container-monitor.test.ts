@@ -1,7 +1,7 @@
 import * as v8 from 'node:v8';
 import { expect, it } from '@jest/globals';
 import { ContainerMonitor } from '../../runtime/container-monitor.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 
 const gib = 2 ** 30;
 

@@ -4,10 +4,10 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/free-ports.js';
+import { freePorts } from '../support/network/free-ports.js';
 import { program } from '../support/program.js';
-import { configmaps } from '../support/running-server.js';
-import { ServerProcess } from '../support/server-process.js';
+import { configmaps } from '../support/servers/running-server.js';
+import { ServerProcess } from '../support/servers/server-process.js';
 
 const loadedOnDemand = ['/metrics', '/openapi/v2', '/openapi/v3'];
 const statusCodes = async ({ api }) => {

@@ -5,7 +5,7 @@ import type { HeapState } from '../../runtime/heap.js';
 import type { ProcessMemory } from '../../runtime/process-memory.js';
 import { Reclaimable } from '../../runtime/reclaimable.js';
 import { WatchBudget } from '../../runtime/watch-budget.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 
 /** A model of V8's heap. Its data and garbage are percentages of the limit. */
 class ModelMemory implements ProcessMemory {

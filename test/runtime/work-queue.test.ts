@@ -1,7 +1,7 @@
 // Tests how the work queue retries and reports items that keep failing.
 import { expect, it } from '@jest/globals';
 import { WorkQueue } from '../../runtime/work-queue.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 
 it('reports a persistently failing item once, with its key', async () => {
   const clock = new SteppedClock(0);

@@ -2,9 +2,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { createSurplusNodeRemover } from '../../simulation/node-heartbeat.js';
 import { buildNode } from '../../simulation/nodes.js';
-import { start } from '../support/cluster-in-process.js';
-import { pod, reconcile, simulatedCluster, timeAt } from '../support/reconcile.js';
-import { claim, summarize, volume } from '../support/workloads.js';
+import { start } from '../support/servers/cluster-in-process.js';
+import { pod, reconcile, simulatedCluster, timeAt } from '../support/servers/reconcile.js';
+import { claim, summarize, volume } from '../support/objects/workloads.js';
 
 const storageClass = (name, metadata = {}) => ({
   apiVersion: 'storage.k8s.io/v1',

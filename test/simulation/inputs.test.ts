@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
-import { eventsOf, simulatedCluster } from '../support/reconcile.js';
-import { podTemplate } from '../support/workloads.js';
+import { eventsOf, simulatedCluster } from '../support/servers/reconcile.js';
+import { podTemplate } from '../support/objects/workloads.js';
 
 const cluster = simulatedCluster();
 const inputs = new URL('../../../test/simulation/inputs/', import.meta.url);

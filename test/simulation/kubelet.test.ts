@@ -3,7 +3,7 @@ import { parseRules } from '../../simulation/behaviors/parse.js';
 import { createKubelet } from '../../simulation/kubelet/kubelet.js';
 import { podUsage } from '../../simulation/kubelet/usage.js';
 import { buildNode } from '../../simulation/nodes.js';
-import { observed, pod, reconcile, timeAt } from '../support/reconcile.js';
+import { observed, pod, reconcile, timeAt } from '../support/servers/reconcile.js';
 
 const app = (fields = {}) => ({ name: 'app', image: 'nginx:1.27', resources: {}, ...fields });
 const init = (name, fields = {}) => app({ name, ...fields });

@@ -1,6 +1,6 @@
 // Runs the controllers for Jobs, addresses, volumes, eviction and metrics together in a cluster.
 import { expect, test } from '@jest/globals';
-import { pod, simulatedCluster } from '../support/reconcile.js';
+import { pod, simulatedCluster } from '../support/servers/reconcile.js';
 import {
   autoscaler,
   claim,
@@ -11,7 +11,7 @@ import {
   podTemplate,
   service,
   volume,
-} from '../support/workloads.js';
+} from '../support/objects/workloads.js';
 
 const cluster = simulatedCluster();
 const node = (name) => ({ apiVersion: 'v1', kind: 'Node', metadata: { name } });

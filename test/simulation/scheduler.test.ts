@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { buildNode } from '../../simulation/nodes.js';
 import { createScheduler } from '../../simulation/scheduler/scheduler.js';
-import { contextOf, pod, timeAt } from '../support/reconcile.js';
+import { contextOf, pod, timeAt } from '../support/servers/reconcile.js';
 
 const hostname = 'kubernetes.io/hostname';
 const zone = 'topology.kubernetes.io/zone';

@@ -2,10 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { podBehaviorAdmission } from '../../simulation/behaviors/admission.js';
-import { credentialsOf, start } from '../support/cluster-in-process.js';
-import { eventsOf, pod, simulatedCluster } from '../support/reconcile.js';
+import { credentialsOf, start } from '../support/servers/cluster-in-process.js';
+import { eventsOf, pod, simulatedCluster } from '../support/servers/reconcile.js';
 import { systemClock } from '../../runtime/clock.js';
-import { ApiClient } from '../support/api-client.js';
+import { ApiClient } from '../support/clients/api-client.js';
 
 const nodes = { apiVersion: 'v1', kind: 'Node' };
 const isReady = ({ status }) =>

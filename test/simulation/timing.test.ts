@@ -2,8 +2,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { fileURLToPath } from 'node:url';
 import { isPodReady } from '../../apiserver/kinds/objects.js';
-import { start } from '../support/cluster-in-process.js';
-import { frozenClock } from '../support/frozen-clock.js';
+import { start } from '../support/servers/cluster-in-process.js';
+import { frozenClock } from '../support/clocks/frozen-clock.js';
 
 async function startWith(file, options = {}) {
   const url = `../../../test/simulation/inputs/${file}.yaml`;

@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runMajorityWipe } from './majority-wipe.js';
 import { runSimulation, shortRun } from './run.js';
-import { openInMemoryStore } from '../support/in-memory-store.js';
+import { openInMemoryStore } from '../support/stores/in-memory-store.js';
 
 describe('a cluster under faults', () => {
   it.each(firstSeeds(1, 4))(

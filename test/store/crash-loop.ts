@@ -14,7 +14,7 @@ export interface Acknowledged {
   kills: number;
 }
 
-const writer = fileURLToPath(new URL('../support/crash-writer.js', import.meta.url));
+const writer = fileURLToPath(new URL('./crash-writer.js', import.meta.url));
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const text = (value: Uint8Array): string => Buffer.from(value).toString().trimEnd();
 

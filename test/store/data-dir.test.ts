@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { lockDataDir, ensureDirectory } from '../../store/data-dir.js';
 import { lockDirectory } from '../../store/data-dir-lock.js';
 
-const holderPath = fileURLToPath(new URL('../support/lock-holder.js', import.meta.url));
+const holderPath = fileURLToPath(new URL('./lock-holder.js', import.meta.url));
 
 describe('the data directory lock', () => {
   let dir: string;

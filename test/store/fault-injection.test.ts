@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { maxHoldMs, FaultInjector, type HeldWrite } from '../../store/index.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 
 function setUp(): { clock: SteppedClock; faults: FaultInjector; events: string[] } {
   const clock = new SteppedClock();

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openMember, type Member, type MemberOptions } from '../../store/index.js';
-import { SteppedClock } from '../support/stepped-clock.js';
+import { SteppedClock } from '../support/clocks/stepped-clock.js';
 import { until } from '../support/until.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { requestIdKey, Trace, type TraceMark, type Member } from '../../store/index.js';
-import { selectRequestMarks } from '../support/request-marks.js';
+import { selectRequestMarks } from '../support/servers/request-marks.js';
 import { TestNodes } from './member/test-nodes.js';
 
 const nodes = new TestNodes();

@@ -2,8 +2,8 @@
 // uses (`matchPolicy: Equivalent`).
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { host, hostCrd, startConverter } from '../../support/converted-hosts.js';
-import type { Review, WebhookServer } from '../../support/webhook-server.js';
+import { host, hostCrd, startConverter } from '../../support/mock-servers/converted-hosts.js';
+import type { Review, WebhookServer } from '../../support/mock-servers/webhook-server.js';
 
 const version = (name: string, own: string, storage: boolean, served = true) => ({
   name,

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { getInt } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { until } from '../../support/until-object.js';
+import { until } from '../../support/clients/until-object.js';
 import { onTestFinished } from '../../support/cleanup.js';
 
 let cluster: Cluster;

@@ -2,8 +2,8 @@
 import { Socket } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { configMap } from '../../support/objects.js';
-import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
+import { configMap } from '../../support/objects/objects.js';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
 
 let hook: WebhookServer;
 let cluster: Cluster;

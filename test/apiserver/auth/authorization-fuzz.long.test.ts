@@ -8,7 +8,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/running-server.js';
+import { TestServer } from '../../support/servers/running-server.js';
 import { Random } from '../../store-simulation/random.js';
 import { randomRequest, type RandomRequest } from './random-requests.js';
 

@@ -6,16 +6,16 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogLine } from '../../../cluster/index.js';
-import { start } from '../../support/cluster-in-process.js';
-import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
-import { ApiClient } from '../../support/api-client.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
-import { certificateRequest } from '../../support/certificate-request.js';
+import { start } from '../../support/servers/cluster-in-process.js';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
+import { ApiClient } from '../../support/clients/api-client.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { certificateRequest } from '../../support/certificates/certificate-request.js';
 import {
   startAccessWebhook,
   type AccessWebhook,
   type AccessReviewSpec,
-} from '../../support/access-webhook.js';
+} from '../../support/mock-servers/access-webhook.js';
 
 const maps = { apiVersion: 'v1', kind: 'ConfigMap' };
 let dir = '';

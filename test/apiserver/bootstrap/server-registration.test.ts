@@ -3,8 +3,8 @@ import { expect, it, jest } from '@jest/globals';
 import { ServerRegistration } from '../../../apiserver/bootstrap/server-registration.js';
 import { put } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 function createCluster() {

@@ -6,8 +6,13 @@ import {
   type KubeObject,
   type WatchEvent,
 } from '../../../cluster/index.js';
-import { converted, host, hostCrd, startConverter } from '../../support/converted-hosts.js';
-import type { WebhookServer } from '../../support/webhook-server.js';
+import {
+  converted,
+  host,
+  hostCrd,
+  startConverter,
+} from '../../support/mock-servers/converted-hosts.js';
+import type { WebhookServer } from '../../support/mock-servers/webhook-server.js';
 
 let hook: WebhookServer;
 let cluster: Cluster;

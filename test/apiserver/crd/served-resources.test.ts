@@ -4,8 +4,8 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
 import { range } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
-import type { TestRequest } from '../../support/rest-fixture.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
+import type { TestRequest } from '../../support/servers/rest-fixture.js';
 import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.js';
 
 let fixture: CrdFixture;

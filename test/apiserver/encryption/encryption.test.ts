@@ -8,9 +8,9 @@ import { parseFlags } from '../../../cluster/flags/config.js';
 import { txnOf } from '../../contracts/operations.js';
 import { runEtcd } from '../../store/etcd-server/running-etcd.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
-import { configMap } from '../../support/objects.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 
 const secretOf = (letter: string): string => Buffer.alloc(32, letter).toString('base64');
 const key = (name: string): string => `{name: ${name}, secret: ${secretOf(name)}}`;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parseAuditPolicy } from '../../../apiserver/http/audit/policy.js';
 import { parseRequestInfo } from '../../../apiserver/http/filters/request-info.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 import { until } from '../../support/until.js';
-import { startWebhook } from '../../support/webhook-server.js';
+import { startWebhook } from '../../support/mock-servers/webhook-server.js';
 
 type Event = Readonly<Record<string, unknown>>;
 

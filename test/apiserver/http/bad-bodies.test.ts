@@ -6,8 +6,8 @@ import {
   configMaps,
   servedConfigMaps,
   type Case,
-} from '../../support/config-map-server.js';
-import { expectFailure } from '../../support/failure.js';
+} from '../../support/servers/config-map-server.js';
+import { expectFailure } from '../../support/clients/failure.js';
 
 const served = servedConfigMaps();
 

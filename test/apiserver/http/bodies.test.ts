@@ -11,7 +11,7 @@ import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 
 const bytes = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const textOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString();

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
-import { Http2Client } from '../../support/http2-client.js';
-import { configMap } from '../../support/objects.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { Http2Client } from '../../support/clients/http2-client.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 
 let server: TestServer;
 beforeAll(async () => {

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
-import { Http2Client } from '../../support/http2-client.js';
-import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { Http2Client } from '../../support/clients/http2-client.js';
+import { configmap, configmaps, TestServer } from '../../support/servers/running-server.js';
 
 let server: TestServer;
 let http2: Http2Client;

@@ -1,7 +1,7 @@
 // A default that is added to a CRD later can be much larger than the stored objects.
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/running-server.js';
+import { TestServer } from '../../support/servers/running-server.js';
 import { until } from '../../support/until.js';
 
 const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

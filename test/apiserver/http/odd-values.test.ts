@@ -1,9 +1,9 @@
 // Tests that large integers, JavaScript property names and unusual strings round-trip through every
 // read and write path.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../../support/api-client.js';
-import { ownMapsOnly } from '../../support/flags.js';
-import { TestServer } from '../../support/running-server.js';
+import type { ApiClient } from '../../support/clients/api-client.js';
+import { ownMapsOnly } from '../../support/servers/flags.js';
+import { TestServer } from '../../support/servers/running-server.js';
 
 let server: TestServer;
 let api: ApiClient;

@@ -8,7 +8,7 @@ import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { loadBuiltInTypes, type TypeRegistry } from '../../../apiserver/schema/type-registry.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 import { defaultRelease } from '../../../apiserver/releases/release.js';
 
 export type Tree = { [name: string]: Tree } & Tree[] & string;

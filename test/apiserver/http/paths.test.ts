@@ -1,8 +1,8 @@
 // Tests non-resource endpoints and unknown paths.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { crd } from '../../controllers/crd-fixture.js';
-import { configMap } from '../../support/objects.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 
 let server: TestServer;
 

@@ -4,8 +4,8 @@ import { request } from 'node:https';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { configMap } from '../../support/objects.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 
 let server: TestServer;
 

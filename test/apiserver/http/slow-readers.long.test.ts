@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configMap } from '../../support/objects.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 
 let server: TestServer;
 let dir: string;

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { TraceMark } from '../../../store/index.js';
-import { selectRequestMarks } from '../../support/request-marks.js';
-import { configMap } from '../../support/objects.js';
-import { configmaps, TestServer } from '../../support/running-server.js';
+import { selectRequestMarks } from '../../support/servers/request-marks.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../support/servers/running-server.js';
 
 describe('trace', () => {
   let server: TestServer;

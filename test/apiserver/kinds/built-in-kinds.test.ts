@@ -9,8 +9,8 @@ import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js
 import { maxWarnings } from '../../../apiserver/kinds/core/pod/port-warnings.js';
 import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
 import { defaultRelease } from '../../../apiserver/releases/release.js';
-import { certificateRequest } from '../../support/certificate-request.js';
-import { kinds } from '../../support/kinds.js';
+import { certificateRequest } from '../../support/certificates/certificate-request.js';
+import { kinds } from '../../support/objects/kinds.js';
 import { clusterCases } from './cluster-rules.js';
 import { namespacedCases } from './namespaced-rules.js';
 import {

@@ -5,7 +5,7 @@ import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js
 import { column } from '../../../apiserver/kinds/columns/cells.js';
 import type { Kind } from '../../../apiserver/kinds/kind.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 
 const resources = builtInResources(kinds);
 const findResource = (name: string, version = 'v1'): Resource => {

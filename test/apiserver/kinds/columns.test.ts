@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
 import { qualifiedName } from '../../../apiserver/apimachinery/api-error.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 
 const resources = builtInResources(kinds);
 const nowMs = Date.parse('2026-01-01T01:00:00Z');

@@ -10,7 +10,7 @@ import { keywordErrors } from '../../../apiserver/schema/structural/structural-k
 import { computeQosClass } from '../../../apiserver/kinds/core/pod/pod-resources.js';
 import { populateConditionTimestamps } from '../../../apiserver/kinds/certificates/certificate-signing-request.js';
 import { serviceAllocations } from '../../../apiserver/kinds/core/service/allocation.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 import { contextOf } from './support.js';
 
 const many = 200_000;

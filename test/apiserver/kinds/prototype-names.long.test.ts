@@ -12,8 +12,8 @@ import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { typeOf } from '../../../apiserver/schema/compile-type.js';
 import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
-import { everyKind, type KindCase } from '../../support/every-kind.js';
-import { RestFixture, parse, type TestRequest } from '../../support/rest-fixture.js';
+import { everyKind, type KindCase } from '../../support/objects/every-kind.js';
+import { RestFixture, parse, type TestRequest } from '../../support/servers/rest-fixture.js';
 
 /** Pairs each inherited name with a control string that name validation treats the same way. */
 const namePairs = [

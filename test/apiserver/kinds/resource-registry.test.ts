@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry, compareVersions } from '../../../apiserver/kinds/resource-registry.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 
 const builtIn = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
 

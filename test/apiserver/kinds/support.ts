@@ -4,7 +4,7 @@ import type { FieldError } from '../../../apiserver/apimachinery/validation/fiel
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Strategy, AllocationContext } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/kinds.js';
+import { kinds } from '../../support/objects/kinds.js';
 
 /** A Pod template for workloads. */
 export const template: JsonObject = {

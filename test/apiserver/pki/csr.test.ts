@@ -9,7 +9,7 @@ import {
   tagged,
   utf8String,
 } from '../../../apiserver/pki/der-writer.js';
-import { certificateRequest } from '../../support/certificate-request.js';
+import { certificateRequest } from '../../support/certificates/certificate-request.js';
 
 const pemOf = (organization: string): string =>
   Buffer.from(certificateRequest('eve', organization).request, 'base64').toString();

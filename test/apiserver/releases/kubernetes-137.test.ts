@@ -1,6 +1,6 @@
 // Tests the changes of Kubernetes 1.37, each beside the answer of the default release.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/running-server.js';
+import { TestServer } from '../../support/servers/running-server.js';
 import { customRequests, observe } from './observe.js';
 
 let older: TestServer;

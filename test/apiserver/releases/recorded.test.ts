@@ -1,7 +1,7 @@
 // Compares frontdesk, as each of three releases, with the recorded answers to cases.ts.
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/running-server.js';
+import { TestServer } from '../../support/servers/running-server.js';
 import { cases } from './cases.js';
 import { observe } from './observe.js';
 

@@ -2,8 +2,8 @@
 // of these releases rejects or changes. Their managedFields are left out.
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { freePorts } from '../../support/free-ports.js';
-import { TestServer } from '../../support/running-server.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { TestServer } from '../../support/servers/running-server.js';
 import { until } from '../../support/until.js';
 
 const file = new URL(

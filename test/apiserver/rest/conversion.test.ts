@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { certificateRequest } from '../../support/certificate-request.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { certificateRequest } from '../../support/certificates/certificate-request.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 let fixture: RestFixture;
 beforeEach(async () => {

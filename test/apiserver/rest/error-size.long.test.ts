@@ -5,7 +5,7 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { validateCustomResource } from '../../../apiserver/schema/structural/validate-custom-resource.js';
 import { invalidObject } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 const maxResponseBytes = 512 * 1024;
 const many = 20_000;

@@ -2,7 +2,7 @@
 // 1.34. test/differential/fields/ compares every field, but needs the real server.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
-import { ApiClient } from '../../support/api-client.js';
+import { ApiClient } from '../../support/clients/api-client.js';
 import { until } from '../../support/until.js';
 
 const servers = {};

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
 // Tests updates to objects stored by the first release, which kept empty strings and lacked some

@@ -4,7 +4,7 @@ import {
   RestFixture,
   type TestResponse,
   type WatchLog,
-} from '../../support/rest-fixture.js';
+} from '../../support/servers/rest-fixture.js';
 
 describe('list watch', () => {
   const maps = { resource: 'configmaps' };

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };

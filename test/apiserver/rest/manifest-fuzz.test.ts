@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
 
 type Value = null | boolean | number | string | Value[] | { [key: string]: Value };
 

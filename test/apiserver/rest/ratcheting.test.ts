@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { cases } from '../../differential/validation-cases.js';
-import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
 let fixture: RestFixture;

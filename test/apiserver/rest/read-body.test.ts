@@ -1,6 +1,6 @@
 // The expected results are those of kube-apiserver 1.34.3.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 let fixture: RestFixture;
 beforeAll(async () => {

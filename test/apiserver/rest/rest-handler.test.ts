@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
 
 const configMaps = { resource: 'configmaps' };
 const map = (name: string, data: Record<string, string> = {}): object => ({

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { pod as podManifest } from '../../support/objects.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { pod as podManifest } from '../../support/objects/objects.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';

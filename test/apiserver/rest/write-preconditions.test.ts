@@ -3,10 +3,10 @@
 import { expect, it } from '@jest/globals';
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import { connectEtcd, prefixEnd, type KeyValueStore } from '../../../store/index.js';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { withStoreLatency } from '../../support/store-latency.js';
-import { EtcdProcess } from '../../support/etcd-process.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { withStoreLatency } from '../../support/stores/store-latency.js';
+import { EtcdProcess } from '../../support/programs/etcd-process.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 const alice = { name: 'alice', uid: '', groups: ['system:authenticated'], extra: {} };
 /** Creates a quota with its status, because no quota controller runs in this fixture. */

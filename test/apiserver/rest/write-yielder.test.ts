@@ -1,7 +1,7 @@
 // Checks that requests on large objects yield to the event loop between their steps.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
 import { countLoopIterationsUntil } from './loop-iterations.js';
 
 let fixture: RestFixture;

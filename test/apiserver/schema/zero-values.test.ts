@@ -4,8 +4,8 @@ import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { typeOf } from '../../../apiserver/schema/compile-type.js';
 import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { fillZeros } from '../../../apiserver/schema/zero-values.js';
-import { everyKind } from '../../support/every-kind.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { everyKind } from '../../support/objects/every-kind.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { storeAsIs } from '../rest/store-as-is.js';
 
 const pod = { spec: { containers: [{ name: 'p', image: 'i' }] } };

@@ -5,7 +5,7 @@ import { startControllers } from '../../../controllers/registry.js';
 import { startInformer } from '../../../apiserver/storage/informer.js';
 import type { Op } from '../../../store/index.js';
 import { collectGarbage } from '../../support/garbage.js';
-import { StoreOutage } from '../../support/interrupted-store.js';
+import { StoreOutage } from '../../support/stores/interrupted-store.js';
 import { CrdFixture, crd, crdResource } from '../../controllers/crd-fixture.js';
 import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { decodeContinue, encodeContinue } from '../../../apiserver/storage/cache/continue-token.js';
 import { decodeKey, encodeKey, KeyLayout } from '../../../apiserver/storage/keys.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { until } from '../../support/until.js';
 
 const services = {

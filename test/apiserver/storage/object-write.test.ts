@@ -8,9 +8,9 @@ import { createStorage } from '../../../cluster/server/storage-backend/create-st
 import { systemClock } from '../../../runtime/clock.js';
 import { StoreError } from '../../../store/index.js';
 import { get, put, text } from '../../contracts/operations.js';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
-import { kinds } from '../../support/kinds.js';
-import { configMap } from '../../support/objects.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
+import { kinds } from '../../support/objects/kinds.js';
+import { configMap } from '../../support/objects/objects.js';
 
 const resources = new ResourceRegistry(builtInResources(kinds));
 const key = '/registry/configmaps/default/a';

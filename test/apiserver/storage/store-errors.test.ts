@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { StoreError } from '../../../store/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { tooLargeVersion } from '../../../apiserver/storage/cache/version-errors.js';
 import {
   NoQuorumError,

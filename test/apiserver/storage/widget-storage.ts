@@ -6,8 +6,8 @@ import { StorageProvider } from '../../../apiserver/storage/storage-provider.js'
 import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
 import { heap } from '../../../runtime/heap.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 export const prefix = '/registry/widgets/';
 export const fresh = { type: 'fresh' };

@@ -6,9 +6,9 @@ import { StorageVersion } from '../../../apiserver/storage/storage-version.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { createWebhookConverter } from '../../../apiserver/webhook-client/conversion-review.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import { converted, startConverter } from '../../support/converted-hosts.js';
-import type { WebhookServer } from '../../support/webhook-server.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { converted, startConverter } from '../../support/mock-servers/converted-hosts.js';
+import type { WebhookServer } from '../../support/mock-servers/webhook-server.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 const client = new WebhookClient(yieldToEventLoop);
 const services = {

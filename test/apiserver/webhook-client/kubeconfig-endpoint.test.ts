@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadAdmissionKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
-import { start } from '../../support/cluster-in-process.js';
-import { startWebhook } from '../../support/webhook-server.js';
+import { start } from '../../support/servers/cluster-in-process.js';
+import { startWebhook } from '../../support/mock-servers/webhook-server.js';
 
 let tempDir = '';
 beforeAll(() => {

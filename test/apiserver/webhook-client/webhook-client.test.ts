@@ -9,11 +9,11 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jes
 import { resolveWebhookEndpoint } from '../../../apiserver/webhook-client/service-resolver.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+import { serverOf, sibling, team } from '../../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
-import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
 
 /** Puts AbortSignal.timeout() on a fake clock until the test ends. */
 function controlTimeouts() {

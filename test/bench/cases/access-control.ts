@@ -1,5 +1,5 @@
 // The cost of admission and authorization. Compare these with create-configmap and custom-resource.
-import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
 import { loadCase, type Case, type Scale } from '../case.js';
 import { tokens, type Request } from '../client.js';
 import {

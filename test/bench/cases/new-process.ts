@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { deployment, service } from '../../support/workloads.js';
+import { deployment, service } from '../../support/objects/workloads.js';
 import type { Case } from '../case.js';
 import { buildDeployment } from '../objects.js';
 import type { Server } from '../server.js';

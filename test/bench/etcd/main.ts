@@ -5,7 +5,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';
 import { parseArgs } from 'node:util';
-import { frontdeskEtcd, EtcdProcess, startEtcdCluster } from '../../support/etcd-process.js';
+import {
+  frontdeskEtcd,
+  EtcdProcess,
+  startEtcdCluster,
+} from '../../support/programs/etcd-process.js';
 import { median } from '../case.js';
 import { cases, clusterCases, type Case } from './cases.js';
 import { durablePuts, growth } from './embedded.js';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCheckedCluster } from '../../../checkers/live/checked-cluster.js';
 import { standInCrd } from '../../../checkers/live/unknown-kinds.js';
 import { until } from '../../support/until.js';
-import { deployment, service } from '../../support/workloads.js';
+import { deployment, service } from '../../support/objects/workloads.js';
 
 let cluster, client, recorder;
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
-import { writeFiles } from '../../support/backend-server.js';
-import { describeWithPodNetwork } from '../../support/describe-with-pod-network.js';
-import { Kubectl } from '../../support/kubectl.js';
+import { writeFiles } from '../../support/mock-servers/backend-server.js';
+import { describeWithPodNetwork } from '../../support/programs/describe-with-pod-network.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
 import { startSweep, sweepReport } from './sweep.js';
 
 const timeoutMs = 180_000;

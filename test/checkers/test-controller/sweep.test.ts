@@ -1,6 +1,6 @@
 import { chmodSync, existsSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { writeFiles } from '../../support/backend-server.js';
+import { writeFiles } from '../../support/mock-servers/backend-server.js';
 import { until } from '../../support/until.js';
 import { startSweep, sweepReport } from './sweep.js';
 

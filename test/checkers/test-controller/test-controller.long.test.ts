@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { Kubectl } from '../../support/kubectl.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
 import { program } from '../../support/program.js';
 import { until } from '../../support/until.js';
 import { exampleOperatorArguments } from './example-operator.js';

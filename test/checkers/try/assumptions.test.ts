@@ -16,7 +16,7 @@ import {
   job,
   service,
   statefulSet,
-} from '../../support/workloads.js';
+} from '../../support/objects/workloads.js';
 import { snapshotOf } from './fake-snapshot.js';
 import {
   accountWith,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { tryInstall } from '../../../checkers/index.js';
 import { runCli } from '../../cli/in-process.js';
-import { cronJob, job, service } from '../../support/workloads.js';
+import { cronJob, job, service } from '../../support/objects/workloads.js';
 import { account, app, configMap, crd, object, secret, usesSecret } from './objects.js';
 import { putProgramsOnPath } from './programs-on-path.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';

@@ -13,7 +13,7 @@ import {
   service,
   statefulSet,
   volume,
-} from '../../support/workloads.js';
+} from '../../support/objects/workloads.js';
 import {
   account,
   accountWith,

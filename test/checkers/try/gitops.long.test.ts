@@ -1,7 +1,7 @@
 // Tests that `try` follows Flux and Argo CD objects, with the real Helm and kustomize.
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
-import { service } from '../../support/workloads.js';
+import { service } from '../../support/objects/workloads.js';
 import {
   application,
   gitRepository,

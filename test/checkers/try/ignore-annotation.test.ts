@@ -1,7 +1,7 @@
 // Tests the annotation `frontdesk.test/ignore`.
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
-import { job } from '../../support/workloads.js';
+import { job } from '../../support/objects/workloads.js';
 import { app, object, usesSecret } from './objects.js';
 import { runTry, write } from './run-try.js';
 

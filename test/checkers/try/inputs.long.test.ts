@@ -1,7 +1,7 @@
 // Tests `frontdesk try` with the user's own Helm and kubectl commands.
 import { describe, expect, it } from '@jest/globals';
-import { findProgram } from '../../support/kubectl.js';
-import { deployment, job } from '../../support/workloads.js';
+import { findProgram } from '../../support/programs/kubectl.js';
+import { deployment, job } from '../../support/objects/workloads.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';
 
 const startingWith = (...texts) => texts.map((text) => expect.stringContaining(text));

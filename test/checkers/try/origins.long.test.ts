@@ -6,7 +6,7 @@ import type { Origins } from '../../../checkers/try/trial/origins.js';
 import { resolveOptions } from '../../../checkers/try/input/options.js';
 import { runTry as runEngine } from '../../../checkers/try/run.js';
 import { runCli } from '../../cli/in-process.js';
-import { service } from '../../support/workloads.js';
+import { service } from '../../support/objects/workloads.js';
 import { app, configMap, object, usesSecret } from './objects.js';
 import { putProgramsOnPath } from './programs-on-path.js';
 import { chartFile, enterRepository } from './repository-files.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { tryInstall } from '../../../checkers/index.js';
 import { runCli } from '../../cli/in-process.js';
-import { deployment, job, service } from '../../support/workloads.js';
+import { deployment, job, service } from '../../support/objects/workloads.js';
 import { configMap, crd, object } from './objects.js';
 import { putProgramsOnPath } from './programs-on-path.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';

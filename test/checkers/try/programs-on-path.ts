@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
-import { findProgram } from '../../support/kubectl.js';
+import { findProgram } from '../../support/programs/kubectl.js';
 
 /** Registers hooks for the whole test file. */
 export function putProgramsOnPath(): void {

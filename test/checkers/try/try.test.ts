@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { tryInstall } from '../../../checkers/index.js';
 
-import { pod } from '../../support/reconcile.js';
+import { pod } from '../../support/servers/reconcile.js';
 import { until } from '../../support/until.js';
-import { deployment, podTemplate, service } from '../../support/workloads.js';
+import { deployment, podTemplate, service } from '../../support/objects/workloads.js';
 import { input, runCli } from '../../cli/in-process.js';
 import { fixture, runTry } from './run-try.js';
 

@@ -3,7 +3,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
-import { claim, claimTemplate, deployment, service, statefulSet } from '../../support/workloads.js';
+import {
+  claim,
+  claimTemplate,
+  deployment,
+  service,
+  statefulSet,
+} from '../../support/objects/workloads.js';
 import { app, binding, crd, nightly, object, secret, template, usesSecret } from './objects.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { validateManifests } from '../../../checkers/index.js';
 import { userCacheDir } from '../../../runtime/user-cache-dir.js';
 import { runCli } from '../../cli/in-process.js';
-import { startBackend } from '../../support/backend-server.js';
+import { startBackend } from '../../support/mock-servers/backend-server.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { useFiles } from '../../support/use-files.js';
 

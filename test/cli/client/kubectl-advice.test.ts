@@ -8,7 +8,7 @@ import {
   kubectlFlags,
   kubectlOnlyFlags,
 } from '../../../cli/kubectl-names.js';
-import { Kubectl } from '../../support/kubectl.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
 import { runCli } from '../in-process.js';
 
 it.each([

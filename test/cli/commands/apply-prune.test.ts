@@ -2,8 +2,8 @@
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { widgets } from '../../support/cluster-in-process.js';
-import { namespace } from '../../support/objects.js';
+import { widgets } from '../../support/servers/cluster-in-process.js';
+import { namespace } from '../../support/objects/objects.js';
 import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 

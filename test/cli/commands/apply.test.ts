@@ -5,10 +5,10 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { createLocalHost } from '../../../cli/client/local-host.js';
 import { apply } from '../../../cli/commands/apply.js';
 import { HttpEndpoint } from '../../../client/object-endpoint.js';
-import { widgets } from '../../support/cluster-in-process.js';
-import { findProgram, Kubectl } from '../../support/kubectl.js';
+import { widgets } from '../../support/servers/cluster-in-process.js';
+import { findProgram, Kubectl } from '../../support/programs/kubectl.js';
 import { useCli } from '../in-process.js';
-import { configMap, namespace } from '../../support/objects.js';
+import { configMap, namespace } from '../../support/objects/objects.js';
 
 const cli = useCli();
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';

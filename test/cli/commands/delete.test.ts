@@ -2,7 +2,7 @@ import { expect, it, jest } from '@jest/globals';
 import { ApiClient } from '../../../client/api-client.js';
 import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
-import { configMap } from '../../support/objects.js';
+import { configMap } from '../../support/objects/objects.js';
 import { openClient } from '../../../client/transport/http-transport.js';
 
 const cli = useCli({ objects: [configMap('a'), configMap('b')] });

@@ -2,7 +2,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
-import { configMap } from '../../support/objects.js';
+import { configMap } from '../../support/objects/objects.js';
 import { useCli } from '../in-process.js';
 
 const cli = useCli({ objects: [{ ...configMap('a'), data: { drink: 'tea', size: 'small' } }] });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { Kubectl } from '../../support/kubectl.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
 import { useCli } from '../in-process.js';
 
 const pod = (name: string, memory: string, labels?: object, spec?: object) => ({

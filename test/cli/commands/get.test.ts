@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals';
 import { ServerError } from '../../../client/api-client.js';
 import { RestMapper } from '../../../client/rest-mapper.js';
 import { runCli, useCli } from '../in-process.js';
-import { configMap } from '../../support/objects.js';
+import { configMap } from '../../support/objects/objects.js';
 
 const crd = (kind: string, ...versions: string[]) => ({
   apiVersion: 'apiextensions.k8s.io/v1',

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
 import { commands } from '../../../cli/command-table.js';
 import { describeCommand } from '../../../cli/commands/describe-command.js';
-import { runCommand } from '../../support/server-process.js';
+import { runCommand } from '../../support/servers/server-process.js';
 import { runCli } from '../in-process.js';
 
 describe('help', () => {

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
-import { TestServer } from '../../support/running-server.js';
+import { TestServer } from '../../support/servers/running-server.js';
 import { runCli, useCli } from '../in-process.js';
 
 const cli = useCli();

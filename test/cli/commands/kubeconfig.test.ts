@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
 import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
-import { TestServer } from '../../support/running-server.js';
-import { runCommand } from '../../support/server-process.js';
+import { TestServer } from '../../support/servers/running-server.js';
+import { runCommand } from '../../support/servers/server-process.js';
 
 let server: TestServer;
 beforeAll(async () => {

@@ -11,10 +11,10 @@ import type { KeySummary } from '../../../apiserver/storage/key-summary.js';
 import { summaryText } from '../../../cli/output/summary-text.js';
 import { openBackup } from '../../../store/index.js';
 import { startStore } from '../../../store/start-store.js';
-import { oldObjects } from '../../support/old-objects.js';
-import { realCluster, writeSnapshot } from '../../support/etcd-snapshot.js';
-import { openBackupProcess } from '../../support/opened-backup.js';
-import { runCommand } from '../../support/server-process.js';
+import { oldObjects } from '../../support/objects/old-objects.js';
+import { realCluster, writeSnapshot } from '../../support/stores/etcd-snapshot.js';
+import { openBackupProcess } from '../../support/servers/opened-backup.js';
+import { runCommand } from '../../support/servers/server-process.js';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
 afterAll(() => {

@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { retryOn, TestNodes } from '../../store/member/test-nodes.js';
-import { ApiClient } from '../../support/api-client.js';
+import { ApiClient } from '../../support/clients/api-client.js';
 import { program, program as main } from '../../support/program.js';
-import { runCommand, ServerProcess } from '../../support/server-process.js';
+import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
 
 // Simulates a full disk with a 17 MiB file size limit, which a WAL segment (16 MiB) stays under and
 // the backend database exceeds. The process must exit, log the cause and lose no acknowledged

@@ -1,7 +1,7 @@
 // Tests changes during a wait, and missing controllers. The comparison with kubectl has neither.
 import { readFile, writeFile } from 'node:fs/promises';
 import { expect, it } from '@jest/globals';
-import { Relay } from '../../support/relay.js';
+import { Relay } from '../../support/network/relay.js';
 import { until } from '../../support/until.js';
 import { createLocalHost } from '../../../cli/client/local-host.js';
 import { clientCommands } from '../../../cli/client-commands.js';

@@ -9,9 +9,9 @@ import { delimiter, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { EnvtestCertificates } from '../../support/envtest-certificates.js';
-import { freePorts } from '../../support/free-ports.js';
-import { findProgram } from '../../support/kubectl.js';
+import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { findProgram } from '../../support/programs/kubectl.js';
 import { program } from '../../support/program.js';
 
 /** The repository root. This file runs from test/cli/envtest in the build directory. */

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startNodeScript } from '../../../cli/envtest/start-node.js';
 import { createCa } from '../../../apiserver/pki/certificates.js';
-import { TestIssuer } from '../../support/issuer.js';
+import { TestIssuer } from '../../support/mock-servers/issuer.js';
 
 /** OpenSSL's hashed file name for a certificate with CN=issuer-ca. */
 const hashedName = '312f6b30.0';

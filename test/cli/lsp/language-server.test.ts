@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync, chmodSync } from 'node:fs';
 import { delimiter, dirname, resolve } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { startBackend } from '../../support/backend-server.js';
-import { findProgram } from '../../support/kubectl.js';
+import { startBackend } from '../../support/mock-servers/backend-server.js';
+import { findProgram } from '../../support/programs/kubectl.js';
 import { until } from '../../support/until.js';
 import { useFiles } from '../../support/use-files.js';
 import { describeShown, describeValidated, Editor, uriOf } from './editor.js';

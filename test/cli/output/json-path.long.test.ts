@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { expect, it } from '@jest/globals';
 import { JsonPathError } from '../../../apiserver/crd/json-path.js';
 import { parseTemplate } from '../../../cli/output/json-path-template.js';
-import { Kubectl } from '../../support/kubectl.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
 import { createGenerator, dependsOnMapOrder, spec } from './json-path-cases.js';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);

@@ -8,7 +8,7 @@ import { formatJobSummary } from '../../../cli/try/job-summary.js';
 import { formatSarif } from '../../../cli/try/sarif.js';
 import { object } from '../../checkers/try/objects.js';
 import { enterRepository } from '../../checkers/try/repository-files.js';
-import { deployment, service } from '../../support/workloads.js';
+import { deployment, service } from '../../support/objects/workloads.js';
 import { input, runCli } from '../in-process.js';
 
 /** Validates a log against the schema of OASIS, which NOTICE credits, and returns its results. */

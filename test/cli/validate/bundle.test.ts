@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { expect, it } from '@jest/globals';
-import { findProgram } from '../../support/kubectl.js';
+import { findProgram } from '../../support/programs/kubectl.js';
 import { program } from '../../support/program.js';
 import { useFiles } from '../../support/use-files.js';
 import { runCli } from '../in-process.js';

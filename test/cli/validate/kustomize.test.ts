@@ -12,7 +12,7 @@ import { buildTree } from '../../../checkers/repository/overlay/build-tree.js';
 import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.js';
 import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { findProgram } from '../../support/kubectl.js';
+import { findProgram } from '../../support/programs/kubectl.js';
 import { useFiles } from '../../support/use-files.js';
 import { runCli } from '../in-process.js';
 

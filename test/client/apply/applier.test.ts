@@ -2,8 +2,8 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { inApplyOrder, isEstablished, namesConflictOf } from '../../../client/apply/apply-order.js';
 import { openFixture } from '../../controllers/restart-fixture.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { configMap, namespace } from '../../support/objects.js';
-import { serving, widget, widgetCrd } from '../../support/owners.js';
+import { configMap, namespace } from '../../support/objects/objects.js';
+import { serving, widget, widgetCrd } from '../../support/objects/owners.js';
 import { failWith, openApplyFixture } from './apply-fixture.js';
 
 const crdWith = (spec) => ({ ...widgetCrd, spec: { ...widgetCrd.spec, ...spec } });

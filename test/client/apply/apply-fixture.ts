@@ -5,7 +5,7 @@ import { localClient } from '../../../apiserver/rest/local-client.js';
 import { ApiClient } from '../../../client/api-client.js';
 import { Applier } from '../../../client/apply/applier.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 
 export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { isTooLargeForClientSideApply, withoutNulls } from '../../../client/apply/apply-object.js';
-import { configMap } from '../../support/objects.js';
-import { service } from '../../support/workloads.js';
+import { configMap } from '../../support/objects/objects.js';
+import { service } from '../../support/objects/workloads.js';
 import { failWith, lastApplied, openApplyFixture } from './apply-fixture.js';
 
 let fixture;

@@ -8,8 +8,8 @@ import {
   createApplyPatch,
   withoutRepeatedItems,
 } from '../../../client/apply/apply-patch.js';
-import { pod } from '../../support/objects.js';
-import { widget } from '../../support/owners.js';
+import { pod } from '../../support/objects/objects.js';
+import { widget } from '../../support/objects/owners.js';
 import { combinationsOf, fields, manifestOf, recordingFile } from './patch-cases.js';
 
 const recording = JSON.parse(readFileSync(recordingFile, 'utf8'));

@@ -4,8 +4,8 @@ import {
   waitUntilGone,
   warnOfFinalizers,
 } from '../../../client/apply/delete-object.js';
-import { configMap } from '../../support/objects.js';
-import { held, widgetCrd } from '../../support/owners.js';
+import { configMap } from '../../support/objects/objects.js';
+import { held, widgetCrd } from '../../support/objects/owners.js';
 import { failWith, openApplyFixture } from './apply-fixture.js';
 
 const path = '/api/v1/namespaces/default/configmaps/a';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { configMap, pod } from '../../support/objects.js';
-import { held } from '../../support/owners.js';
-import { service } from '../../support/workloads.js';
+import { configMap, pod } from '../../support/objects/objects.js';
+import { held } from '../../support/objects/owners.js';
+import { service } from '../../support/objects/workloads.js';
 import { failWith, openApplyFixture } from './apply-fixture.js';
 
 let fixture;

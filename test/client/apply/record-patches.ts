@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { realBinary, withRealServer } from '../../differential/fields/servers.js';
-import { widgetCrd } from '../../support/owners.js';
+import { widgetCrd } from '../../support/objects/owners.js';
 import { until } from '../../support/until.js';
 import { combinationsOf, fields, manifestOf, recordingFile } from './patch-cases.js';
 

@@ -5,7 +5,7 @@ import { kinds, startInformer } from '../../../client/index.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { program } from '../../support/program.js';
-import { Relay } from '../../support/relay.js';
+import { Relay } from '../../support/network/relay.js';
 import { until } from '../../support/until.js';
 import {
   describeWithRealCluster,

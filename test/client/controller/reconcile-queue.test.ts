@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { ReconcileQueue } from '../../../client/controller/reconcile-queue.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 /** Returns the keys in the order of their calls. `work` also gets the queue. */

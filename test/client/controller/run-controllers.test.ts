@@ -9,7 +9,7 @@ import {
 } from '../../../client/index.js';
 import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { freePorts } from '../../support/free-ports.js';
+import { freePorts } from '../../support/network/free-ports.js';
 import { until } from '../../support/until.js';
 import { ManualClock } from '../list-watch/manual-clock.js';
 

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { connect, startInformer } from '../../../client/index.js';
 import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { freePorts } from '../../support/free-ports.js';
+import { freePorts } from '../../support/network/free-ports.js';
 import { until } from '../../support/until.js';
 import { ManualClock } from './manual-clock.js';
 

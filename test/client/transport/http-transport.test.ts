@@ -7,11 +7,11 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
 import { ApiClient } from '../../../client/api-client.js';
 import { HttpTransport } from '../../../client/transport/http-transport.js';
-import { serverOf, team } from '../../support/ca-hierarchy.js';
+import { serverOf, team } from '../../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { FaultyPort } from '../../support/faulty-port.js';
-import { startForwardProxy } from '../../support/forward-proxy.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { FaultyPort } from '../../support/network/faulty-port.js';
+import { startForwardProxy } from '../../support/network/forward-proxy.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 /**

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createAggregatedClient } from '../../../cluster/aggregator/aggregated-client.js';
 import { controllerUser } from '../../../controllers/framework/client.js';
-import { startBackend } from '../../support/backend-server.js';
+import { startBackend } from '../../support/mock-servers/backend-server.js';
 
 it('a request of a controller times out if the backend never finishes its response', async () => {
   const backend = await startBackend();

@@ -3,17 +3,17 @@ import { readFile } from 'node:fs/promises';
 import { describe, beforeEach, expect, it } from '@jest/globals';
 import { readResources, readSwagger } from '../../../cluster/aggregator/documents.js';
 import { startCluster, type ClusterOptions } from '../../../cluster/index.js';
-import { ApiClient } from '../../support/api-client.js';
+import { ApiClient } from '../../support/clients/api-client.js';
 import {
   echoUpgrade,
   interceptConnections,
   startBackend,
   writeFiles,
-} from '../../support/backend-server.js';
-import { clientOf, root, serverOf, team } from '../../support/ca-hierarchy.js';
+} from '../../support/mock-servers/backend-server.js';
+import { clientOf, root, serverOf, team } from '../../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { Kubectl } from '../../support/kubectl.js';
-import { configMap, crd, namespace, pod } from '../../support/objects.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
+import { configMap, crd, namespace, pod } from '../../support/objects/objects.js';
 import { until } from '../../support/until.js';
 
 const widgetCrd = crd('widgets', 'Widget');

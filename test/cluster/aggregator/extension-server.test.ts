@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { ExtensionServer } from '../../../cluster/aggregator/extension-server.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 it('an APIService with simulated endpoints stays simulated while its Service is missing', async () => {
   let service = { spec: { type: 'ExternalName', externalName: 'localhost' } };

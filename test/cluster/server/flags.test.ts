@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { configMap } from '../../support/objects.js';
-import { TestServer } from '../../support/running-server.js';
+import { configMap } from '../../support/objects/objects.js';
+import { TestServer } from '../../support/servers/running-server.js';
 
 let tempDir = '';
 beforeAll(async () => {

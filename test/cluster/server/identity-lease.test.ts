@@ -2,8 +2,8 @@ import { expect, it } from '@jest/globals';
 import { apiServer } from '../../../apiserver/apimachinery/user-info.js';
 import { keepIdentityLease } from '../../../cluster/server/identity-lease.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { TestServer } from '../../support/running-server.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { TestServer } from '../../support/servers/running-server.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 const leases = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', namespace: 'kube-system' };

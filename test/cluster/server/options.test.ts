@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.js';
 import { systemClock, type Clock } from '../../../runtime/clock.js';
-import { configMap } from '../../support/objects.js';
+import { configMap } from '../../support/objects/objects.js';
 
 const running: Cluster[] = [];
 async function start(options?: ClusterOptions): Promise<Cluster> {

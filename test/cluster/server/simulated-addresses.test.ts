@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import { testCluster } from '../../../cluster/testing/index.js';
-import { pod, simulatedCluster } from '../../support/reconcile.js';
+import { pod, simulatedCluster } from '../../support/servers/reconcile.js';
 
 let calledHosts;
 let spy;

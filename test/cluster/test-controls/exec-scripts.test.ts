@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Exec, KubeConfig } from '@kubernetes/client-node';
-import { start } from '../../support/cluster-in-process.js';
-import { controlledCluster } from '../../support/controlled-cluster.js';
-import { Kubectl } from '../../support/kubectl.js';
-import { pod } from '../../support/objects.js';
+import { start } from '../../support/servers/cluster-in-process.js';
+import { controlledCluster } from '../../support/servers/controlled-cluster.js';
+import { Kubectl } from '../../support/programs/kubectl.js';
+import { pod } from '../../support/objects/objects.js';
 import { until } from '../../support/until.js';
 
 const t = controlledCluster({ simulatedNodes: 1, enableTestControls: true });

@@ -6,9 +6,9 @@ import type { FaultAction } from '../../../cluster/index.js';
 import { decodeProtobuf } from '../../../apiserver/schema/protobuf/decode.js';
 import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { credentialsOf } from '../../support/cluster-in-process.js';
-import { configMaps, controlledCluster } from '../../support/controlled-cluster.js';
-import { configMap } from '../../support/objects.js';
+import { credentialsOf } from '../../support/servers/cluster-in-process.js';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
+import { configMap } from '../../support/objects/objects.js';
 import { until } from '../../support/until.js';
 
 const t = controlledCluster();

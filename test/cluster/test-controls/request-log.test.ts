@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
-import { ApiClient } from '../../support/api-client.js';
+import { ApiClient } from '../../support/clients/api-client.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { configMaps, controlledCluster } from '../../support/controlled-cluster.js';
-import { configMap } from '../../support/objects.js';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
+import { configMap } from '../../support/objects/objects.js';
 import { until } from '../../support/until.js';
 
 const t = controlledCluster();

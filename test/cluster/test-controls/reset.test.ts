@@ -10,15 +10,15 @@ import {
   type ObjectLike,
   type WatchEvent,
 } from '../../../cluster/index.js';
-import { freePorts } from '../../support/free-ports.js';
+import { freePorts } from '../../support/network/free-ports.js';
 import {
   credentialsOf,
   group,
   namespaces,
   start,
   widgets,
-} from '../../support/cluster-in-process.js';
-import { configMap, crd } from '../../support/objects.js';
+} from '../../support/servers/cluster-in-process.js';
+import { configMap, crd } from '../../support/objects/objects.js';
 
 async function waitForDeletion(client: LocalClient, ref: ObjectLike): Promise<void> {
   const exists = async (): Promise<boolean> =>

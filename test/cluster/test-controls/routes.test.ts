@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { ApiClient } from '../../support/api-client.js';
+import { ApiClient } from '../../support/clients/api-client.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { start } from '../../support/cluster-in-process.js';
-import { configMaps, controlledCluster } from '../../support/controlled-cluster.js';
-import { configMap, pod } from '../../support/objects.js';
+import { start } from '../../support/servers/cluster-in-process.js';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
+import { configMap, pod } from '../../support/objects/objects.js';
 
 const t = controlledCluster({ enableTestControls: true, simulatedNodes: 1 });
 const root = '/test-controls/v1';

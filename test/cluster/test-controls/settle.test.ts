@@ -3,9 +3,9 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
 import { testCluster } from '../../../cluster/testing/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { start } from '../../support/cluster-in-process.js';
-import { pod, simulatedCluster } from '../../support/reconcile.js';
-import { deployment, podTemplate, replicaSet } from '../../support/workloads.js';
+import { start } from '../../support/servers/cluster-in-process.js';
+import { pod, simulatedCluster } from '../../support/servers/reconcile.js';
+import { deployment, podTemplate, replicaSet } from '../../support/objects/workloads.js';
 
 const configMap = (name) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 

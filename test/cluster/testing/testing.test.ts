@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { trackTests } from '../../../cluster/testing/framework.js';
 import { testCluster, type Framework } from '../../../cluster/testing/index.js';
-import { ApiClient } from '../../support/api-client.js';
-import { configMap, pod } from '../../support/objects.js';
+import { ApiClient } from '../../support/clients/api-client.js';
+import { configMap, pod } from '../../support/objects/objects.js';
 
 describe('testCluster', () => {
   const cluster = testCluster({ objects: [configMap('from-the-start')] });

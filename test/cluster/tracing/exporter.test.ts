@@ -3,10 +3,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ApiClient } from '../../support/api-client.js';
-import { configMap } from '../../support/objects.js';
-import { configmaps } from '../../support/running-server.js';
-import { runCommand, ServerProcess } from '../../support/server-process.js';
+import { ApiClient } from '../../support/clients/api-client.js';
+import { configMap } from '../../support/objects/objects.js';
+import { configmaps } from '../../support/servers/running-server.js';
+import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
 import { Collector, type Span } from './collector.js';
 
 let tempDir: string;

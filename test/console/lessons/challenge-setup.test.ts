@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
-import { LearnProcess } from '../../support/learn-process.js';
+import { LearnProcess } from '../../support/servers/learn-process.js';
 
 it('a challenge sets nothing up if the kubeconfig points to another server', async () => {
   const learn = await LearnProcess.start();

@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { challenges } from '../../../console/lessons/challenges/challenges.js';
-import { LearnProcess } from '../../support/learn-process.js';
+import { LearnProcess } from '../../support/servers/learn-process.js';
 import { wrongAttempts } from './attempts.js';
 
 const timeoutMs = 180_000;

@@ -8,7 +8,7 @@ import { lessons, numberOf } from '../../../console/lessons/lessons.js';
 import { LessonProgress } from '../../../console/lessons/progress.js';
 import { ActionDetector } from '../../../console/lessons/action-detector.js';
 import { systemClock } from '../../../runtime/clock.js';
-import { LearnProcess } from '../../support/learn-process.js';
+import { LearnProcess } from '../../support/servers/learn-process.js';
 import { Viewer, type ViewerStream } from '../viewer.js';
 import { storageOutputs } from './storage-outputs.js';
 

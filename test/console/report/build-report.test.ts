@@ -1,6 +1,6 @@
 // Tests the content of failure reports, on a running cluster.
 import { expect, it } from '@jest/globals';
-import { configMaps, controlledCluster } from '../../support/controlled-cluster.js';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
 import { readReport } from '../../support/read-report.js';
 import { unpackReport } from '../../../console/report/packed-report.js';
 import { Viewer } from '../viewer.js';

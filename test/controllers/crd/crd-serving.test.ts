@@ -1,6 +1,6 @@
 // Tests writes that were in flight when their CRD changed.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { withStoreLatency } from '../../support/store-latency.js';
+import { withStoreLatency } from '../../support/stores/store-latency.js';
 import { CrdFixture, crd, specOf } from '../crd-fixture.js';
 
 let fixture: CrdFixture;

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { coreControllers, startControllers } from '../../../controllers/registry.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { prefixEnd } from '../../../store/index.js';
-import { withStoreLatency } from '../../support/store-latency.js';
+import { withStoreLatency } from '../../support/stores/store-latency.js';
 import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.js';
 import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
 

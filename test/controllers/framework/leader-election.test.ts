@@ -9,7 +9,7 @@ import { StoreError } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { TestNodes, valueOf } from '../../store/member/test-nodes.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 class FakeLeadership implements Omit<Leadership, 'fence'> {
   isLeader = false;

@@ -6,8 +6,8 @@ import {
   type LeaseLeadership,
 } from '../../../controllers/framework/lease-leader-election.js';
 import { StoreError, type KeyValueStore } from '../../../store/index.js';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 const key = '/registry/leader';
 

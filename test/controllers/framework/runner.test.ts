@@ -8,7 +8,13 @@ import {
 import { SimulatedClock } from '../../../controllers/framework/reconcile/simulated-clock.js';
 import { create, update, updateStatus } from '../../../controllers/framework/reconcile/writes.js';
 import { simulatedControllers } from '../../../simulation/registry.js';
-import { contextOf, eventsOf, observed, pod, simulatedCluster } from '../../support/reconcile.js';
+import {
+  contextOf,
+  eventsOf,
+  observed,
+  pod,
+  simulatedCluster,
+} from '../../support/servers/reconcile.js';
 
 const replicator = reconcilerFor({
   kind: 'ReplicaSet',

@@ -3,7 +3,7 @@ import { loopbackIdentity } from '../../../controllers/framework/client.js';
 import { startReconciler } from '../../../controllers/framework/reconcile/start-reconciler.js';
 import { update } from '../../../controllers/framework/reconcile/writes.js';
 import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { until } from '../../support/until.js';
 
 let fixture;

@@ -2,9 +2,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { AggregatedInformers } from '../../../controllers/garbage-collector/aggregated-informers.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
-import { configMap } from '../../support/objects.js';
-import { dependentOf, secret, widget } from '../../support/owners.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { configMap } from '../../support/objects/objects.js';
+import { dependentOf, secret, widget } from '../../support/objects/owners.js';
 import { openFixture } from '../restart-fixture.js';
 import { ExtensionModel, resource } from './extension-model.js';
 

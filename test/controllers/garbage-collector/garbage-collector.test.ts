@@ -6,9 +6,16 @@ import { StoreError } from '../../../store/index.js';
 import { InterruptedDeletions } from '../../../controllers/garbage-collector/interrupted-deletions.js';
 import { ItemClient } from '../../../controllers/garbage-collector/item-client.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { configMap, namespace, pod } from '../../support/objects.js';
-import { dependentOf, held, secret, serving, widget, widgetCrd } from '../../support/owners.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { configMap, namespace, pod } from '../../support/objects/objects.js';
+import {
+  dependentOf,
+  held,
+  secret,
+  serving,
+  widget,
+  widgetCrd,
+} from '../../support/objects/owners.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { openFixture } from '../restart-fixture.js';
 
 const widgets = 'example.com/widgets';

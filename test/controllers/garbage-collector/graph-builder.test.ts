@@ -3,7 +3,7 @@ import { expect, it, jest } from '@jest/globals';
 import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
 import { GraphBuilder } from '../../../controllers/garbage-collector/graph-builder.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { widget, widgetCrd } from '../../support/owners.js';
+import { widget, widgetCrd } from '../../support/objects/owners.js';
 import { openFixture } from '../restart-fixture.js';
 
 const owner = { namespace: 'default' };

@@ -4,7 +4,7 @@ import { createControllerApi } from '../../../cluster/server/create-controller-a
 import { ItemClient } from '../../../controllers/garbage-collector/item-client.js';
 import { itemOf, resolveOwner } from '../../../controllers/garbage-collector/item.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { resource } from './extension-model.js';
 
 const v2 = { ...resource, version: 'v2' };

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { ApiError, type KubeObject, type LocalClient } from '../../../cluster/index.js';
-import { namespaces, start } from '../../support/cluster-in-process.js';
+import { namespaces, start } from '../../support/servers/cluster-in-process.js';
 
 const serviceAccount = (namespace: string) => ({
   apiVersion: 'v1',

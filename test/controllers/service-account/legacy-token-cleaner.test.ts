@@ -3,7 +3,7 @@
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../cluster/index.js';
 import { systemClock } from '../../../runtime/clock.js';
-import { start } from '../../support/cluster-in-process.js';
+import { start } from '../../support/servers/cluster-in-process.js';
 
 const dayMs = 24 * 3600 * 1000;
 const secret = (name: string) => ({

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { daemonSetController } from '../../../controllers/workloads/daemon-set/daemon-set.js';
 import { targetNodeOf } from '../../../controllers/workloads/daemon-set/placement.js';
-import { reconcile, timeAt } from '../../support/reconcile.js';
-import { daemonSet, ownedPod, podTemplate, revision } from '../../support/workloads.js';
+import { reconcile, timeAt } from '../../support/servers/reconcile.js';
+import { daemonSet, ownedPod, podTemplate, revision } from '../../support/objects/workloads.js';
 
 const agent = (rollingUpdate = { maxUnavailable: 1 }, type = 'RollingUpdate') =>
   daemonSet('agent', {

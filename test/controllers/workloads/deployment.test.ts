@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { deploymentController } from '../../../controllers/workloads/deployment/deployment.js';
-import { reconcile, timeAt } from '../../support/reconcile.js';
+import { reconcile, timeAt } from '../../support/servers/reconcile.js';
 import {
   deployment,
   ownedBy,
@@ -8,7 +8,7 @@ import {
   podTemplate,
   replicaSet,
   summarize,
-} from '../../support/workloads.js';
+} from '../../support/objects/workloads.js';
 
 const annotation = (name) => `deployment.kubernetes.io/${name}`;
 const rolling = (maxSurge, maxUnavailable) => ({

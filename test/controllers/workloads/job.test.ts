@@ -3,8 +3,8 @@ import {
   jobController,
   ttlAfterFinishedController,
 } from '../../../controllers/workloads/job/job.js';
-import { reconcile, timeAt } from '../../support/reconcile.js';
-import { job, ownedPod, summarize } from '../../support/workloads.js';
+import { reconcile, timeAt } from '../../support/servers/reconcile.js';
+import { job, ownedPod, summarize } from '../../support/objects/workloads.js';
 
 const finalizers = ['batch.kubernetes.io/job-tracking'];
 const indexKey = 'batch.kubernetes.io/job-completion-index';

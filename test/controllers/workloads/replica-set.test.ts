@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { replicaSetController } from '../../../controllers/workloads/replica-set.js';
-import { contextOf, reconcile, timeAt } from '../../support/reconcile.js';
-import { ownedPod, replicaSet, summarize } from '../../support/workloads.js';
+import { contextOf, reconcile, timeAt } from '../../support/servers/reconcile.js';
+import { ownedPod, replicaSet, summarize } from '../../support/objects/workloads.js';
 
 const web = (replicas, spec = {}, metadata = {}) =>
   replicaSet('web', { replicas, ...spec }, metadata);

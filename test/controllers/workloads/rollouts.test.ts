@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { eventsOf, pod, simulatedCluster } from '../../support/reconcile.js';
+import { eventsOf, pod, simulatedCluster } from '../../support/servers/reconcile.js';
 import { until } from '../../support/until.js';
 import {
   daemonSet,
@@ -14,7 +14,7 @@ import {
   podTemplate,
   replicaSet,
   statefulSet,
-} from '../../support/workloads.js';
+} from '../../support/objects/workloads.js';
 
 const cluster = simulatedCluster();
 const pods = { apiVersion: 'v1', kind: 'Pod' };

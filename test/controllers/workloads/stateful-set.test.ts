@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { statefulSetController } from '../../../controllers/workloads/stateful-set/stateful-set.js';
-import { reconcile, timeAt } from '../../support/reconcile.js';
+import { reconcile, timeAt } from '../../support/servers/reconcile.js';
 import {
   claimTemplate,
   ownedBy,
@@ -9,7 +9,7 @@ import {
   revision,
   statefulSet,
   summarize,
-} from '../../support/workloads.js';
+} from '../../support/objects/workloads.js';
 
 const db = (replicas, spec = {}) => ({
   ...statefulSet('db', { replicas, template: podTemplate('db', { image: 'v2' }), ...spec }),

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { until } from '../../support/until.js';
-import { replicaSet, service } from '../../support/workloads.js';
+import { replicaSet, service } from '../../support/objects/workloads.js';
 import { missingPrograms, startClusters } from './clusters.js';
 import { snapshotter } from './snapshot.js';
 import { create, refTo } from './steps.js';

@@ -2,11 +2,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ApiClient } from '../../support/api-client.js';
-import { EnvtestCertificates } from '../../support/envtest-certificates.js';
-import { EtcdProcess } from '../../support/etcd-process.js';
-import { withRealApiServer } from '../../support/real-apiserver.js';
-import { ServerProcess } from '../../support/server-process.js';
+import { ApiClient } from '../../support/clients/api-client.js';
+import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
+import { EtcdProcess } from '../../support/programs/etcd-process.js';
+import { withRealApiServer } from '../../support/programs/real-apiserver.js';
+import { ServerProcess } from '../../support/servers/server-process.js';
 import { prepareNamespace, storeBase } from './bases.js';
 import { requestFor, send } from './requests.js';
 import { summarize } from './responses.js';

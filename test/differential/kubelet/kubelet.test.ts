@@ -4,8 +4,8 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { startCluster } from '../../../cluster/index.js';
-import { frozenClock } from '../../support/frozen-clock.js';
-import { realNode } from '../../support/real-kubelet.js';
+import { frozenClock } from '../../support/clocks/frozen-clock.js';
+import { realNode } from '../../support/programs/real-kubelet.js';
 import { observe } from './observe.js';
 import { fixtures, scenarios } from './scenarios.js';
 

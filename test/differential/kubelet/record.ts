@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../../cluster/index.js';
-import { runIsolated, startRealKubelet } from '../../support/real-kubelet.js';
+import { runIsolated, startRealKubelet } from '../../support/programs/real-kubelet.js';
 import { observe } from './observe.js';
 import { fixtures, scenarios } from './scenarios.js';
 

@@ -5,7 +5,7 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.js';
 import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.js';
 import { Release } from '../../../apiserver/releases/release.js';
-import { RestFixture } from '../../support/rest-fixture.js';
+import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { digestOfTopic, unpackAnswers } from './answers.js';
 import { findUnknownDifference } from './known-differences.js';
 import { observe, servers } from './observe.js';

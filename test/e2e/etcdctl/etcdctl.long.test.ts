@@ -1,7 +1,7 @@
 // Runs the same etcdctl commands against frontdesk and etcd, and compares the output.
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { EtcdProcess, frontdeskEtcd } from '../../support/programs/etcd-process.js';
 import { EtcdctlFixture } from './etcdctl-fixture.js';
 import { scripts } from './scripts.js';
 

@@ -10,7 +10,7 @@ import { serveEtcdCall } from '../../../playground/cluster/etcd-service.js';
 import { Shell } from '../../../playground/shell/shell.js';
 import type { ShellHost } from '../../../playground/shell/types.js';
 import { runEtcd } from '../../store/etcd-server/running-etcd.js';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
 import { until } from '../../support/until.js';
 
 async function openStore() {

@@ -12,7 +12,7 @@ import { parseLine } from '../../../playground/shell/syntax.js';
 import { maxManifestBytes } from '../../../playground/shell/types.js';
 import { useCli } from '../../cli/in-process.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 const cli = useCli();

@@ -1,10 +1,10 @@
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { download } from '../../../runtime/net/download.js';
-import { startBackend } from '../../support/backend-server.js';
-import { root, serverOf } from '../../support/ca-hierarchy.js';
-import { startForwardProxy } from '../../support/forward-proxy.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { startBackend } from '../../support/mock-servers/backend-server.js';
+import { root, serverOf } from '../../support/certificates/ca-hierarchy.js';
+import { startForwardProxy } from '../../support/network/forward-proxy.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 
 /** Serves one request with each handler, and any further ones with the last. */

@@ -16,8 +16,8 @@ import {
   penaltyPerCertificateMs,
   freeCertificates,
 } from '../../../runtime/net/handshake-per-address-limit.js';
-import { createIntermediate } from '../../support/intermediate-ca.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { createIntermediate } from '../../support/certificates/intermediate-ca.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 const here = '127.0.0.1';
 

@@ -20,7 +20,7 @@ import {
   queueTimeoutMs,
   maxHandshakesPerIteration,
 } from '../../../runtime/net/handshake-queue.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 let server: Server;
 let clock: SteppedClock;

@@ -22,9 +22,9 @@ import {
   type ListenerTls,
   type ListenOptions,
 } from '../../../runtime/net/listen.js';
-import { freePorts } from '../../support/free-ports.js';
-import { createIntermediate } from '../../support/intermediate-ca.js';
-import { hasTcpKeepAlive } from '../../support/system-connections.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { createIntermediate } from '../../support/certificates/intermediate-ca.js';
+import { hasTcpKeepAlive } from '../../support/network/system-connections.js';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const authority = createCa('ca', valid);

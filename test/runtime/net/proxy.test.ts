@@ -6,10 +6,10 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it } from '@jest/globals';
 import { chooseProxy, openTunnel } from '../../../runtime/net/proxy.js';
-import { startBackend } from '../../support/backend-server.js';
-import { root, serverOf } from '../../support/ca-hierarchy.js';
+import { startBackend } from '../../support/mock-servers/backend-server.js';
+import { root, serverOf } from '../../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { startForwardProxy } from '../../support/forward-proxy.js';
+import { startForwardProxy } from '../../support/network/forward-proxy.js';
 
 describe('chooseProxy', () => {
   const choose = (url, env) => chooseProxy(new URL(url), env)?.href;

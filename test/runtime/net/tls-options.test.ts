@@ -5,7 +5,13 @@ import { createServer } from 'node:http2';
 import { systemClock } from '../../../runtime/clock.js';
 import { Endpoint } from '../../../store/etcd-client/endpoint.js';
 import { listenTo } from '../../../runtime/net/listen.js';
-import { clientOf, root, serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+import {
+  clientOf,
+  root,
+  serverOf,
+  sibling,
+  team,
+} from '../../support/certificates/ca-hierarchy.js';
 
 const cleanups = [];
 afterEach(async () => {

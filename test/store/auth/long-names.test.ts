@@ -5,8 +5,8 @@ import { afterAll, expect, it } from '@jest/globals';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { bufferSource } from '../backup/buffer-source.js';
 import { openMember, restoreBackup, saveSnapshot } from '../../../store/index.js';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { EtcdProcess, etcdctl } from '../../support/etcd-process.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { EtcdProcess, etcdctl } from '../../support/programs/etcd-process.js';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-long-names-'));
 afterAll(() => {

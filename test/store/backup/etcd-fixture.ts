@@ -4,10 +4,10 @@ import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { connectEtcd, type KeyValueStore, type Op } from '../../../store/index.js';
-import { etcdctl, EtcdProcess } from '../../support/etcd-process.js';
-import type { Output } from '../../support/kubectl.js';
+import { etcdctl, EtcdProcess } from '../../support/programs/etcd-process.js';
+import type { Output } from '../../support/programs/kubectl.js';
 import { program } from '../../support/program.js';
-import { freePorts } from '../../support/free-ports.js';
+import { freePorts } from '../../support/network/free-ports.js';
 
 /** Runs `frontdesk ARGS`. Never rejects. */
 export function frontdesk(...args: readonly string[]): Promise<Output> {

@@ -5,8 +5,13 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { etcdctl, etcdutl, EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import {
+  etcdctl,
+  etcdutl,
+  EtcdProcess,
+  frontdeskEtcd,
+} from '../../support/programs/etcd-process.js';
 import {
   ctl,
   frontdesk,

@@ -10,7 +10,7 @@ import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
 import { encodeKeyValue } from '../../../store/state/codec.js';
 import type { NodeSnapshot } from '../../../store/member-api.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 const startMs = Date.parse('2026-11-22T10:15:00.250Z');
 const minuteMs = 60_000;

@@ -8,7 +8,7 @@ import { Proposals } from '../../../store/consensus/proposals.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { deleteOp, putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from '../state/machines.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 const limits = {
   maxRequestBytes: 1e6,

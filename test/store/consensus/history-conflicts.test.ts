@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { HistoryConflicts } from '../../../store/consensus/history-conflicts.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 it.each([
   [[1, 2, 3], [2, 3], true],

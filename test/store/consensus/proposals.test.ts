@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Proposals } from '../../../store/consensus/proposals.js';
 import { putOp } from '../../contracts/operations.js';
 import { command } from '../state/machines.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 const limits = {
   maxRequestBytes: 1_000_000,

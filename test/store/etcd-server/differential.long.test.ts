@@ -3,8 +3,8 @@
 import { expect, it } from '@jest/globals';
 import type { PartialMessage } from '../../../store/etcd-server/codec.js';
 import type { Methods, RequestOp, WatchResponse } from '../../../store/etcd-server/messages.js';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { EtcdProcess, etcdVersion } from '../../support/etcd-process.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { EtcdProcess, etcdVersion } from '../../support/programs/etcd-process.js';
 import { RawClient } from './raw-client.js';
 import { runEtcd } from './running-etcd.js';
 

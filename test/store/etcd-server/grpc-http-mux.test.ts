@@ -7,7 +7,7 @@ import { credentials } from '@grpc/grpc-js';
 import { methodType } from '../../../store/etcd-server/codec.js';
 import { startEtcdApi, type EtcdApi } from '../../../store/etcd-api.js';
 import { openMember, type Member } from '../../../store/index.js';
-import { makeEtcdTls, type EtcdTlsFixture } from '../../support/etcd-tls.js';
+import { makeEtcdTls, type EtcdTlsFixture } from '../../support/certificates/etcd-tls.js';
 import { base64 } from './running-api.js';
 import { RawClient } from './raw-client.js';
 

@@ -8,8 +8,8 @@ import { expect, it } from '@jest/globals';
 import { prepareHttp2Connection, preface } from '../../../store/etcd-server/http2-authority-fix.js';
 import { startEtcdApi } from '../../../store/etcd-api.js';
 import { openMember } from '../../../store/index.js';
-import { makeEtcdTls } from '../../support/etcd-tls.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { makeEtcdTls } from '../../support/certificates/etcd-tls.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 const settings = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
 const settingsAck = Buffer.from([0, 0, 0, 4, 1, 0, 0, 0, 0]);

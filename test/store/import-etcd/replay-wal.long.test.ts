@@ -6,8 +6,8 @@ import { expect, it } from '@jest/globals';
 import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
 import { connectEtcd, openBackup, type KeyValueStore } from '../../../store/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { EtcdProcess } from '../../support/etcd-process.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { EtcdProcess } from '../../support/programs/etcd-process.js';
 import { ctl } from '../backup/etcd-fixture.js';
 
 /** With these settings, etcd commits its database only when it stops, or for a compaction. */

@@ -2,8 +2,8 @@
 // that both retain. The hash covers the stored bytes, so operators can compare the two directly.
 import { expect, it } from '@jest/globals';
 import { openMember, type Member, type Op } from '../../../store/index.js';
-import { describeWithEtcd } from '../../support/describe-with-etcd.js';
-import { etcdctl, EtcdProcess } from '../../support/etcd-process.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { etcdctl, EtcdProcess } from '../../support/programs/etcd-process.js';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -6,7 +6,7 @@ import { sleep } from '../../../runtime/clock.js';
 import { openMember } from '../../../store/index.js';
 import { dataDirStorage } from '../../../store/member/member-storage.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { leaderTermKey, openMember } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
 

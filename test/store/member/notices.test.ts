@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { SlowSyncReporter } from '../../../store/member/notices.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 it('a slow fsync is reported with its duration, at most once a minute', async () => {
   const clock = new SteppedClock();

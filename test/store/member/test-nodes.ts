@@ -7,8 +7,8 @@ import { openMember, type Member, type MemberOptions } from '../../../store/inde
 import { systemClock } from '../../../runtime/clock.js';
 import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
-import { freePorts } from '../../support/free-ports.js';
-import { IdleClock } from '../../support/idle-clock.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { IdleClock } from '../../support/clocks/idle-clock.js';
 import { until } from '../../support/until.js';
 
 export class TestNodes {

@@ -12,7 +12,7 @@ import {
 } from '../../../store/state/codec.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, deleteOp, putOp } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { apply, command, openMachine, withLmdb } from './machines.js';
 
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { bytes, get, putOp, write } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { apply, command, openMachine } from './machines.js';
 
 const grant = (machine: StateMachine, id: bigint, ttlSeconds: number) =>

@@ -4,7 +4,7 @@ import type { KeyValue, RangeQuery } from '../../../store/index.js';
 import { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { apply, command, finishCompaction, withLmdb } from './machines.js';
 import { fill, keys, openSlow } from './slow-machine.js';
 import { sortIncrementally } from '../../../runtime/scheduler/incremental.js';

@@ -8,8 +8,8 @@ import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 import type { Backend, BackendWrite } from '../../../store/backend/backend.js';
 import type { Op, RangeResult } from '../../../store/index.js';
 import { all, txnOf } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
-import { openStateMachine } from '../../support/open-state-machine.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { openStateMachine } from '../../support/stores/open-state-machine.js';
 
 export const command = (...ops: Op[]): Command => ({ type: 'txn', txn: txnOf(ops) });
 

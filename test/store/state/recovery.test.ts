@@ -7,7 +7,7 @@ import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 import { all, drain, plainBatch, plainRange } from '../../contracts/operations.js';
 import { step, type Step } from '../../contracts/random-cases.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { finishCompaction, openMachine, recordCommits, withLmdb } from './machines.js';
 
 function commandOf(of: Step): Command {

@@ -3,7 +3,7 @@
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { apply, command, openMachine } from './machines.js';
 import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
 

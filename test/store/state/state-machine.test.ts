@@ -12,8 +12,8 @@ import {
   rangeOp,
   txnOf,
 } from '../../contracts/operations.js';
-import { openInMemoryStore } from '../../support/in-memory-store.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import {
   apply,
   command,

@@ -6,8 +6,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { ApiClient } from '../../support/api-client.js';
-import { freePorts } from '../../support/free-ports.js';
+import { ApiClient } from '../../support/clients/api-client.js';
+import { freePorts } from '../../support/network/free-ports.js';
 
 /** The releases whose data and public surface are recorded in this directory. */
 export const recordedCommits = [

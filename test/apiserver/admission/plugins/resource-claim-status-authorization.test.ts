@@ -1,7 +1,7 @@
 // Tests the per-field authorization of writes to resourceclaims/status.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../cluster/testing/index.js';
-import { ApiClient } from '../../../support/api-client.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

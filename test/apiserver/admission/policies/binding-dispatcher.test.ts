@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { runIfBound } from '../../../../apiserver/admission/policies/binding-dispatcher.js';
 import { readBinding } from '../../../../apiserver/admission/policies/policy.js';
 import { ConfigurationCache } from '../../../../apiserver/admission/configuration-cache.js';
-import { StoreOutage } from '../../../support/interrupted-store.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { StoreOutage } from '../../../support/stores/interrupted-store.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 
 const interruption = new StoreOutage();
 let fixture: RestFixture;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import { startCluster, type Cluster } from '../../../../cluster/index.js';
 import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { until } from '../../../support/until-object.js';
+import { until } from '../../../support/clients/until-object.js';
 
 let cluster: Cluster;
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/api-client.js';
-import { startWebhook, type WebhookServer } from '../../../support/webhook-server.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
+import { startWebhook, type WebhookServer } from '../../../support/mock-servers/webhook-server.js';
 
 // Checks that a client cannot bypass a webhook with `failurePolicy: Ignore` by overloading it or by
 // provoking a large response.

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { BootstrapTokenAuthenticator } from '../../../../apiserver/auth/authentication/bootstrap-token.js';
 import { createEntryGetter } from '../../../../apiserver/admission/listers.js';
 import { startControllers } from '../../../../controllers/registry.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
 
 let fixture: RestFixture;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { exportSPKI } from 'jose';
-import { issuerKey, TestIssuer } from '../../../support/issuer.js';
-import { TestServer } from '../../../support/running-server.js';
+import { issuerKey, TestIssuer } from '../../../support/mock-servers/issuer.js';
+import { TestServer } from '../../../support/servers/running-server.js';
 import { systemClock } from '../../../../runtime/clock.js';
 
 interface Review {

@@ -12,9 +12,9 @@ import {
   type KeyPair,
 } from '../../../../apiserver/pki/certificates.js';
 import { systemTimeMs } from '../../../../runtime/clock.js';
-import * as hierarchy from '../../../support/ca-hierarchy.js';
-import { credentialsOf, start } from '../../../support/cluster-in-process.js';
-import { createIntermediate } from '../../../support/intermediate-ca.js';
+import * as hierarchy from '../../../support/certificates/ca-hierarchy.js';
+import { credentialsOf, start } from '../../../support/servers/cluster-in-process.js';
+import { createIntermediate } from '../../../support/certificates/intermediate-ca.js';
 
 const hourMs = 3_600_000;
 const nowMs = systemTimeMs();

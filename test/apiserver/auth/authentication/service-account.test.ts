@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import type { Cluster, KubeObject } from '../../../../cluster/index.js';
 import { systemClock } from '../../../../runtime/clock.js';
-import { start } from '../../../support/cluster-in-process.js';
-import { configMap, pod as podManifest } from '../../../support/objects.js';
+import { start } from '../../../support/servers/cluster-in-process.js';
+import { configMap, pod as podManifest } from '../../../support/objects/objects.js';
 
 const robot = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
 const pod = (name: string, spec: object = {}) =>

@@ -18,7 +18,7 @@ import {
 import { yieldToEventLoop } from '../../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../../apiserver/webhook-client/webhook-client.js';
 import { systemClock } from '../../../../runtime/clock.js';
-import { TestServer } from '../../../support/running-server.js';
+import { TestServer } from '../../../support/servers/running-server.js';
 
 interface Review {
   readonly apiVersion: string;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
 // Tests requestObject in audit events for different encodings and with omitManagedFields.
 describe('request and response bodies', () => {

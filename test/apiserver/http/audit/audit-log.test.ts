@@ -8,7 +8,7 @@ import { AuditLog } from '../../../../apiserver/http/audit/audit-log.js';
 import { compileAuditPolicy, defaultPolicy } from '../../../../apiserver/http/audit/policy.js';
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { audit } from '../../../../apiserver/http/filters/audit.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 interface Event {
   readonly responseObject?: { readonly data: string };

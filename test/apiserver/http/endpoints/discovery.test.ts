@@ -3,7 +3,7 @@ import { load } from 'js-yaml';
 import { Discovery } from '../../../../apiserver/http/endpoints/discovery.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 
 interface Entry {
   name: string;

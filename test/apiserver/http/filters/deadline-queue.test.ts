@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { DeadlineQueue } from '../../../../apiserver/http/filters/deadline-queue.js';
 import { SlotArray } from '../../../../apiserver/http/filters/slot-array.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 describe('DeadlineQueue', () => {
   it('expires each deadline at its own time, with one timer for all', () => {

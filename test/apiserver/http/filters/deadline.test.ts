@@ -5,7 +5,7 @@ import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { setDeadline } from '../../../../apiserver/http/filters/deadline.js';
 import { statusReply } from '../../../../apiserver/http/filters/error-to-status.js';
 import { unauthorized } from '../../../../apiserver/apimachinery/api-error.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 function limitedCall(clock: SteppedClock): RequestContext {
   const request = new IncomingMessage(new Socket());

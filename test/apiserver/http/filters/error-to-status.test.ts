@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { failureReply } from '../../../../apiserver/http/filters/error-to-status.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it('an abort caused by a client disconnect maps to 504 and is not logged', () => {
   const request = new IncomingMessage(new Socket());

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { configmaps, TestServer } from '../../../support/running-server.js';
-import { startWebhook } from '../../../support/webhook-server.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
 
 let server: TestServer;
 

@@ -9,7 +9,7 @@ import { priorityAndFairness } from '../../../../apiserver/http/filters/priority
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
 import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 let fairness: FlowController;
 let metrics: RequestMetrics;

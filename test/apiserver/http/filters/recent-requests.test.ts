@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../../support/running-server.js';
+import { TestServer } from '../../../support/servers/running-server.js';
 
 let server: TestServer;
 

@@ -7,7 +7,7 @@ import {
 } from '../../../../apiserver/http/flow-control/controller.js';
 import { dealHand } from '../../../../apiserver/http/flow-control/shuffle-sharding.js';
 import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 
 const defaultObjects = bootstrapFlowControlObjects('');

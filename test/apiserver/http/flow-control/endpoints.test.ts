@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configmaps, TestServer } from '../../../support/running-server.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
 const group = '/apis/flowcontrol.apiserver.k8s.io/v1';
 let server: TestServer;

@@ -1,10 +1,10 @@
 // Tests request metrics: upstream labels, no duplicate series and bounded cardinality.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { configMap, crd } from '../../../support/objects.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap, crd } from '../../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 import { until } from '../../../support/until.js';
-import { startWebhook } from '../../../support/webhook-server.js';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
 
 let server: TestServer;
 

@@ -8,17 +8,17 @@ import { openSpdy } from '../../../../apiserver/http/exec/spdy.js';
 import { openWebSocket } from '../../../../apiserver/http/exec/websocket.js';
 import { startCluster, type ClusterOptions } from '../../../../cluster/index.js';
 import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.js';
-import { ApiClient } from '../../../support/api-client.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
 import {
   echoUpgrade,
   interceptConnections,
   startBackend,
   writeFiles,
-} from '../../../support/backend-server.js';
-import { clientOf, root, serverOf } from '../../../support/ca-hierarchy.js';
+} from '../../../support/mock-servers/backend-server.js';
+import { clientOf, root, serverOf } from '../../../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { Kubectl } from '../../../support/kubectl.js';
-import { pod } from '../../../support/objects.js';
+import { Kubectl } from '../../../support/programs/kubectl.js';
+import { pod } from '../../../support/objects/objects.js';
 import { until } from '../../../support/until.js';
 
 const [nodeIp, podIp] = ['192.0.2.1', '192.0.2.2'];

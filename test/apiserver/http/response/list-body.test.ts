@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { serializeEntries } from '../../../../apiserver/http/response/list-body.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it('yields to the event loop between large entries', async () => {
   const clock = new SteppedClock(0);

@@ -10,8 +10,12 @@ import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-
 import { heap } from '../../../../runtime/heap.js';
 import { reclaimMemory } from '../../../../runtime/reclaimable.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { configMap } from '../../../support/objects.js';
-import { configmaps, TestServer, type HttpResponse } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects/objects.js';
+import {
+  configmaps,
+  TestServer,
+  type HttpResponse,
+} from '../../../support/servers/running-server.js';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const metadataOnly = `${protobuf};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;

@@ -7,8 +7,8 @@ import {
 } from '../../../../apiserver/http/response/render.js';
 import type { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/kinds.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { kinds } from '../../../support/objects/kinds.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { countLoopIterationsUntil } from '../../rest/loop-iterations.js';
 
 it('each Table of large objects takes its own event-loop iteration', async () => {

@@ -11,7 +11,7 @@ import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.
 import { jsonToYaml, yamlList } from '../../../../apiserver/http/response/yaml-body.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import type { Resource } from '../../../../apiserver/kinds/resource.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 
 const tableOfList = (...args: Parameters<typeof tableChunks>): Uint8Array =>
   Buffer.concat([...tableChunks(...args)]);

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { configMap } from '../../../support/objects.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
+import { configMap } from '../../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
 let server: TestServer;
 

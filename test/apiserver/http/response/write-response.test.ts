@@ -9,7 +9,7 @@ import { writeReply } from '../../../../apiserver/http/response/write-response.j
 import type { Output, RequestContext } from '../../../../apiserver/http/request-context.js';
 import type { OutputLimits } from '../../../../apiserver/http/response/stream-output.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it('writes a large body in chunks and waits for the client', async () => {
   const server = createServer().listen(0, '127.0.0.1');

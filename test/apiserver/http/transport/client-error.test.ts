@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it } from '@jest/globals';
 import { handleClientError } from '../../../../apiserver/http/transport/client-error.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it.each([
   ['HPE_INVALID_METHOD', 'HTTP/1.1 400 Bad Request'],

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/api-client.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { until } from '../../../support/until.js';
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
 
-const program = fileURLToPath(new URL('../../../support/http2-left.js', import.meta.url));
+const program = fileURLToPath(new URL('./http2-left.js', import.meta.url));
 
 it('does not hang when the client disconnects as the response begins', async () => {
   const limits = { timeout: 20_000, killSignal: 'SIGKILL' } as const;

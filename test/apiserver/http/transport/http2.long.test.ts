@@ -6,9 +6,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { Http2Client, readLines } from '../../../support/http2-client.js';
-import { configMap } from '../../../support/objects.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
+import { Http2Client, readLines } from '../../../support/clients/http2-client.js';
+import { configMap } from '../../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
 let server: TestServer;
 let client: Http2Client;

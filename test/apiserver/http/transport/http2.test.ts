@@ -7,11 +7,11 @@ import { textReply } from '../../../../apiserver/http/response/util.js';
 import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../runtime/clock.js';
-import { Http2Client } from '../../../support/http2-client.js';
-import { configMap } from '../../../support/objects.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
-import { startWebhook } from '../../../support/webhook-server.js';
+import { Http2Client } from '../../../support/clients/http2-client.js';
+import { configMap } from '../../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
 import { until } from '../../../support/until.js';
 
 it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {

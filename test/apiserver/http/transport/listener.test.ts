@@ -6,9 +6,9 @@ import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { configMap } from '../../../support/objects.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
-import { hasTcpKeepAlive } from '../../../support/system-connections.js';
+import { configMap } from '../../../support/objects/objects.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { hasTcpKeepAlive } from '../../../support/network/system-connections.js';
 
 // Tests persistent HTTP/1.1 connections and streamed responses.
 describe('connections', () => {

@@ -7,8 +7,8 @@ import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import { WebSocket } from 'ws';
 import type { Cluster } from '../../../../cluster/index.js';
-import { credentialsOf, start } from '../../../support/cluster-in-process.js';
-import { configMap, pod } from '../../../support/objects.js';
+import { credentialsOf, start } from '../../../support/servers/cluster-in-process.js';
+import { configMap, pod } from '../../../support/objects/objects.js';
 
 const watchPath = '/api/v1/namespaces/default/configmaps?watch=true&fieldSelector=metadata.name=a';
 const upgrade = {

@@ -6,7 +6,7 @@ import { builtInResources } from '../../../../apiserver/kinds/built-in-resources
 import { defaultRelease } from '../../../../apiserver/releases/release.js';
 import { dropDisabledFields } from '../../../../apiserver/rest/release-rules.js';
 import { kubernetesTypes } from '../../../../apiserver/schema/type-registry.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 import { created, objectOf } from '../support.js';
 
 const sets = builtInResources(kinds).find(({ kind }) => kind === 'ReplicaSet')?.strategy ?? {};

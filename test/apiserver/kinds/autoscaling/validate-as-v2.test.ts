@@ -2,7 +2,7 @@
 // undecodable stored value would prevent a controller from listing any HPA.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 
 let fixture: RestFixture;
 beforeAll(async () => {

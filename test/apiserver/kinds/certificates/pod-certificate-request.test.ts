@@ -5,8 +5,8 @@ import { beforeAll, expect, it } from '@jest/globals';
 import { pemBlocks } from '../../../../apiserver/apimachinery/pem.js';
 import { formatTime } from '../../../../apiserver/apimachinery/time.js';
 import { createCa, signPublicKey } from '../../../../apiserver/pki/certificates.js';
-import { certificateRequest } from '../../../support/certificate-request.js';
-import { causesOf, cluster137, grant } from '../../../support/cluster-137.js';
+import { certificateRequest } from '../../../support/certificates/certificate-request.js';
+import { causesOf, cluster137, grant } from '../../../support/servers/cluster-137.js';
 
 const cluster = cluster137({
   authorizationMode: ['Node', 'RBAC'],

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 
 const resources = builtInResources(kinds);
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 
 const pods = builtInResources(kinds).find(({ plural }) => plural === 'pods');
 const nowMs = Date.parse('2026-01-01T01:00:00Z');

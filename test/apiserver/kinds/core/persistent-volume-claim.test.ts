@@ -2,7 +2,7 @@
 // template, and updates to the storage class of a PVC.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { storeAsIs } from '../../rest/store-as-is.js';
 
 let fixture: RestFixture;

@@ -1,7 +1,7 @@
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/field-selectors/#list-of-supported-fields
 import { expect, it } from '@jest/globals';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 import { set } from '../support.js';
 
 const resources = builtInResources(kinds);

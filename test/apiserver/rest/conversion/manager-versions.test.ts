@@ -1,7 +1,7 @@
 // test/differential/crd-versions.long.test.ts compares these rules with kube-apiserver.
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/api-client.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { until } from '../../../support/until.js';
 

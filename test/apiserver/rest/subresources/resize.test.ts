@@ -3,7 +3,11 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { validatePodResize } from '../../../../apiserver/kinds/core/pod/resize.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture, type TestResponse, type TestRequest } from '../../../support/rest-fixture.js';
+import {
+  RestFixture,
+  type TestResponse,
+  type TestRequest,
+} from '../../../support/servers/rest-fixture.js';
 
 const half = { cpu: '500m', memory: '64Mi' };
 const double = { cpu: '1', memory: '128Mi' };

@@ -1,6 +1,6 @@
 // Tests the scale subresource of workloads.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { RestFixture, type TestRequest } from '../../../support/rest-fixture.js';
+import { RestFixture, type TestRequest } from '../../../support/servers/rest-fixture.js';
 
 const merge = 'application/merge-patch+json';
 

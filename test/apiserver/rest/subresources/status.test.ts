@@ -1,6 +1,6 @@
 // Tests the validation of status updates.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 
 const empty = {
   poddisruptionbudgets: ['policy', { spec: { minAvailable: 1 } }],

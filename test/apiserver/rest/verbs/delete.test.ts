@@ -3,8 +3,8 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
 import { optionalControllers, startControllers } from '../../../../controllers/registry.js';
 import { StoreError } from '../../../../store/index.js';
-import type { LocalStore } from '../../../support/local-store.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import type { LocalStore } from '../../../support/stores/local-store.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { until } from '../../../support/until.js';
 
 describe('the deletion of an unscheduled Pod', () => {

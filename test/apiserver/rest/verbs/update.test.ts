@@ -1,7 +1,7 @@
 // Tests which updates increment metadata.generation, and which fields of an Event are mutable.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 
 describe('an update', () => {
   let fixture: RestFixture;

@@ -17,7 +17,7 @@ import { kubernetesTypes, refName } from '../../../../apiserver/schema/type-regi
 import { bodyOf, encodeObject } from '../../../../apiserver/schema/protobuf/encode.js';
 import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 import { transcodeObject } from '../../../../apiserver/schema/protobuf/transcode.js';
-import { kinds } from '../../../support/kinds.js';
+import { kinds } from '../../../support/objects/kinds.js';
 
 function roundTrip(object: JsonObject): JsonObject {
   const encoded = encodeObject(object);

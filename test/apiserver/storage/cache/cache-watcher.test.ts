@@ -13,9 +13,9 @@ import type {
 } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import { KeyLayout, encodeKey } from '../../../../apiserver/storage/keys.js';
 import type { KeyValueStore } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
 import { collectGarbage } from '../../../support/garbage.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const configMaps: CachedResource = {
   group: '',

@@ -18,9 +18,9 @@ import type {
 import { encodeKey, KeyLayout } from '../../../../apiserver/storage/keys.js';
 import type { KeyValueStore, Op } from '../../../../store/index.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { kinds } from '../../../support/kinds.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { kinds } from '../../../support/objects/kinds.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const resource = builtInResources(kinds).find(({ plural }) => plural === 'pods')!;
 export const podPrefix = '/registry/pods/';

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { ExpiringMap } from '../../../../apiserver/storage/cache/expiring-map.js';
 import { reclaimMemory } from '../../../../runtime/reclaimable.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it('ExpiringMap drops each key a fixed time after it was last set, with one timer', () => {
   const clock = new SteppedClock(1000);

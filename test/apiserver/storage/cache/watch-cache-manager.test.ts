@@ -9,8 +9,8 @@ import {
 } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import type { KeyValueStore } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const services: CachedResource = {
   group: '',

@@ -3,7 +3,7 @@ import { readdirSync, symlinkSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { unpackChart } from '../../../../checkers/repository/helm/chart-files.js';
 import { nextVersion } from '../../../../checkers/try/installers/next-version.js';
-import { writeFiles } from '../../../support/backend-server.js';
+import { writeFiles } from '../../../support/mock-servers/backend-server.js';
 
 it.each([
   ['1.4.9', '1.4.10'],

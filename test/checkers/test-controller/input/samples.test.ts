@@ -4,7 +4,7 @@ import {
   findSampleConflicts,
   readSample,
 } from '../../../../checkers/test-controller/input/samples.js';
-import { findProgram } from '../../../support/kubectl.js';
+import { findProgram } from '../../../support/programs/kubectl.js';
 import { root } from '../sweep.js';
 
 const toys = `${root}test/checkers/test-controller/pod/toys`;

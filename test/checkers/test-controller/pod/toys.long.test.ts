@@ -2,8 +2,8 @@
 import { dirname } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { probeSandbox } from '../../../../checkers/test-controller/pod/sandbox.js';
-import { writeFiles } from '../../../support/backend-server.js';
-import { findProgram } from '../../../support/kubectl.js';
+import { writeFiles } from '../../../support/mock-servers/backend-server.js';
+import { findProgram } from '../../../support/programs/kubectl.js';
 import { sweepReport } from '../sweep.js';
 
 const itInSandbox = (await probeSandbox()).isAvailable || process.env.CI ? it : it.skip;

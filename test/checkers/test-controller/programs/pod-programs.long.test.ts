@@ -12,8 +12,8 @@ import { openEnvironment } from '../../../../checkers/test-controller/run/enviro
 import { loadSources } from '../../../../cluster/server/initial-objects/manifests.js';
 import { systemClock } from '../../../../runtime/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { describeWithPodNetwork } from '../../../support/describe-with-pod-network.js';
-import { findProgram } from '../../../support/kubectl.js';
+import { describeWithPodNetwork } from '../../../support/programs/describe-with-pod-network.js';
+import { findProgram } from '../../../support/programs/kubectl.js';
 import { until } from '../../../support/until.js';
 import { root } from '../sweep.js';
 

@@ -19,7 +19,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import { fallBackOnError } from '../../../../checkers/fall-back-on-error.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { describeWithPodNetwork } from '../../../support/describe-with-pod-network.js';
+import { describeWithPodNetwork } from '../../../support/programs/describe-with-pod-network.js';
 import { program } from '../../../support/program.js';
 import { until } from '../../../support/until.js';
 import { root } from '../sweep.js';

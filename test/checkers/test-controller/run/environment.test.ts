@@ -1,10 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from '@jest/globals';
 import { openEnvironment } from '../../../../checkers/test-controller/run/environment.js';
-import { ApiClient } from '../../../support/api-client.js';
-import { interceptConnections, startBackend, writeFiles } from '../../../support/backend-server.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
+import {
+  interceptConnections,
+  startBackend,
+  writeFiles,
+} from '../../../support/mock-servers/backend-server.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { pod } from '../../../support/objects.js';
+import { pod } from '../../../support/objects/objects.js';
 
 async function open() {
   const { cluster, client, controls, kubeconfigPath, close } = await openEnvironment({

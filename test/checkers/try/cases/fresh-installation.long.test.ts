@@ -1,6 +1,6 @@
 // Tests that --upgrade-from-ref also finds what only a fresh installation of the new version meets.
 import { describe, expect, it } from '@jest/globals';
-import { job } from '../../../support/workloads.js';
+import { job } from '../../../support/objects/workloads.js';
 import { account, app, secret, usesSecret } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { runTry } from '../run-try.js';

@@ -9,7 +9,7 @@ import { fallBackOnError } from '../../../../checkers/fall-back-on-error.js';
 import { tryRepository } from '../../../../checkers/index.js';
 import { runCli } from '../../../cli/in-process.js';
 import { until } from '../../../support/until.js';
-import { claim } from '../../../support/workloads.js';
+import { claim } from '../../../support/objects/workloads.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { chart, commit, configMap, enterRepository, writeFiles } from './test-repository.js';
 

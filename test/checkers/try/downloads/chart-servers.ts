@@ -12,8 +12,8 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, it } from '@jest/globals';
 import { hashSync } from 'bcryptjs';
 import { findProgram } from '../../../../runtime/programs.js';
-import { root, serverOf } from '../../../support/ca-hierarchy.js';
-import { freePorts } from '../../../support/free-ports.js';
+import { root, serverOf } from '../../../support/certificates/ca-hierarchy.js';
+import { freePorts } from '../../../support/network/free-ports.js';
 import { until } from '../../../support/until.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 

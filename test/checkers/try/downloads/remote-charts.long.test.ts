@@ -3,7 +3,7 @@ import { mkdirSync, copyFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { dump } from 'js-yaml';
 import { runCli } from '../../../cli/in-process.js';
-import { deployment } from '../../../support/workloads.js';
+import { deployment } from '../../../support/objects/workloads.js';
 import { object } from '../objects.js';
 import { chart, commit, enterRepository, git, writeFiles } from '../cases/test-repository.js';
 import { runTry } from '../run-try.js';

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../../cli/in-process.js';
-import { claim, job } from '../../../support/workloads.js';
+import { claim, job } from '../../../support/objects/workloads.js';
 import { account, app, configMap, crd, object, secret, usesSecret } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { enterRepository, git, writeFiles } from '../cases/test-repository.js';

@@ -1,7 +1,7 @@
 // Tests the exact results for the mistakes that are specific to Helm and kustomize, and their variants.
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../../cli/in-process.js';
-import { claim, job, service } from '../../../support/workloads.js';
+import { claim, job, service } from '../../../support/objects/workloads.js';
 import {
   accountWith,
   app,

@@ -9,7 +9,7 @@ import {
   job,
   service,
   volume,
-} from '../../../support/workloads.js';
+} from '../../../support/objects/workloads.js';
 import {
   account,
   app,

@@ -1,6 +1,6 @@
 // One mistake gives one finding, however often the server or a controller reports it.
 import { expect, it } from '@jest/globals';
-import { autoscaler } from '../../../support/workloads.js';
+import { autoscaler } from '../../../support/objects/workloads.js';
 import { app } from '../objects.js';
 import { runTry, write } from '../run-try.js';
 

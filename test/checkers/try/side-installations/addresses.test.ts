@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { checkAddresses } from '../../../../checkers/try/side-installations/addresses.js';
 import { Renaming } from '../../../../checkers/try/rules/shared/renaming.js';
-import { service } from '../../../support/workloads.js';
+import { service } from '../../../support/objects/workloads.js';
 import { snapshotOf } from '../fake-snapshot.js';
 import { app } from '../objects.js';
 

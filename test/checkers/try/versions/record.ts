@@ -8,10 +8,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/api-client.js';
-import { EnvtestCertificates } from '../../../support/envtest-certificates.js';
-import { EtcdProcess } from '../../../support/etcd-process.js';
-import { withRealApiServer } from '../../../support/real-apiserver.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
+import { EnvtestCertificates } from '../../../support/certificates/envtest-certificates.js';
+import { EtcdProcess } from '../../../support/programs/etcd-process.js';
+import { withRealApiServer } from '../../../support/programs/real-apiserver.js';
 import {
   answersFile,
   formatServed,

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/api-client.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { answersFile, observeCases, observeDiscovery, servedFile } from './observe.js';
 

@@ -2,9 +2,9 @@ import { expect, it } from '@jest/globals';
 import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.js';
 import { reportedRelease, VersionCheck } from '../../../../checkers/try/versions/version-check.js';
 import { runCli } from '../../../cli/in-process.js';
-import { ApiClient } from '../../../support/api-client.js';
+import { ApiClient } from '../../../support/clients/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { autoscaler, deployment } from '../../../support/workloads.js';
+import { autoscaler, deployment } from '../../../support/objects/workloads.js';
 import { fixture, runTry, write } from '../run-try.js';
 
 const tooNew = ['-f', fixture('inputs/field-too-new.yaml')];

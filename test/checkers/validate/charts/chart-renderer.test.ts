@@ -4,7 +4,7 @@ import { delimiter, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../../cli/in-process.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { findProgram } from '../../../support/kubectl.js';
+import { findProgram } from '../../../support/programs/kubectl.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { chart, check, edit, validate } from '../check.js';

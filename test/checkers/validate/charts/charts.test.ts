@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { runHelmTemplate } from '../../../../checkers/repository/helm/helm-template.js';
 import { runCli } from '../../../cli/in-process.js';
-import { startBackend } from '../../../support/backend-server.js';
+import { startBackend } from '../../../support/mock-servers/backend-server.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';

@@ -9,7 +9,7 @@ import {
   kustomizationPaths,
 } from '../../../../checkers/repository/kustomize/fields.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { ManifestFuzzer } from '../../../support/manifest-fuzzer.js';
+import { ManifestFuzzer } from '../../../support/objects/manifest-fuzzer.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { check, validate } from '../check.js';

@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { DownloadPendingError } from '../../../../checkers/validate/download-cache.js';
 import { BackgroundDownloads } from '../../../../checkers/validate/workspace/background-downloads.js';
-import { startBackend } from '../../../support/backend-server.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { startBackend } from '../../../support/mock-servers/backend-server.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { until } from '../../../support/until.js';
 
 it('BackgroundDownloads keeps a timeout as its answer until a retry succeeds', async () => {

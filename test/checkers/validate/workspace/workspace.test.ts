@@ -2,7 +2,7 @@ import { chmodSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { Workspace } from '../../../../checkers/validate/workspace/workspace.js';
-import { findProgram } from '../../../support/kubectl.js';
+import { findProgram } from '../../../support/programs/kubectl.js';
 import { useFiles } from '../../../support/use-files.js';
 import { chart } from '../check.js';
 

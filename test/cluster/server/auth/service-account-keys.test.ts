@@ -9,10 +9,10 @@ import { openServiceAccountTokens } from '../../../../cluster/server/auth/servic
 import { configFromOptions } from '../../../../cluster/flags/library-options.js';
 import type { Cluster } from '../../../../cluster/index.js';
 import { generatePrivateKey } from '../../../../apiserver/pki/certificates.js';
-import { start } from '../../../support/cluster-in-process.js';
-import { StoreOutage } from '../../../support/interrupted-store.js';
-import { DeferredTimerClock } from '../../../support/deferred-timer-clock.js';
-import { RestFixture } from '../../../support/rest-fixture.js';
+import { start } from '../../../support/servers/cluster-in-process.js';
+import { StoreOutage } from '../../../support/stores/interrupted-store.js';
+import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.js';
+import { RestFixture } from '../../../support/servers/rest-fixture.js';
 
 let tempDir = '';
 beforeAll(async () => {

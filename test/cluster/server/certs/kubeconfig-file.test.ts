@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { writePrivate } from '../../../../apiserver/pki/pki.js';
 import { parseFlags } from '../../../../cluster/flags/config.js';
 import { startServer, type RunningServer } from '../../../../cluster/server/server.js';
-import { freePorts } from '../../../support/free-ports.js';
+import { freePorts } from '../../../support/network/free-ports.js';
 
 let tempDir: string;
 const running: RunningServer[] = [];

@@ -19,8 +19,8 @@ import {
 } from '../../../../apiserver/pki/certificates.js';
 import { validity } from '../../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../../runtime/clock.js';
-import { DeferredTimerClock } from '../../../support/deferred-timer-clock.js';
-import { TestServer } from '../../../support/running-server.js';
+import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.js';
+import { TestServer } from '../../../support/servers/running-server.js';
 import { until as poll } from '../../../support/until.js';
 
 const dayMs = 24 * 3600 * 1000;

@@ -11,8 +11,8 @@ import {
 } from '../../../../apiserver/pki/certificates.js';
 import { publishAndWatch } from '../../../../cluster/server/certs/shared-ca-bundle.js';
 import type { RangeResult } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const dayMs = 24 * 3600 * 1000;

@@ -3,10 +3,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
-import { describeWithEtcd } from '../../../support/describe-with-etcd.js';
-import { etcdctl } from '../../../support/etcd-process.js';
-import { freePorts } from '../../../support/free-ports.js';
-import { TestServer } from '../../../support/running-server.js';
+import { describeWithEtcd } from '../../../support/programs/describe-with-etcd.js';
+import { etcdctl } from '../../../support/programs/etcd-process.js';
+import { freePorts } from '../../../support/network/free-ports.js';
+import { TestServer } from '../../../support/servers/running-server.js';
 
 /** Extracts the TLS files for etcdctl from a kubeconfig. */
 async function filesOf(

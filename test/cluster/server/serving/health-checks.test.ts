@@ -8,8 +8,8 @@ import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-l
 import { WatchCacheManager } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import { KeyLayout } from '../../../../apiserver/storage/keys.js';
 import { put } from '../../../contracts/operations.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it('/healthz waits up to 500 ms for a starting server to become ready', async () => {
   const clock = new SteppedClock(0);

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
 import { systemClock, type Clock } from '../../../../runtime/clock.js';
-import { makeEtcdTls, type EtcdTlsFixture } from '../../../support/etcd-tls.js';
+import { makeEtcdTls, type EtcdTlsFixture } from '../../../support/certificates/etcd-tls.js';
 
 let tls: EtcdTlsFixture;
 beforeAll(async () => {

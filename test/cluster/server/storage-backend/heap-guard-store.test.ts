@@ -3,8 +3,8 @@ import { HeapGuardStore } from '../../../../cluster/server/storage-backend/heap-
 import { heap } from '../../../../runtime/heap.js';
 import { deleteOp, put, putOp, write } from '../../../contracts/operations.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it.each([
   ['full', { create: 'no-space', update: 'ok', delete: 'ok' }],

@@ -6,7 +6,7 @@ import type { MemberInfo } from '../../../../store/index.js';
 import { ReadRetryStore } from '../../../../cluster/server/storage-backend/read-retry-store.js';
 import { bytes, put, TestNodes, valueOf } from '../../../store/member/test-nodes.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { until } from '../../../support/until.js';
 
 /** A fake cluster whose leadership the test controls. */

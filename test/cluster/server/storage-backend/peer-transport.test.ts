@@ -12,7 +12,7 @@ import type { PeerConfig, TlsFiles } from '../../../../cluster/flags/member-conf
 import { openTransport } from '../../../../cluster/server/storage-backend/peer-transport.js';
 import { systemClock } from '../../../../runtime/clock.js';
 import type { Transport } from '../../../../store/index.js';
-import { freePorts } from '../../../support/free-ports.js';
+import { freePorts } from '../../../support/network/free-ports.js';
 
 const handlers: Parameters<Transport['start']>[1] = {
   messages: () => undefined,

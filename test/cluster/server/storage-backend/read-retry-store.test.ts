@@ -11,8 +11,8 @@ import {
   type StoreErrorCode,
   type Txn,
 } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const key = Uint8Array.of(1);
 const put: Txn = { compare: [], success: [{ type: 'put', key, value: key }], failure: [] };

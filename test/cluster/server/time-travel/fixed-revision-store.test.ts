@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { FixedRevisionStore } from '../../../../cluster/server/time-travel/fixed-revision-store.js';
 import type { KeyValueStore, WatchBatch } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const key = bytes('/a');

@@ -9,8 +9,8 @@ import {
   type Reply,
 } from '../../../../apiserver/http/request-context.js';
 import type { KeyValueStore } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const reply: Reply = { type: 'bytes', code: 200, contentType: '', body: new Uint8Array() };
 

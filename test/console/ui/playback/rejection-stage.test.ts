@@ -6,7 +6,7 @@ import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js'
 import { EventStore } from '../../../../console/ui/state/event-store.js';
 import { StoreError } from '../../../../store/index.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { configmaps, TestServer } from '../../../support/running-server.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 import { until } from '../../../support/until.js';
 
 let running: TestServer;

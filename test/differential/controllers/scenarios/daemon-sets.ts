@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { daemonSet, podTemplate } from '../../../support/workloads.js';
+import { daemonSet, podTemplate } from '../../../support/objects/workloads.js';
 import { create, failPod, patch, remove, withPod } from '../steps.js';
 
 const change = (spec) => patch('DaemonSet/agent', { spec });

@@ -1,4 +1,4 @@
-import { deployment, podQuota, podTemplate } from '../../../support/workloads.js';
+import { deployment, podQuota, podTemplate } from '../../../support/objects/workloads.js';
 import { create, patch, remove, together, waitFor, withPod } from '../steps.js';
 
 const change = (spec, metadata = {}) => patch('Deployment/web', { metadata, spec });

@@ -1,4 +1,4 @@
-import { job } from '../../../support/workloads.js';
+import { job } from '../../../support/objects/workloads.js';
 import { create, patch, remove, together, waitFor, withPod } from '../steps.js';
 
 const finished = (name) =>

@@ -1,6 +1,11 @@
 // The situations on which the later phases of `try` rest: rollouts that deadlock, outages, and evictions.
 import assert from 'node:assert/strict';
-import { deployment, disruptionBudget, podTemplate, service } from '../../../support/workloads.js';
+import {
+  deployment,
+  disruptionBudget,
+  podTemplate,
+  service,
+} from '../../../support/objects/workloads.js';
 import { create, patch, refTo, withPod } from '../steps.js';
 
 const annotations = { 'kubectl.kubernetes.io/restartedAt': '2026-01-01T00:00:00Z' };

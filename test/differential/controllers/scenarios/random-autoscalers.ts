@@ -1,7 +1,7 @@
 // The targets are paused Deployments that select Pods without an owner. Scaling then changes no Pod,
 // so the outcome does not depend on when the real controller reads the metrics.
-import { pod } from '../../../support/reconcile.js';
-import { autoscaler, deployment } from '../../../support/workloads.js';
+import { pod } from '../../../support/servers/reconcile.js';
+import { autoscaler, deployment } from '../../../support/objects/workloads.js';
 import { oneOf, randomCases, rarely, several } from '../random-cases.js';
 import { create, remove } from '../steps.js';
 

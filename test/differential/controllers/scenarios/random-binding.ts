@@ -1,4 +1,4 @@
-import { claim, volume } from '../../../support/workloads.js';
+import { claim, volume } from '../../../support/objects/workloads.js';
 import { oneOf, randomCases, rarely, several } from '../random-cases.js';
 import { create, patch, remove } from '../steps.js';
 

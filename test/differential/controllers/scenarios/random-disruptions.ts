@@ -1,5 +1,5 @@
 // The Nodes of these cases have no kubelet, so a deleted Pod stays until a controller removes it.
-import { pod } from '../../../support/reconcile.js';
+import { pod } from '../../../support/servers/reconcile.js';
 import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
 import { create, patch, remove, setStatus, waitFor } from '../steps.js';
 

@@ -1,5 +1,5 @@
-import { pod } from '../../../support/reconcile.js';
-import { service } from '../../../support/workloads.js';
+import { pod } from '../../../support/servers/reconcile.js';
+import { service } from '../../../support/objects/workloads.js';
 import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
 import { create, patch, remove } from '../steps.js';
 

@@ -1,10 +1,10 @@
-import { pod } from '../../../support/reconcile.js';
+import { pod } from '../../../support/servers/reconcile.js';
 import {
   podQuota,
   podTemplate,
   replicaSet,
   replicationController,
-} from '../../../support/workloads.js';
+} from '../../../support/objects/workloads.js';
 import { create, failPod, patch, remove, together, waitFor, withPod } from '../steps.js';
 
 const requesting = (cpu) => [{ name: 'app', image: 'nginx:1', resources: { requests: { cpu } } }];

@@ -1,5 +1,5 @@
-import { pod } from '../../../support/reconcile.js';
-import { deployment, disruptionBudget, service } from '../../../support/workloads.js';
+import { pod } from '../../../support/servers/reconcile.js';
+import { deployment, disruptionBudget, service } from '../../../support/objects/workloads.js';
 import { create, patch, remove } from '../steps.js';
 
 const backend = (name, behavior, containerPort = 8080, spec = {}) =>

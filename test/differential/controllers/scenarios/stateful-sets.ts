@@ -1,4 +1,4 @@
-import { claimTemplate, podTemplate, statefulSet } from '../../../support/workloads.js';
+import { claimTemplate, podTemplate, statefulSet } from '../../../support/objects/workloads.js';
 import { create, failPod, patch, remove } from '../steps.js';
 
 const change = (spec) => patch('StatefulSet/db', { spec });

@@ -1,5 +1,5 @@
-import { pod } from '../../../support/reconcile.js';
-import { claim, volume } from '../../../support/workloads.js';
+import { pod } from '../../../support/servers/reconcile.js';
+import { claim, volume } from '../../../support/objects/workloads.js';
 import { create, together, waitFor } from '../steps.js';
 
 const storageClassName = 'static';

@@ -15,10 +15,10 @@ import { ForwardStream } from '../../../../store/consensus/peers/forward-stream.
 import { identityHeaders } from '../../../../store/consensus/peers/service.js';
 import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peers.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { FaultyPort } from '../../../support/faulty-port.js';
-import { freePorts } from '../../../support/free-ports.js';
+import { FaultyPort } from '../../../support/network/faulty-port.js';
+import { freePorts } from '../../../support/network/free-ports.js';
 import type { SnapshotMessage, TransportHandlers } from '../../../../store/consensus/transport.js';
-import { clientOf, serverOf, team } from '../../../support/ca-hierarchy.js';
+import { clientOf, serverOf, team } from '../../../support/certificates/ca-hierarchy.js';
 import { until } from '../../../support/until.js';
 
 let open: Peers[] = [];

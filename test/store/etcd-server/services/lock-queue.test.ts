@@ -9,7 +9,7 @@ import {
   acquireInQueue,
   type QueueEntry,
 } from '../../../../store/etcd-server/services/lock-queue.js';
-import { openInMemoryStore } from '../../../support/in-memory-store.js';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const name = bytes('e');

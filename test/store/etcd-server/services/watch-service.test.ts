@@ -10,7 +10,7 @@ import { onTestFinished } from '../../../support/cleanup.js';
 import { all, bytes, put, text } from '../../../contracts/operations.js';
 import { RawClient, type RawStream } from '../raw-client.js';
 import { runEtcd, type RunningEtcd } from '../running-etcd.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 let etcd: RunningEtcd;
 let client: RawClient;

@@ -12,7 +12,7 @@ import {
   recordCommits,
   withLmdb,
 } from '../machines.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const revisionsIn = (backend: Backend): string[] =>
   [...backend.scan('key')].map(({ key }) => {

@@ -3,7 +3,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { memoryBackend } from '../../../../store/backend/backend.js';
 import { codeOf, deleteOp, putOp } from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { apply, command, finishCompaction, openMachine } from '../machines.js';
 
 /** Returns a machine at revision 8. */

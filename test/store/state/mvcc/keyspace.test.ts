@@ -6,9 +6,9 @@ import { memoryBackend } from '../../../../store/backend/backend.js';
 import { defaultSliceBudget } from '../../../../store/state/work-meter.js';
 import { ModelStore } from '../../../contracts/model-store.js';
 import { runStep, step } from '../../../contracts/random-cases.js';
-import { LocalStore } from '../../../support/local-store.js';
+import { LocalStore } from '../../../support/stores/local-store.js';
 import { all, collect, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import {
   apply,
   command,

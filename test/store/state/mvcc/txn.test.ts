@@ -9,7 +9,7 @@ import { tryShortTxn } from '../../../../store/state/mvcc/txn.js';
 import { restoreIndex } from '../../../../store/state/mvcc/index-restore.js';
 import type { Command } from '../../../../store/state/command.js';
 import { ModelStore } from '../../../contracts/model-store.js';
-import { LocalStore } from '../../../support/local-store.js';
+import { LocalStore } from '../../../support/stores/local-store.js';
 import {
   all,
   between,
@@ -22,7 +22,7 @@ import {
   txnOf,
   write,
 } from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { apply, command, errorOf, openMachine } from '../machines.js';
 
 const names = Array.from({ length: 40 }, (_, i) => `k${10 + i}`);

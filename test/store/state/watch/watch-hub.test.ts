@@ -6,7 +6,7 @@ import { memoryBackend } from '../../../../store/backend/backend.js';
 import { all, bytes, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { apply, command, openMachine, withLmdb } from '../machines.js';
-import { SteppedClock } from '../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const small = { maxQueueBatches: 3, maxQueueBytes: 1e6, maxWatchers: 10 };
 

@@ -3,8 +3,11 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { start } from '../../../../support/cluster-in-process.js';
-import { startWebhook, type WebhookServer } from '../../../../support/webhook-server.js';
+import { start } from '../../../../support/servers/cluster-in-process.js';
+import {
+  startWebhook,
+  type WebhookServer,
+} from '../../../../support/mock-servers/webhook-server.js';
 
 interface ImageReview {
   readonly spec: { readonly containers: readonly { readonly image: string }[] };

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../../../cluster/testing/index.js';
-import { start } from '../../../../support/cluster-in-process.js';
+import { start } from '../../../../support/servers/cluster-in-process.js';
 
 type FullObject = KubeObject & JsonObject;
 

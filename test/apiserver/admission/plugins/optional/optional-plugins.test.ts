@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../../../cluster/testing/index.js';
-import { start } from '../../../../support/cluster-in-process.js';
+import { start } from '../../../../support/servers/cluster-in-process.js';
 
 type FullObject = KubeObject & JsonObject;
 

@@ -5,8 +5,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from '@jest/globals';
 import { fetchJson } from '../../../../../apiserver/auth/authentication/oidc/fetch-json.js';
-import { root, serverOf } from '../../../../support/ca-hierarchy.js';
-import { TestIssuer } from '../../../../support/issuer.js';
+import { root, serverOf } from '../../../../support/certificates/ca-hierarchy.js';
+import { TestIssuer } from '../../../../support/mock-servers/issuer.js';
 
 it('times out on an unresponsive issuer even if garbage collection runs meanwhile', async () => {
   setFlagsFromString('--expose-gc');

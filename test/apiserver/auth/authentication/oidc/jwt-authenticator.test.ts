@@ -8,8 +8,8 @@ import { JwtAuthenticator } from '../../../../../apiserver/auth/authentication/o
 import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
 import { watchAuthenticationConfig } from '../../../../../cluster/server/auth/authentication-config-reloader.js';
 import { parseFlags } from '../../../../../cluster/flags/config.js';
-import { issuerKey, TestIssuer } from '../../../../support/issuer.js';
-import { SteppedClock } from '../../../../support/stepped-clock.js';
+import { issuerKey, TestIssuer } from '../../../../support/mock-servers/issuer.js';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
 import { systemClock } from '../../../../../runtime/clock.js';
 import { until } from '../../../../support/until.js';
 

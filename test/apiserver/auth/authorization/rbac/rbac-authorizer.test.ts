@@ -6,7 +6,7 @@ import {
 import type { KubeObject } from '../../../../../cluster/index.js';
 import type { InformerEvent } from '../../../../../apiserver/storage/informer.js';
 import { testCluster } from '../../../../../cluster/testing/index.js';
-import { SteppedClock } from '../../../../support/stepped-clock.js';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
 
 // Tests RBAC authorization in a cluster with the default roles.
 describe('RBAC in a cluster', () => {

@@ -1,0 +1,13 @@
+import { expect, it } from '@jest/globals';
+import { sleep } from '../../../runtime/clock.js';
+import { onTestFinished } from '../cleanup.js';
+import { IdleClock } from './idle-clock.js';
+
+it('IdleClock runs timers by itself, and does not count the time of a blocked process', async () => {
+  const clock = new IdleClock();
+  clock.resume();
+  onTestFinished(() => clock.pause());
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+  await sleep(clock, 100);
+  expect(clock.monotonic()).toBe(100);
+});

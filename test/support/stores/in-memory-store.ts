@@ -1,0 +1,16 @@
+// Exposes the bare state machine as a store, for tests of code that depends on one.
+import { systemClock, type Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore } from '../../../store/kv.js';
+import { LocalStore } from './local-store.js';
+import { memoryBackend } from '../../../store/backend/backend.js';
+import { openStateMachine } from './open-state-machine.js';
+
+const quotaBytesDefault = 2 * 2 ** 30;
+
+/** Opens an in-memory store without a WAL or persistence. Leases expire according to `clock`. */
+export function openInMemoryStore(
+  clock: Clock = systemClock,
+  quotaBytes: number = quotaBytesDefault,
+): KeyValueStore {
+  return new LocalStore(openStateMachine(memoryBackend(), { clock, quotaBytes }), clock);
+}
