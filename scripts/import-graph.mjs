@@ -1,21 +1,30 @@
-// Finds the modules that a source or test file loads at run time, without running it.
+// Finds the modules that a source or test file refers to, without running it.
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
-/** Matches `import … from 'x'`, `export … from 'x'`, `import 'x'` and `import('x')`. */
-const importPattern =
-  /(?:^(?:import|export) (?!type )[\w\s,*{}]+ from |^import |\bimport\(\s*)'(.+?)'/gm;
-/** Matches the path of a module that runs as a worker or as a child process. */
-const moduleUrlPattern = /\bnew URL\('([\w./-]+\.m?js)', import\.meta\.url\)/g;
+/** The kinds of references to a module. */
+const patterns = {
+  /** Matches `import … from 'x'`, `export … from 'x'` and `import 'x'`. */
+  static: /^(?:(?:import|export) (?!type )[\w\s,*{}]+ from |import )'(.+?)'/gm,
+  dynamic: /\bimport\(\s*'(.+?)'/g,
+  type: /^(?:import|export) type [\w\s,*{}]+ from '(.+?)'/gm,
+  /** Matches the path of a module that runs as a worker or as a child process. */
+  url: /\bnew URL\('([\w./-]+\.m?js)', import\.meta\.url\)/g,
+};
 
 export class ImportGraph {
   #root;
+  #kinds;
   /** @type {Map<string, readonly string[]>} */
   #importsByFile = new Map();
 
-  /** @param {string} root The directory to which all paths are relative. */
-  constructor(root) {
+  /**
+   * @param {string} root The directory to which all paths are relative.
+   * @param {readonly (keyof typeof patterns)[]} kinds By default, those that load a module at run time.
+   */
+  constructor(root, kinds = ['static', 'dynamic', 'url']) {
     this.#root = root;
+    this.#kinds = kinds;
   }
 
   /**
@@ -43,13 +52,11 @@ export class ImportGraph {
   #readImports(file) {
     if (!/\.(tsx?|mjs)$/.test(file) || !existsSync(join(this.#root, file))) return [];
     const text = readFileSync(join(this.#root, file), 'utf8');
-    const imports = [...text.matchAll(importPattern)].map(([, name = '']) =>
-      name.startsWith('.') ? this.#resolve(file, name) : name,
+    return this.#kinds.flatMap((kind) =>
+      Array.from(text.matchAll(patterns[kind]), ([, name = '']) =>
+        kind === 'url' || name.startsWith('.') ? this.#resolve(file, name) : name,
+      ),
     );
-    const urls = [...text.matchAll(moduleUrlPattern)].map(([, name = '']) =>
-      this.#resolve(file, name),
-    );
-    return [...imports, ...urls];
   }
 
   /**

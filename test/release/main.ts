@@ -26,6 +26,7 @@ import { hasHistory } from '../support/programs/earlier-build.js';
 import { exceptions, skippedFiles, skippedTest, inapplicableTests } from './exceptions.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
+const { ImportGraph } = await import(pathToFileURL(join(root, 'scripts/import-graph.mjs')).href);
 
 /** The tests of the pages, the commands and the library. The others test the server's insides. */
 const candidates = [
@@ -77,14 +78,8 @@ async function prepareRelease(commit, directory) {
 }
 
 /** Whether a test imports an entry point, directly or through the tests' helpers. */
-function usesEntryPoint(test, entryPoints, directory) {
-  const files = new Set([test]);
-  for (const file of files) {
-    if (!file.startsWith('test/') || !existsSync(join(directory, file))) continue;
-    const text = readFileSync(join(directory, file), 'utf8');
-    for (const [, name] of text.matchAll(/^import (?!type )[^;]+ from '(\..+)\.js';$/gm))
-      files.add(posix.join(file, '..', `${name}.ts`));
-  }
+function usesEntryPoint(test, entryPoints, graph) {
+  const files = graph.modulesOf(test, (module) => module.startsWith('test/'));
   return entryPoints.some((entryPoint) => files.has(entryPoint));
 }
 
@@ -164,11 +159,12 @@ function report(results, known) {
 async function testRelease(commit, filters, directory) {
   if (!hasHistory(commit)) throw new Error(`this clone does not have the commit ${commit}`);
   const entryPoints = await prepareRelease(commit, directory);
+  const graph = new ImportGraph(directory, ['static']);
   const selected = readdirSync(join(directory, 'test'), { recursive: true, encoding: 'utf8' })
     .map((name) => `test/${name}`)
     .filter((file) => file.endsWith('.test.ts') && candidates.some((each) => each.test(file)))
     .filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)))
-    .filter((file) => usesEntryPoint(file, entryPoints, directory));
+    .filter((file) => usesEntryPoint(file, entryPoints, graph));
   for (const file of selected)
     if (file in skippedFiles) console.log(`Not run: ${file}: ${skippedFiles[file]}`);
   const files = selected.filter((file) => !(file in skippedFiles));
