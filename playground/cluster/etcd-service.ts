@@ -3,7 +3,6 @@ import { createHash, randomUUID } from 'node:crypto';
 import { errorMessage } from '../../runtime/error-message.js';
 import { decodeUtf8 } from '../../runtime/utf8.js';
 import { StoreError } from '../../store/errors.js';
-import { enums } from '../../store/etcd-server/messages.js';
 import { toWireMember } from '../../store/etcd-server/services/cluster-service.js';
 import { responseHeader } from '../../store/etcd-server/services/headers.js';
 import {
@@ -12,9 +11,13 @@ import {
   toPutResponse,
   toRangeResponse,
   toTxnResponse,
-  toWireKeyValue,
+  toWireEvent,
 } from '../../store/etcd-server/services/kv-responses.js';
-import { etcdVersion } from '../../store/etcd-server/version.js';
+import {
+  toAlarmMember,
+  toHashKvResponse,
+  toStatusResponse,
+} from '../../store/etcd-server/services/maintenance-responses.js';
 import {
   isReadOnly,
   requestIdKey,
@@ -158,25 +161,14 @@ const handlers: { readonly [Method in EtcdMethod]: Handler<Method> } = {
     path: 'Maintenance/Status',
     async serve(_request, { member, push }) {
       const status = await member.maintenance.status();
-      push({
-        header: responseHeader(member),
-        version: etcdVersion,
-        dbSize: status.dbSizeBytes,
-        leader: status.leader,
-        raftIndex: status.raftIndex,
-        raftTerm: status.raftTerm,
-        raftAppliedIndex: status.raftAppliedIndex,
-        errors: status.errors,
-        dbSizeInUse: status.dbSizeInUseBytes,
-        isLearner: status.isLearner,
-      });
+      push(toStatusResponse(responseHeader(member), status));
     },
   },
   hashKv: {
     path: 'Maintenance/HashKV',
     async serve({ revision }, { member, push }) {
-      const { hash, compactRevision } = await member.maintenance.hashKv(revision);
-      push({ header: responseHeader(member), hash, compact_revision: compactRevision });
+      const result = await member.maintenance.hashKv(revision);
+      push(toHashKvResponse(responseHeader(member), result));
     },
   },
   alarms: {
@@ -184,10 +176,7 @@ const handlers: { readonly [Method in EtcdMethod]: Handler<Method> } = {
     async serve({ disarms }, { member, push }) {
       const active = await member.maintenance.alarms();
       if (disarms) for (const alarm of active) await member.maintenance.deactivateAlarm(alarm);
-      const alarms = active.map(({ memberId, alarm }) => ({
-        memberID: memberId,
-        alarm: alarm === 'nospace' ? enums.AlarmType.NOSPACE : enums.AlarmType.CORRUPT,
-      }));
+      const alarms = active.map(toAlarmMember);
       // etcdctl builds the result of `alarm disarm` itself, without a header.
       push({ ...(!disarms && { header: responseHeader(member) }), alarms });
     },
@@ -224,11 +213,7 @@ async function serveWatch(
 ): Promise<void> {
   try {
     for await (const batch of member.storeFor().watch(query, signal)) {
-      const events = batch.events.map(({ type, kv, prevKv }) => ({
-        type: type === 'put' ? enums.EventType.PUT : enums.EventType.DELETE,
-        kv: toWireKeyValue(kv),
-        ...(prevKv && { prev_kv: toWireKeyValue(prevKv) }),
-      }));
+      const events = batch.events.map(toWireEvent);
       push({ header: responseHeader(member, batch.revision), events });
       onDelivered(batch.revision);
     }

@@ -221,6 +221,12 @@ export function membersOutput(response: EtcdResponse<'members'>): Output {
   };
 }
 
+/** etcdctl 3.4 does not know these fields of Status and HashKV, so its JSON lacks them. */
+const newerFields = new Set(['storageVersion', 'dbSizeQuota', 'downgradeInfo', 'hash_revision']);
+
+const withoutNewerFields = (response: object): object =>
+  Object.fromEntries(Object.entries(response).filter(([name]) => !newerFields.has(name)));
+
 export interface EndpointStatus {
   readonly Endpoint: string;
   readonly Status: EtcdResponse<'status'>;
@@ -255,7 +261,8 @@ export function statusOutput(statuses: readonly EndpointStatus[]): Output {
     field('Endpoint', quote(endpoint)),
     '',
   ]);
-  return { ...rowFormats(statusHeadings, rows), fields, json: statuses };
+  const json = statuses.map((it) => ({ ...it, Status: withoutNewerFields(it.Status) }));
+  return { ...rowFormats(statusHeadings, rows), fields, json };
 }
 
 export interface EndpointHealth {
@@ -315,7 +322,7 @@ export const hashOutput = (hashes: readonly EndpointHash[]): Output => ({
     field('Hash', HashKV.hash),
     '',
   ]),
-  json: hashes,
+  json: hashes.map((it) => ({ ...it, HashKV: withoutNewerFields(it.HashKV) })),
 });
 
 export const alarmNameOf = (alarm = 0): string => ['NONE', 'NOSPACE', 'CORRUPT'][alarm] ?? '';

@@ -1,6 +1,7 @@
 // Converts store results to KV protobuf responses.
-import type { KeyValue, OpResult, RangeResult, Revision, TxnResult } from '../../kv.js';
+import type { KeyValue, OpResult, RangeResult, Revision, TxnResult, WatchEvent } from '../../kv.js';
 import type { PartialMessage } from '../codec.js';
+import { enums } from '../messages.js';
 import type * as wire from '../messages.js';
 
 export function toWireKeyValue(kv: KeyValue): wire.KeyValue {
@@ -11,6 +12,18 @@ export function toWireKeyValue(kv: KeyValue): wire.KeyValue {
     version: kv.version,
     value: kv.value,
     lease: kv.lease,
+  };
+}
+
+export function toWireEvent({
+  type,
+  kv,
+  prevKv,
+}: WatchEvent): PartialMessage<wire.Messages['mvccpb.Event']> {
+  return {
+    type: type === 'put' ? enums.EventType.PUT : enums.EventType.DELETE,
+    kv: toWireKeyValue(kv),
+    ...(prevKv && { prev_kv: toWireKeyValue(prevKv) }),
   };
 }
 

@@ -9,10 +9,11 @@ import {
   type MethodHandler,
 } from '../handler-types.js';
 import { enums } from '../messages.js';
-import type { AlarmMember, AlarmRequest, DowngradeRequest } from '../messages.js';
-import { clusterVersion, etcdVersion, storageVersion } from '../version.js';
+import type { AlarmRequest, DowngradeRequest } from '../messages.js';
+import { clusterVersion } from '../version.js';
 import { streamResponses } from '../server-stream.js';
 import { responseHeader } from './headers.js';
+import { toAlarmMember, toHashKvResponse, toStatusResponse } from './maintenance-responses.js';
 import { ResponseMemoryBudget } from './response-memory-budget.js';
 import { snapshotBudgetBytes, snapshotStream } from './snapshot-stream.js';
 
@@ -38,21 +39,7 @@ function statusMethods(node: MemberApi): readonly MethodHandler[] {
   return [
     unary('etcdserverpb.Maintenance/Status', async (_, call) => {
       const status = await maintenance.status(await call.caller());
-      return {
-        header: responseHeader(node),
-        version: etcdVersion,
-        dbSize: status.dbSizeBytes,
-        leader: status.leader,
-        raftIndex: status.raftIndex,
-        raftTerm: status.raftTerm,
-        raftAppliedIndex: status.raftAppliedIndex,
-        errors: status.errors,
-        dbSizeInUse: status.dbSizeInUseBytes,
-        isLearner: status.isLearner,
-        storageVersion,
-        dbSizeQuota: status.quotaBytes,
-        downgradeInfo: { enabled: false },
-      };
+      return toStatusResponse(responseHeader(node), status);
     }),
     unary('etcdserverpb.Maintenance/Alarm', async (request, call) => {
       const alarms = await handleAlarm(node, request, await call.caller());
@@ -64,12 +51,7 @@ function statusMethods(node: MemberApi): readonly MethodHandler[] {
     }),
     unary('etcdserverpb.Maintenance/HashKV', async ({ revision }, call) => {
       const result = await runHash(call, (caller) => maintenance.hashKv(revision, caller));
-      return {
-        header: responseHeader(node),
-        hash: result.hash,
-        compact_revision: result.compactRevision,
-        hash_revision: result.hashRevision,
-      };
+      return toHashKvResponse(responseHeader(node), result);
     }),
   ];
 }
@@ -125,14 +107,6 @@ const alarmNames: Readonly<Record<number, NodeAlarm['alarm']>> = {
   [enums.AlarmType.NOSPACE]: 'nospace',
   [enums.AlarmType.CORRUPT]: 'corrupt',
 };
-const alarmNumbers = {
-  nospace: enums.AlarmType.NOSPACE,
-  corrupt: enums.AlarmType.CORRUPT,
-} as const;
-
-function toAlarmMember({ memberId, alarm }: NodeAlarm): AlarmMember {
-  return { memberID: memberId, alarm: alarmNumbers[alarm] };
-}
 
 /** Validates the target version as etcd does, then rejects it. Downgrades are not supported. */
 function downgrade({ action, version }: DowngradeRequest): never {

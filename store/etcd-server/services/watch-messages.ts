@@ -3,8 +3,8 @@
 import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 import type { WatchEvent } from '../../kv.js';
 import { messageType } from '../codec.js';
-import { enums, type ResponseHeader } from '../messages.js';
-import { toWireKeyValue } from './kv-responses.js';
+import type { ResponseHeader } from '../messages.js';
+import { toWireEvent } from './kv-responses.js';
 
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');
@@ -42,13 +42,7 @@ export class WatchMessages {
 
   #encode(event: WatchEvent): Buffer {
     const writer = this.#writer;
-    writer.raw(
-      eventMessage.encode({
-        type: event.type === 'put' ? enums.EventType.PUT : enums.EventType.DELETE,
-        kv: toWireKeyValue(event.kv),
-        ...(event.prevKv && { prev_kv: toWireKeyValue(event.prevKv) }),
-      }),
-    );
+    writer.raw(eventMessage.encode(toWireEvent(event)));
     writer.opening(fields.events, writer.length);
     return writer.takeBuffer();
   }

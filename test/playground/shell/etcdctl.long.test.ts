@@ -158,11 +158,12 @@ describeWithEtcd("the page's etcdctl", () => {
   // Later versions have more columns.
   const isVersion34 = String(spawnSync('etcdctl', ['version']).stdout).includes('version: 3.4.');
   (isVersion34 ? it : it.skip)(
-    'prints the status of an endpoint as etcdctl 3.4 does',
+    'prints the status and the hash of an endpoint as etcdctl 3.4 does',
     async () => {
       await compare([
         ...inFormats('etcdctl endpoint status'),
         'etcdctl endpoint status --cluster -w table',
+        `etcdctl endpoint hashkv -w json | sed -E 's/"hash":[0-9]+/HASH/'`,
       ]);
     },
     60_000,

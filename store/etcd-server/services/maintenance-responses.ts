@@ -1,0 +1,43 @@
+// Converts a member's results to Maintenance protobuf responses.
+import type { HashKvResult, NodeAlarm, NodeStatus } from '../../member-api.js';
+import type { PartialMessage } from '../codec.js';
+import { enums } from '../messages.js';
+import type { AlarmMember, Messages, ResponseHeader, StatusResponse } from '../messages.js';
+import { etcdVersion, storageVersion } from '../version.js';
+
+export function toStatusResponse(
+  header: ResponseHeader,
+  status: NodeStatus,
+): PartialMessage<StatusResponse> {
+  return {
+    header,
+    version: etcdVersion,
+    dbSize: status.dbSizeBytes,
+    leader: status.leader,
+    raftIndex: status.raftIndex,
+    raftTerm: status.raftTerm,
+    raftAppliedIndex: status.raftAppliedIndex,
+    errors: status.errors,
+    dbSizeInUse: status.dbSizeInUseBytes,
+    isLearner: status.isLearner,
+    storageVersion,
+    dbSizeQuota: status.quotaBytes,
+    downgradeInfo: { enabled: false },
+  };
+}
+
+export function toHashKvResponse(
+  header: ResponseHeader,
+  { hash, compactRevision, hashRevision }: HashKvResult,
+): PartialMessage<Messages['etcdserverpb.HashKVResponse']> {
+  return { header, hash, compact_revision: compactRevision, hash_revision: hashRevision };
+}
+
+const alarmNumbers = {
+  nospace: enums.AlarmType.NOSPACE,
+  corrupt: enums.AlarmType.CORRUPT,
+} as const;
+
+export function toAlarmMember({ memberId, alarm }: NodeAlarm): AlarmMember {
+  return { memberID: memberId, alarm: alarmNumbers[alarm] };
+}
