@@ -3,6 +3,7 @@ import { shellNames } from '../../runtime/shell/shells.js';
 import {
   parseArguments,
   UnknownFlagError,
+  UsageError,
   type FlagTable,
   type Parsed,
 } from '../../runtime/flag-parser.js';
@@ -331,6 +332,10 @@ export function parseKubectlArguments<Table extends FlagTable>(
   } catch (error) {
     if (!(error instanceof UnknownFlagError)) throw error;
     const name = flagNameOf(error.flag);
+    if (command === 'get' && name === '--resource-version')
+      throw new UsageError(
+        `unknown flag: ${name}; to print the changes after a resourceVersion, use frontdesk watch`,
+      );
     throw kubectlHasFlag(command, name) ? new KubectlOnlyError(`unknown flag: ${name}`) : error;
   }
   const format = kubectlOnlyFormats.exec(String(parsed.flags['output']))?.[0].replace('=', '');

@@ -371,6 +371,7 @@ async function printListThenChanges(
     else for (const item of itemsOf(initial) ?? []) show('ADDED', item);
     return initial.metadata?.resourceVersion ?? '';
   };
+  await warnOfFutureVersion(args, host);
   query.set('resourceVersion', String(flags['resource-version'] ?? (await showExisting())));
   query.set('watch', 'true');
   for await (const line of watchLines(host, client, request())) {
@@ -378,6 +379,26 @@ async function printListThenChanges(
     const { type, object } = parseTrustedJson(line) as { type: string; object: unknown };
     if (type === 'ERROR') throw watchError(object);
     show(type, object);
+  }
+}
+
+/** As kube-apiserver does, the server accepts a watch from a future revision and sends nothing. */
+async function warnOfFutureVersion(
+  { client, resource, namespace, flags }: ResourceArgs,
+  host: ClientHost,
+): Promise<void> {
+  const requested = flags['resource-version'];
+  if (requested === undefined) return;
+  try {
+    const { body } = await client.send({ path: `${resourcePath(resource, namespace)}?limit=1` });
+    const current = Number(parseResponse(body).metadata?.resourceVersion);
+    if (requested > current)
+      host.stderr(
+        `frontdesk: resourceVersion ${requested} is in the future: the current revision is ${current}, and the watch prints only the changes after ${requested}\n`,
+      );
+  } catch (error) {
+    // A user may be permitted to watch but not to list.
+    if (!(error instanceof ServerError)) throw error;
   }
 }
 

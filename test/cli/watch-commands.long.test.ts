@@ -172,6 +172,38 @@ it('watch shows resourceVersions, and resumes after one', async () => {
   expect(await next()).toMatch(new RegExp(`^MODIFIED +resumed +1 +\\S+ +${versions[1]}$`));
 });
 
+it('watch names the current revision if the resourceVersion is in the future', async () => {
+  const { resourceVersion } = (await server.api.get('/api/v1/configmaps')).json.metadata;
+  startWatch('watch', 'cm', '--resource-version=999999');
+  const [hint] = await once(createInterface({ input: watchers[0].stderr }), 'line');
+  const current = /999999 is in the future: the current revision is (\d+),/.exec(hint)?.[1];
+  expect(Number(current)).toBeGreaterThanOrEqual(Number(resourceVersion));
+  expect(Number(current)).toBeLessThan(999999);
+});
+
+it('watch resumes without a hint, even for a user who may not list', async () => {
+  const { resourceVersion } = (await server.api.get('/api/v1/configmaps')).json.metadata;
+  const rbac = '/apis/rbac.authorization.k8s.io/v1';
+  const metadata = { name: 'watcher' };
+  const rules = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['watch'] }];
+  await server.api.post(`${rbac}/clusterroles`, { metadata, rules });
+  await server.api.post(`${rbac}/clusterrolebindings`, {
+    metadata,
+    roleRef: { kind: 'ClusterRole', name: 'watcher' },
+    subjects: [{ kind: 'User', name: 'watcher' }],
+  });
+  await server.api.post('/api/v1/namespaces/default/configmaps', { metadata });
+  const args = ['watch', 'cm', 'watcher', '-o', 'name', '--resource-version', resourceVersion];
+  for (const next of [startWatch(...args), startWatch(...args, '--as=watcher')])
+    expect(await next()).toBe('configmap/watcher');
+  expect(watchers.map(({ stderr }) => stderr.read())).toEqual([null, null]);
+});
+
+it('get --resource-version names the command that has this flag', async () => {
+  const result = await runCommand(['get', 'cm', '-w', '--resource-version=9', ...kubeconfig()]);
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('use frontdesk watch') });
+});
+
 it.each([
   [['--resource-version', 'latest'], 'invalid value "latest" for --resource-version'],
   [
