@@ -41,6 +41,7 @@ export const validateOptionTable = {
     ...repeatable('GLOB', 'Files to leave out, as a pattern of .gitignore.'),
     parseEach: nonEmpty,
   },
+  checkNamedPaths: onOrOff('Disable each exclude pattern that matches a path that you name.'),
   skip: {
     ...repeatable('KIND', 'Kinds to leave out, such as Secret,apps/v1/Deployment.'),
     parseEach: (text: string) => text.split(',').map((kind) => nonEmpty(kind.trim()).toLowerCase()),

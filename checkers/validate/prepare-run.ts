@@ -4,7 +4,11 @@ import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
 import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
 import { requireSourceDirectories } from '../repository/downloads/download-options.js';
-import { compileExclude, type ExcludeMatcher } from '../repository/files/find-files.js';
+import {
+  compileExclude,
+  dropPatternsOf,
+  type ExcludeMatcher,
+} from '../repository/files/find-files.js';
 import { isInside } from '../repository/files/root.js';
 import { validateOptionTable } from './option-table.js';
 import type { CombinedOptions } from './settings.js';
@@ -22,9 +26,21 @@ export interface Run extends CombinedOptions {
   readonly onProgress?: ((activity: string) => void) | undefined;
 }
 
-/** @throws UsageError if an option is invalid. */
-export function prepareRun(combined: CombinedOptions, nameOf: OptionNamer): Run {
-  const settings = parseOptions(validateOptionTable, combined.options, nameOf);
+/**
+ * @param namedPaths The files and directories that the user has named.
+ * @throws UsageError if an option is invalid.
+ */
+export function prepareRun(
+  combined: CombinedOptions,
+  nameOf: OptionNamer,
+  namedPaths: readonly string[] = [],
+): Run {
+  const parsed = parseOptions(validateOptionTable, combined.options, nameOf);
+  const exclude =
+    combined.options.checkNamedPaths === true
+      ? dropPatternsOf(namedPaths, parsed.exclude, combined.directories.exclude)
+      : parsed.exclude;
+  const settings = { ...parsed, exclude };
   requireSourceDirectories(settings.source, nameOf);
   return {
     ...combined,

@@ -68,14 +68,15 @@ export async function runValidate(
   const { paths, kustomize } = parseOptions(validateOptionTable, given, nameOf);
   if (paths.length + kustomize.length === 0)
     throw new UsageError('name the files or directories to check, or - for standard input');
-  const run = prepareRun(await applySettings(given), nameOf);
+  const named = [...paths, ...kustomize];
+  const run = prepareRun(await applySettings(given), nameOf, named);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
   const plan = planBySettings(searches, { paths, kustomize });
   if (plan.type === 'whole') return checkPaths(run, observer, { searches });
   const reports: ValidateReport[] = [];
   for (const part of plan.parts) {
     const options = { ...given, paths: part.paths, kustomize: part.kustomize };
-    const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf);
+    const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf, named);
     reports.push(await checkPaths(partRun, observer, { crdRoots: part.roots }));
   }
   return mergeReports(reports, searches);

@@ -39,6 +39,8 @@ export interface ValidateOptions {
   readonly skip?: Strings;
   /** Files that are not read, as patterns in the syntax of `.gitignore`. */
   readonly exclude?: Strings;
+  /** Whether to disable each pattern of `exclude` that matches a given path. Default: false. */
+  readonly checkNamedPaths?: boolean;
   /** Diagnostics to accept, each as `CODE`, `CODE:KIND/NAME` or `CODE:KIND/NAMESPACE/NAME`. */
   readonly ignore?: Strings;
   /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */

@@ -94,6 +94,27 @@ export function compileExclude(exclude: readonly string[], directory?: string): 
       .some((name) => name !== '' && excluded.ignores(name));
 }
 
+/**
+ * Removes the patterns that exclude a named path. An exception for the path alone would not do,
+ * because a file is judged with the kustomization, the chart and the CRDs around it.
+ */
+export function dropPatternsOf(
+  paths: readonly string[],
+  exclude: readonly string[],
+  directory?: string,
+): string[] {
+  const excludes =
+    (matches: ExcludeMatcher) =>
+    (path: string): boolean =>
+      matches(statSync(path).isDirectory() ? join(path, sep) : path, path);
+  const excluded = paths
+    .filter((path) => existsSync(path) && resolve(path) !== resolve(directory ?? '.'))
+    .filter(excludes(compileExclude(exclude, directory)));
+  return exclude.filter(
+    (pattern) => !excluded.some(excludes(compileExclude([pattern], directory))),
+  );
+}
+
 /** The user may name a directory anywhere, but a link that a search finds must stay in the repository. */
 function confineLinks(directory: string): SearchContext['mayFollow'] {
   const root = findRepositoryRoot(directory);

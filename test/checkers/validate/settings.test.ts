@@ -42,6 +42,29 @@ describe('.frontdesk.yaml', () => {
     expect(await validate('.', '--fail-on-warning=false')).toMatchObject({ code: 0 });
   });
 
+  it.each([
+    ['.', []],
+    ['shop', []],
+    ['shop/bad/a.yaml', ['shop/bad/a.yaml']],
+    ['shop/bad', ['shop/bad/a.yaml', 'shop/bad/b.yaml']],
+    ['shop shop/old.yaml', ['shop/old.yaml']],
+    ['shop/bad/a.yaml shop/ok.yaml --check-named-paths=false', []],
+    ['shop/bad --exclude bad/ --exclude b.yaml', ['shop/bad/a.yaml']],
+  ])('with checkNamedPaths, makes `validate %s` report %j', async (args, expected) => {
+    useFiles({
+      'shop/.frontdesk.yaml': 'validate: {exclude: [/bad/, old.yaml], checkNamedPaths: true}',
+      'shop/bad/a.yaml': configMap('a', 'data: {a: 1}'),
+      'shop/bad/b.yaml': configMap('b', 'data: {a: 1}'),
+      'shop/old.yaml': invalid,
+      'shop/ok.yaml': configMap('ok'),
+    });
+    const { stdout } = await validate(...args.split(' '), '-o', 'json');
+    expect(JSON.parse(stdout)).toMatchObject({
+      errors: [],
+      diagnostics: expected.map((file) => ({ file })),
+    });
+  });
+
   it('has paths that are relative to it, from any working directory', async () => {
     useFiles({
       '.frontdesk.yaml': 'validate: {exclude: [/app/testdata/], schemaLocation: schemas}',

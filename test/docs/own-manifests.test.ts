@@ -1,0 +1,48 @@
+// Runs the README's `validate` commands in this repository, where its .frontdesk.yaml applies.
+import { beforeEach, expect, it } from '@jest/globals';
+import { validateManifests } from '../../checkers/index.js';
+import { putProgramsOnPath } from '../checkers/try/programs-on-path.js';
+import { onTestFinished } from '../support/cleanup.js';
+import { root } from './pages.js';
+
+putProgramsOnPath();
+
+beforeEach(() => {
+  const [directory, path] = [process.cwd(), process.env.PATH];
+  process.chdir(root);
+  onTestFinished(() => {
+    process.chdir(directory);
+    process.env.PATH = path;
+  });
+});
+
+const passed = {
+  ok: true,
+  diagnostics: [],
+  files: expect.arrayContaining([
+    'manifests/examples/pod.yaml',
+    'docs/examples/operator/samples/small.yaml',
+  ]),
+};
+
+it('`validate .` passes our manifests, examples and charts', async () => {
+  const report = await validateManifests({ paths: '.', failOnUnchecked: true });
+  expect(report).toMatchObject(passed);
+  expect(report.files).toContainEqual(expect.stringContaining('manifests/charts/wiki/templates/'));
+});
+
+it('`validate .` passes without kubectl and Helm', async () => {
+  process.env.PATH = '';
+  expect(await validateManifests({ paths: '.' })).toMatchObject({
+    ...passed,
+    notRendered: [{ name: 'manifests/charts/shop' }, { name: 'manifests/charts/wiki' }],
+  });
+});
+
+it('the invalid Pod fails when it is named', async () => {
+  const file = 'manifests/invalid/pod.yaml';
+  expect(await validateManifests({ paths: file })).toMatchObject({
+    ok: false,
+    diagnostics: [{ file, code: 'invalid-value' }],
+  });
+});
