@@ -18,6 +18,9 @@ const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
   image: 'matches-nothing.invalid',
 };
 
+export const stringifyObjects = (built: readonly { readonly object: Json }[]): string =>
+  stringifyJson(built.map(({ object }) => object));
+
 /** Returns the objects as text, or undefined if the copy cannot be built. The tree has no obstacles. */
 export async function buildWithout(
   disabled: readonly Selector[],
@@ -45,7 +48,7 @@ export async function buildWithout(
   const copy = { contents, links, readsAnyFile: tree.restricted.length > 0 };
   try {
     const { manifests } = await buildTree(tree, { ...context, index }, copy);
-    return stringifyJson(manifests.map(({ object }) => object));
+    return stringifyObjects(manifests);
   } catch (error) {
     if (error instanceof BuildFailure) return undefined;
     throw error;

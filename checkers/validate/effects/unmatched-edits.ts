@@ -14,7 +14,7 @@ import { fieldNameOf } from '../../repository/files/source-files.js';
 import { correctTypo, suggest } from '../../suggest-name.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { RunContext, TreeOutcome } from '../kustomize/tree-outcome.js';
-import { buildWithout } from './build-without.js';
+import { buildWithout, stringifyObjects } from './build-without.js';
 import { listSelectors, listUses, type Selector, type SelectorUse } from './selectors.js';
 
 /** Identifies a selector in all trees. */
@@ -67,7 +67,11 @@ export async function findUnmatchedEdits(
 
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
   const ask = async ([selected, uses]: [SelectedTree, SelectorUse[]]): Promise<void> => {
-    const effective = await findEffective(listOpen(uses), selected, { ...context, directory });
+    const outcome = outcomes.get(selected);
+    const effective = await findEffective(listOpen(uses), selected, outcome, {
+      ...context,
+      directory,
+    });
     for (const use of effective) cleared.add(idOf(use));
   };
   try {
@@ -82,13 +86,19 @@ export async function findUnmatchedEdits(
 async function findEffective(
   selectors: readonly Selector[],
   selected: SelectedTree,
+  outcome: TreeOutcome | undefined,
   context: Omit<BuildContext, 'index'>,
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
+  const withoutAll = await buildWithout(selectors, selected, context);
+  // A root's own build saves that of an unchanged copy. The settings of a delivery could undo an edit.
+  const isRoot = outcome?.type === 'built' && selected.delivery === undefined;
+  if (isRoot && withoutAll === stringifyObjects(outcome.objects)) return [];
   const whole = await buildWithout([], selected, context);
   if (whole === undefined) return selectors;
   const bisect = async (part: readonly Selector[]): Promise<readonly Selector[]> => {
-    if ((await buildWithout(part, selected, context)) === whole) return [];
+    const without = part === selectors ? withoutAll : await buildWithout(part, selected, context);
+    if (without === whole) return [];
     if (part.length === 1) return part;
     const middle = part.length >> 1;
     return [...(await bisect(part.slice(0, middle))), ...(await bisect(part.slice(middle)))];

@@ -97,6 +97,26 @@ describe('an edit without effect', () => {
     expect(await check()).toEqual([]);
   });
 
+  it('is not reported if a Flux Kustomization undoes the edit', async () => {
+    useFiles({
+      // The label exists only while this layer is built.
+      ...overlay(`${patchFor('{labelSelector: tier=front}')}  - patch: '- {op: remove, path: /metadata/labels}'
+    target: {kind: Pod}`),
+      'base/kustomization.yaml':
+        'resources: [pod.yaml]\nnamespace: shop\nlabels: [{pairs: {tier: front}}]',
+      'cluster/shop.yaml': `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: shop, namespace: flux-system}
+spec:
+  interval: 1m
+  prune: true
+  path: ./prod
+  sourceRef: {kind: GitRepository, name: flux-system}
+  patches: [{target: {kind: Pod}, patch: '- {op: remove, path: /spec/hostname}'}]`,
+    });
+    expect(await check({ ignoreMissingSchemas: true })).toEqual([]);
+  });
+
   it('is reported for a Component only if it matches in none of its roots, which all are built', async () => {
     const files = { ...overlay('components: [../part]'), ...component(patchFor('{name: mail}')) };
     const other = (resources) => ({
