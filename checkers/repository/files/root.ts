@@ -11,15 +11,25 @@ export function findRepositoryRoot(path: string): string | undefined {
   }
 }
 
+/** Matches a segment that normalizing a POSIX path would remove: an empty one, `.` or `..`. */
+const redundantSegment = /\/\.{0,2}(?:\/|$)/;
+
+/** Like `relative`, which is slow because it normalizes both paths. Most need none of that. */
+function routeOf(from: string, to: string): string {
+  const isPlainlyBelow =
+    sep === '/' && isAbsolute(from) && to.startsWith(`${from}/`) && !redundantSegment.test(to);
+  return isPlainlyBelow ? to.slice(from.length + 1) : relative(from, to);
+}
+
 /** Whether `path` is `directory` or below it. Symbolic links are not resolved. */
 export function isInside(directory: string, path: string): boolean {
-  const route = relative(directory, path);
-  return route.split(sep)[0] !== '..' && !isAbsolute(route);
+  const route = routeOf(directory, path);
+  return route !== '..' && !route.startsWith(`..${sep}`) && !isAbsolute(route);
 }
 
 /** Like `isInside`, but false for git's own files, in which a CI job may keep its token. */
 export const isInWorkTree = (root: string, path: string): boolean =>
-  isInside(root, path) && !relative(root, path).toLowerCase().split(sep).includes('.git');
+  isInside(root, path) && !routeOf(root, path).toLowerCase().split(sep).includes('.git');
 
 /** A path that does not exist is only made absolute. */
 export const resolveLinks = (path: string): string =>
@@ -40,7 +50,7 @@ export const withParents = (path: string): string[] =>
 
 /** Returns the relative path with forward slashes, also on Windows. */
 export const portablePath = (from: string, to: string): string =>
-  relative(from, to).split(sep).join('/');
+  routeOf(from, to).split(sep).join('/');
 
 /** The bounds of what a kustomization may make a checker read. */
 export interface Repository {

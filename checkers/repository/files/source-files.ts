@@ -35,7 +35,8 @@ export interface SourceField {
 }
 
 export const fieldAt = (parent: SourceField, ...keys: FieldPath): SourceField => ({
-  ...parent,
+  file: parent.file,
+  document: parent.document,
   path: [...parent.path, ...keys],
   value: memberAt(parent.value, keys),
 });
@@ -58,18 +59,23 @@ export const fieldNameOf = ({ path }: SourceField): string => String(path.at(-1)
  */
 export function selectFields(parent: SourceField, path: string): SourceField[] {
   let fields = [parent];
-  for (const key of foldKey(path).split('.'))
-    fields = fields
-      .flatMap((field) => findMembers(field, key))
-      .filter(({ value }) => value !== null)
-      .flatMap((member) => (Array.isArray(member.value) ? membersOf(member) : member));
+  for (const key of foldKey(path).split('.')) fields = selectMembers(fields, key);
   return fields;
 }
 
-const findMembers = (field: SourceField, foldedKey: string): SourceField[] =>
-  Object.keys(isJsonObject(field.value) ? field.value : {})
-    .filter((key) => foldKey(key) === foldedKey)
-    .map((key) => fieldAt(field, key));
+/** Most calls find nothing, and these loops then allocate much less than `flatMap` would. */
+function selectMembers(parents: readonly SourceField[], foldedKey: string): SourceField[] {
+  const found: SourceField[] = [];
+  for (const parent of parents) {
+    if (!isJsonObject(parent.value)) continue;
+    for (const key of Object.keys(parent.value)) {
+      if (foldKey(key) !== foldedKey || parent.value[key] === null) continue;
+      const member = fieldAt(parent, key);
+      for (const it of Array.isArray(member.value) ? membersOf(member) : [member]) found.push(it);
+    }
+  }
+  return found;
+}
 
 /** Returns the first string at such a path, or an empty one. */
 export function selectString(parent: SourceField, path: string): string {
@@ -119,6 +125,7 @@ export const toDocument = (value: Json): ParsedDocument => ({
 interface ParsedFile {
   readonly unsavedText: string | undefined;
   readonly documents: readonly SourceField[];
+  readonly objects: readonly SourceField[];
   /** An unsaved file has one, because a keystroke changes only one of its documents. */
   readonly cache: DocumentCache | undefined;
 }
@@ -134,20 +141,24 @@ export class SourceFiles {
 
   /** A file that cannot be read has no documents. The check of that file reports why. */
   documentsOf(file: string): readonly SourceField[] {
+    return this.#parse(file).documents;
+  }
+
+  /** Like `documentsOf`, but with the items of each List in its place. */
+  objectsOf(file: string): SourceField[] {
+    return [...this.#parse(file).objects];
+  }
+
+  #parse(file: string): ParsedFile {
     const unsavedText = this.unsavedTexts.get(file);
     let parsed = this.#parsed.get(file);
     if (parsed === undefined || parsed.unsavedText !== unsavedText) {
       const cache = unsavedText === undefined ? undefined : (parsed?.cache ?? new DocumentCache());
       const documents = parseFields(file, unsavedText ?? readText(file), cache);
-      parsed = { unsavedText, documents, cache };
+      parsed = { unsavedText, documents, objects: documents.flatMap(flattenList), cache };
       this.#parsed.set(file, parsed);
     }
-    return parsed.documents;
-  }
-
-  /** Like `documentsOf`, but with the items of each List in its place. */
-  objectsOf(file: string): SourceField[] {
-    return this.documentsOf(file).flatMap(flattenList);
+    return parsed;
   }
 }
 

@@ -23,9 +23,9 @@ function instanceOf(object: KubeObject): JsonObject | undefined {
 function versionOf(object: KubeObject): string {
   const instance = instanceOf(object);
   if (instance !== undefined) return getString(instance, 'distribution', 'version') || '2.x';
-  const label = (name: string): string =>
-    getString(object, 'metadata', 'labels', `app.kubernetes.io/${name}`);
-  return label('part-of') === 'flux' ? label('version') : '';
+  const labels = getObject(object, 'metadata', 'labels');
+  const isFlux = getString(labels, 'app.kubernetes.io/part-of') === 'flux';
+  return isFlux ? getString(labels, 'app.kubernetes.io/version') : '';
 }
 
 function minorOfVersion(version: string): number | undefined {

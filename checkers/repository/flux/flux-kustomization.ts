@@ -15,6 +15,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { getOrCompute } from '../../append.js';
 import { listEntries } from '../files/find-files.js';
 import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
 import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
@@ -37,6 +38,8 @@ import {
 } from '../model/delivery.js';
 import { withoutEncryption } from '../model/encryption.js';
 import { NotRendered, Suspended } from '../model/not-rendered.js';
+import type { SourceResolver } from '../model/source-resolver.js';
+import { readOverlay, type Overlay, type OverlayTree } from '../overlay/overlay.js';
 import { hasManifests, renderOverlay } from '../overlay/render-overlay.js';
 import {
   dependenciesOf,
@@ -54,6 +57,15 @@ import {
 import { readVariables, substituteVariables } from './flux-variables.js';
 
 /**
+ * Each cluster and each retry asks again for a directory that was not built. A resolver does not
+ * outlast its run, so an editor reads the directory again for each check.
+ */
+const overlaysByResolver = new WeakMap<
+  SourceResolver,
+  Map<string, { overlay: Overlay; tree: OverlayTree }>
+>();
+
+/**
  * Renders the directory's kustomization. If it has none, Flux takes the kustomizations and the YAML
  * files at every depth, and fails for a file that is not a manifest.
  * @param ignore The `spec.ignore` of the directory's GitRepository.
@@ -66,6 +78,21 @@ export async function renderDirectory(
   fields: JsonObject = {},
 ): Promise<Rendering> {
   const { repository } = context;
+  const known = getOrCompute(overlaysByResolver, repository, () => new Map());
+  const read = getOrCompute(known, stringifyJson([path, ignore, fields]), () => {
+    const overlay = toOverlay(path, context, ignore, fields);
+    return { overlay, tree: readOverlay(overlay, repository) };
+  });
+  return renderOverlay(read.overlay, context, read.tree);
+}
+
+function toOverlay(
+  path: string,
+  context: RenderContext,
+  ignore: string,
+  fields: JsonObject,
+): Overlay {
+  const { repository } = context;
   const isIncluded = (file: string | undefined): boolean =>
     file !== undefined && !isExcluded(file, repository.root, ignore);
   const isKustomization = (directory: string): boolean =>
@@ -75,15 +102,19 @@ export async function renderDirectory(
     isExcludedByDefault(file, repository.root) ||
     context.isLocalOnly?.(file) === true ||
     (/(^|\/)\./.test(portablePath(path, file)) && !hasManifests(file, repository));
-  const candidates = listEntries(path, isKustomization).filter(
-    (it) => isKustomization(it) || (/\.ya?ml$/.test(it) && !isToolsFile(it)),
-  );
-  const entries = candidates.filter((it) => isKustomization(it) || isIncluded(it));
-  if (entries.length === 0 && candidates.length > 0) throw describeExclusion(path, repository);
+  const search = (): string[] => {
+    const candidates = listEntries(path, isKustomization).filter(
+      (it) => isKustomization(it) || (/\.ya?ml$/.test(it) && !isToolsFile(it)),
+    );
+    const included = candidates.filter((it) => isKustomization(it) || isIncluded(it));
+    if (included.length === 0 && candidates.length > 0) throw describeExclusion(path, repository);
+    return included;
+  };
+  const entries = isKustomization(path) ? [path] : search();
   const onNeededFile = (file: string): void => {
     if (!isIncluded(file)) throw describeExclusion(file, repository);
   };
-  return renderOverlay({ path, entries, fields, isFlux: true, onNeededFile }, context);
+  return { path, entries, fields, isFlux: true, onNeededFile };
 }
 
 /** @throws NotRendered for a Kustomization or a HelmRelease that does not act on this cluster. */

@@ -53,8 +53,9 @@ export function readVariables(object: KubeObject, context: DeliveryContext): Var
     .map((it) => ({ ...targetOf(it, object), isOptional: getBool(it, 'optional') }))
     .filter((it) => context.manifests.findManifest(it) === undefined);
   for (const { isOptional, ...target } of absentSources) {
+    if (isOptional) continue;
     const error = describeMissingData(target, context);
-    if (!isOptional && error.mistake !== undefined) throw error;
+    if (error.mistake !== undefined) throw error;
   }
   const referencedValues = references.map((it) =>
     readData({ ...it, optional: true }, object, context),

@@ -73,7 +73,8 @@ export const builtInPluginPaths: PathMembers = {
 };
 
 /** Go's JSON decoder, and therefore kustomize, ignores the case of a key. */
-export const foldKey = (key: string): string => key.normalize('NFKC').toLowerCase();
+export const foldKey = (key: string): string =>
+  (/[^ -~]/.test(key) ? key.normalize('NFKC') : key).toLowerCase();
 
 const fieldsByFoldedName = new Map(
   Object.entries(kustomizationFields).map(([name, field]) => [foldKey(name), field]),

@@ -62,14 +62,19 @@ export interface Kustomization {
   readonly mistakes: readonly Finding[];
 }
 
-export function toKustomization(content: SourceField, repository: Repository): Kustomization {
+/** @param resolved The references of another version of the content, whose targets are reused. */
+export function toKustomization(
+  content: SourceField,
+  repository: Repository,
+  resolved?: readonly Reference[],
+): Kustomization {
   const directory = dirname(content.file);
   return {
     file: content.file,
     directory,
     content,
     isComponent: selectString(content, 'kind') === 'Component',
-    references: listReferences(content, kustomizationPaths, { directory, repository }),
+    references: listReferences(content, kustomizationPaths, { directory, repository }, resolved),
     mistakes: [...findMistakes(content), ...findOtherFiles(content)],
   };
 }
@@ -97,12 +102,14 @@ export const listReferences = (
   content: SourceField,
   roles: Readonly<Record<string, PathRole>>,
   context: PathContext,
+  resolved: readonly Reference[] = [],
 ): Reference[] =>
-  listPaths(content, roles).map((path) => ({
-    ...path,
-    directory: context.directory,
-    target: findTarget(path.name, path.role, context),
-  }));
+  listPaths(content, roles).map(({ at, name, role }, index) => {
+    const known = resolved[index];
+    const isKnown = known?.name === name && known.role === role;
+    const target = isKnown ? known.target : findTarget(name, role, context);
+    return { at, name, role, directory: context.directory, target };
+  });
 
 function findTarget(name: string, role: PathRole, context: PathContext): Target {
   const { directory, repository } = context;

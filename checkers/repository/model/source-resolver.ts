@@ -93,11 +93,12 @@ export class SourceResolver extends RepositoryReader {
   /** @throws NotRendered if the source is another repository, or does not have the path. */
   locate(source: GitSource, relativePath: string): Location {
     const url = hideUrlSecrets(source.url);
-    const remoteError = new RemoteSource(`its source ${url} is remote`);
+    const remoteError = (): Error => new RemoteSource(`its source ${url} is remote`);
     const confidence = this.checkout.confidenceIn(source, relativePath);
-    if (confidence === 'none') throw remoteError;
-    const branchError = new NotRendered(`its source is on another branch, ${source.branch}`);
-    if (source.isOtherBranch) throw branchError;
+    if (confidence === 'none') throw remoteError();
+    const branchError = (): Error =>
+      new NotRendered(`its source is on another branch, ${source.branch}`);
+    if (source.isOtherBranch) throw branchError();
 
     const path = this.confine(join(this.root, relativePath));
     const isAssumed = confidence !== 'certain' && url !== '';
@@ -108,7 +109,7 @@ export class SourceResolver extends RepositoryReader {
         ...(source.isPinned && { isPinned: true }),
       };
 
-    if (!this.checkout.isDefaultBranch(source.branch)) throw branchError;
+    if (!this.checkout.isDefaultBranch(source.branch)) throw branchError();
     const intended = this.#correctPath(path);
     const owner = source.isMapped === true ? 'the directory of --source' : 'the repository';
     const message = `${owner} has no ${this.describe(path)}`;
@@ -128,7 +129,7 @@ export class SourceResolver extends RepositoryReader {
       });
     }
     // With neither a remote nor the path, nothing suggests that the source is this repository.
-    throw confidence === 'possible' ? remoteError : new NotRendered(message);
+    throw confidence === 'possible' ? remoteError() : new NotRendered(message);
   }
 
   /**

@@ -38,6 +38,11 @@ export interface Overlay {
   readonly onNeededFile?: (file: string) => void;
 }
 
+export interface OverlayTree {
+  readonly tree: Tree;
+  readonly kustomization: JsonObject;
+}
+
 /** Lists are appended, maps are merged, and an entry of `images` or `replicas` replaces its namesake. */
 function mergeField(name: string, own: JsonObject, added: Json | undefined): Json | undefined {
   const current = own[name];
@@ -67,7 +72,7 @@ function asFluxReads(kustomization: JsonObject): JsonObject {
 export function readOverlay(
   { path, entries, fields, isFlux = false }: Overlay,
   repository: SourceResolver,
-): { readonly tree: Tree; readonly kustomization: JsonObject } {
+): OverlayTree {
   const { kustomizations: index } = repository;
   const directory = statSync(path).isDirectory() ? path : dirname(path);
   const file = entries.includes(directory) ? findKustomizationFile(directory) : undefined;
@@ -87,6 +92,7 @@ export function readOverlay(
     .filter(([, value]) => !isEmpty(value))
     .map(([name, value]) => [name, mergeField(name, own, value)] as const);
   const kustomization = { ...own, ...Object.fromEntries(added) };
-  const top = toKustomization({ ...content, value: kustomization }, index.repository);
+  const resolved = file === undefined ? [] : index.read(file).references;
+  const top = toKustomization({ ...content, value: kustomization }, index.repository, resolved);
   return { tree: readTree({ ...top, content }, index), kustomization };
 }

@@ -59,7 +59,7 @@ import {
 } from './dependent-edits.js';
 import { inflateCharts, type Inflation } from './inflate-charts.js';
 import { digestOfChartEdits, withOptionalPatches } from './optional-patches.js';
-import { readOverlay, type Overlay } from './overlay.js';
+import { readOverlay, type Overlay, type OverlayTree } from './overlay.js';
 
 /** Whether a file has manifests. An invalid file counts, so that its error is reported. */
 export const hasManifests = (file: string, reader: RepositoryReader): boolean =>
@@ -121,8 +121,11 @@ export function requireKustomize(): void {
 }
 
 /** Runs kustomize, unless the entries are plain files that it would leave as they are. */
-export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Rendering> {
-  const { tree, kustomization } = readOverlay(overlay, context.repository);
+export async function renderOverlay(
+  overlay: Overlay,
+  context: RenderContext,
+  { tree, kustomization }: OverlayTree = readOverlay(overlay, context.repository),
+): Promise<Rendering> {
   context.requireBuildable?.(tree);
   const trees = [tree];
   const plainFiles = overlay.entries.filter((it) => !hasKustomization(it));

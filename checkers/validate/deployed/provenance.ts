@@ -9,6 +9,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.js';
+import { getOrCompute } from '../../append.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isInside } from '../../repository/files/root.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';
@@ -63,6 +64,7 @@ export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test
 export class Provenance {
   readonly #index: KustomizationIndex;
   readonly #selected: SelectedFiles;
+  readonly #realPaths = new Map<string, string>();
   readonly #entries = new WeakMap<KubeObject, Entry>();
 
   constructor(index: KustomizationIndex, selected: SelectedFiles) {
@@ -86,7 +88,8 @@ export class Provenance {
   /** Returns the real path of the file or the template that has an object. */
   fileOf(object: KubeObject): string {
     const { manifest, owner } = this.#entries.get(object) ?? {};
-    const file = realPathOf(manifest?.position?.file ?? '.');
+    const name = manifest?.position?.file ?? '.';
+    const file = getOrCompute(this.#realPaths, name, () => realPathOf(name));
     // The delivery of a pulled chart stands for its templates.
     const isPulled =
       manifest?.helmRun !== undefined && !isInside(this.#index.repository.root, file);
@@ -112,7 +115,7 @@ export class Provenance {
         : [helmRun.chart, ...helmRun.values.flatMap((it) => it.file ?? [])]),
       // Another resource of the same tree has no effect on this object.
       ...trees.flatMap(({ roles }) =>
-        [...roles].flatMap(([file, role]) => (role === 'resource' ? [] : file)),
+        [...roles.keys()].filter((file) => roles.get(file) !== 'resource'),
       ),
     ];
     return (

@@ -17,7 +17,7 @@ import { hasKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { isInside } from '../../repository/files/root.js';
 import {
-  listDescendants,
+  membersOf,
   selectFields,
   type SourceField,
   type SourceFiles,
@@ -131,12 +131,21 @@ interface OwnEdits extends DeliveryEdits {
   readonly owner: SourceField;
 }
 
+/** The settings that are written in a delivery, or in a patch of one. */
+interface Settings {
+  readonly patches: readonly Edit[];
+  readonly setsComponents: boolean;
+  readonly setsLabels: boolean;
+  readonly setsNamespace: boolean;
+}
+
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
   readonly #ownersByPath = new Map<string, SourceField[]>();
   readonly #editsByOwner = new WeakMap<SourceField, OwnEdits>();
   readonly #pathsByOwner = new WeakMap<SourceField, string[]>();
+  readonly #settingsByHolder = new WeakMap<SourceField, Settings>();
   readonly #patchesByTree = new Map<Tree, Edit[]>();
   #checkout: Checkout | undefined;
 
@@ -155,35 +164,43 @@ class EditFinder {
     return getOrCompute(this.#ownersByPath, path, () => {
       const { gitOps } = this.#survey;
       const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
+      // The deliveries of different clusters mostly have the same paths.
+      const answers = new Map<string, boolean>();
+      const isBelow = (name: string): boolean =>
+        getOrCompute(answers, name, () =>
+          gitOps.sourceRoots.some((root) => isInside(join(root, posix.join('/', name)), path)),
+        );
       return [...gitOps.deliveries]
         .flatMap((it) => this.#sources.objectsOf(it))
-        .filter((object) => this.#mayDeliver(object, path, namingFiles));
+        .filter((object) => this.#mayDeliver(object, isBelow, namingFiles));
     });
   }
 
   #readEdits(owner: SourceField): OwnEdits {
     const components = this.#readComponents(owner);
-    const patches = this.#listPatchesOf(owner);
-    const isSet = (name: string, holders: readonly SourceField[]): boolean =>
-      holders.some((it) => findSettings(it, name).length > 0 || isOperationOn(it, name));
-    const holders = [owner, ...patches];
+    const patches = this.#listPatchesOf(owner).map((it) => this.#settingsOf(it));
+    const holders = [this.#settingsOf(owner), ...patches];
     return {
       owner,
       edits: [
-        ...holders.flatMap((it) => this.#readPatches(it)),
+        ...holders.flatMap((it) => it.patches),
         ...components.flatMap((it) => (it === 'unknown' ? [] : listEdits(it, this.#sources))),
       ],
       hasUnknownEdits:
         components.some((it) => it === 'unknown' || hasUnknownEffects(it)) ||
         hasTemplatedEdits(owner) ||
-        isSet('components', patches) ||
-        isSet('commonLabels', holders),
-      setsNamespace: namespaceSettings.some((name) => isSet(name, holders)),
+        patches.some((it) => it.setsComponents) ||
+        holders.some((it) => it.setsLabels),
+      setsNamespace: holders.some((it) => it.setsNamespace),
       namespaces: [namespaceOf(owner)],
     };
   }
 
-  #mayDeliver(object: SourceField, path: string, namingFiles: readonly string[]): boolean {
+  #mayDeliver(
+    object: SourceField,
+    isBelow: (name: string) => boolean,
+    namingFiles: readonly string[],
+  ): boolean {
     if (hasTemplatedEdits(object)) return namingFiles.includes(object.file);
     if (!isDeliveryKind(object)) return false;
     const names = getOrCompute(this.#pathsByOwner, object, () => listPaths(object));
@@ -193,9 +210,7 @@ class EditFinder {
       if (name.includes('{')) return namingFiles.includes(object.file);
       // Every repository has a root, so only the source tells whose root is meant.
       if (!hasNamedSegment(name)) return this.#mayHaveLocalSource(object, name);
-      return this.#survey.gitOps.sourceRoots.some((root) =>
-        isInside(join(root, posix.join('/', name)), path),
-      );
+      return isBelow(name);
     });
   }
 
@@ -240,14 +255,32 @@ class EditFinder {
     );
     const withNested = ({ at }: Edit): SourceField[] => [
       at,
-      ...this.#readPatches(at).flatMap(withNested),
+      ...this.#settingsOf(at).patches.flatMap(withNested),
     ];
-    return [...objects.flatMap((it) => this.#readPatches(it)), ...ofOverlays].flatMap(withNested);
+    return [...objects.flatMap((it) => this.#settingsOf(it).patches), ...ofOverlays].flatMap(
+      withNested,
+    );
   }
 
-  #readPatches(holder: SourceField): Edit[] {
-    const entries = listSettings(holder).filter(({ value }) => getString(value, 'patch') !== '');
-    return listPatchEdits(entries, { references: [] }, this.#sources, withVariablesAsWildcards);
+  /** Many deliveries share their ancestors and overlays, so each holder is read once. */
+  #settingsOf(holder: SourceField): Settings {
+    return getOrCompute(this.#settingsByHolder, holder, () => {
+      const maps = listMaps(holder);
+      const entries = maps.filter(({ value }) => getString(value, 'patch') !== '');
+      const isSet = (name: string): boolean =>
+        maps.some((it) => selectFields(it, name).length > 0) || isOperationOn(holder, name);
+      return {
+        patches: listPatchEdits(
+          entries,
+          { references: [] },
+          this.#sources,
+          withVariablesAsWildcards,
+        ),
+        setsComponents: isSet('components'),
+        setsLabels: isSet('commonLabels'),
+        setsNamespace: namespaceSettings.some(isSet),
+      };
+    });
   }
 
   #readComponents(owner: SourceField): (Tree | 'unknown')[] {
@@ -276,24 +309,30 @@ function hasTemplatedEdits({ document, value }: SourceField): boolean {
 }
 
 const listPaths = (object: SourceField): string[] =>
-  ['spec.path', 'source.path', 'sources.path']
-    .flatMap((name) => findSettings(object, name))
-    .map(({ value }) => stringOrEmpty(value));
+  findSettings(object, 'spec.path', 'source.path', 'sources.path').map(({ value }) =>
+    stringOrEmpty(value),
+  );
 
 const namespaceSettings = ['targetNamespace', 'kustomize.namespace'];
 
 const namespaceOf = (owner: SourceField): string =>
-  stringOrEmpty(namespaceSettings.flatMap((name) => findSettings(owner, name))[0]?.value);
+  stringOrEmpty(findSettings(owner, ...namespaceSettings)[0]?.value);
 
 /** The settings below these keys apply only to a chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
 
 /** The depth of a setting differs between the kinds, their templates and their patches. */
-const listSettings = (holder: SourceField): SourceField[] =>
-  [holder, ...listDescendants(holder)].filter(({ path }) => !path.some((key) => helmKeys.has(key)));
+function listMaps(field: SourceField): SourceField[] {
+  const { value, path } = field;
+  if (typeof value !== 'object' || path.some((key) => helmKeys.has(key))) return [];
+  const nested = membersOf(field).flatMap(listMaps);
+  return isJsonObject(value) ? [field, ...nested] : nested;
+}
 
-const findSettings = (holder: SourceField, name: string): SourceField[] =>
-  listSettings(holder).flatMap((field) => selectFields(field, name));
+function findSettings(holder: SourceField, ...names: string[]): SourceField[] {
+  const maps = listMaps(holder);
+  return names.flatMap((name) => maps.flatMap((field) => selectFields(field, name)));
+}
 
 /** The value of an operation in a JSON patch has its name only in the operation's path. */
 const isOperationOn = ({ document }: SourceField, name: string): boolean =>

@@ -1,8 +1,22 @@
-import { resolve } from 'node:path';
+import { resolve, sep } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { isInWorkTree, mayRead } from '../../../../checkers/repository/files/root.js';
+import { isInside, isInWorkTree, mayRead } from '../../../../checkers/repository/files/root.js';
 
 const root = resolve('/shop');
+
+it.each([
+  ['', true],
+  ['/a.yaml', true],
+  ['//a.yaml', true],
+  ['/./..', false],
+  ['/base/../a.yaml', true],
+  ['/..data', true],
+  ['/..', false],
+  ['/base/../../a.yaml', false],
+  ['-private/a.yaml', false],
+])('isInside for a directory followed by "%s" is %s', (suffix, expected) => {
+  expect(isInside(root, root + suffix.replaceAll('/', sep))).toBe(expected);
+});
 
 it.each([
   ['.', true],
