@@ -1,5 +1,6 @@
 // `frontdesk lsp` runs the language server on standard input and output.
 import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
+import { disableInlining } from '../validate/tune-compiler.js';
 import { lspFlags } from './flags.js';
 import { LanguageServer } from './language-server.js';
 
@@ -17,6 +18,8 @@ export async function lsp(argv: readonly string[]): Promise<number> {
     process.stderr.write(
       'frontdesk: waiting for an editor on standard input; see frontdesk help lsp\n',
     );
+  // With inlining, V8's compiler takes about a third of the CPU time of a save in a large repository.
+  await disableInlining();
   const server = new LanguageServer(process.stdin, process.stdout, {
     isTrusted: flags.untrusted !== true,
   });

@@ -1,4 +1,4 @@
-// Tunes V8's optimizing compiler for a run that ends before inlining pays for its compilation.
+// Tunes V8's optimizing compiler for checks that end before inlining pays for its compilation.
 
 /** With fewer files, V8 optimizes almost nothing. */
 const minFiles = 100;
@@ -6,7 +6,10 @@ const minFiles = 100;
 const maxFiles = 5_000;
 
 export async function tuneCompiler(fileCount: number): Promise<void> {
-  if (fileCount < minFiles || fileCount > maxFiles) return;
+  if (fileCount >= minFiles && fileCount <= maxFiles) await disableInlining();
+}
+
+export async function disableInlining(): Promise<void> {
   const { setFlagsFromString } = await import('node:v8');
   setFlagsFromString('--no-turbo-inlining');
   // The code cache is saved on exit, and the next start would reject one with other flags.
