@@ -115,6 +115,8 @@ async function runJest() {
   const timeout = startsProcesses && testTimeout === undefined ? ['--testTimeout=120000'] : [];
   if (!startsProcesses) keepTemporaryFilesInMemory();
   await run([...timeout, ...jestArgs, '--selectProjects', ...tiers]);
+  // A failed test can leave a server open, which would keep this process alive.
+  void sleep(5000, undefined, { ref: false }).then(() => process.exit());
 }
 
 function build() {

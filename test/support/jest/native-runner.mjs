@@ -12,6 +12,7 @@ import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';
 import { fromRoot, root } from '../../../scripts/project.mjs';
 import { requireAssertions } from './require-assertions.mjs';
+import { skipAfterTimeout } from './skip-after-timeout.mjs';
 
 const require = createRequire(import.meta.url);
 
@@ -47,7 +48,7 @@ const nativeRuntime = {
   unstable_importModule: importTestFile,
   setGlobalsForRuntime({ afterEach, expect }) {
     afterEach(runCleanups);
-    eventHandlers.push(requireAssertions(expect));
+    eventHandlers.push(requireAssertions(expect), skipAfterTimeout());
   },
   enterTestCode() {},
   leaveTestCode() {},

@@ -19,7 +19,6 @@ it('starts with the original environment', () => {
   process.env.LEFT_BEHIND = '1';
 });
 it('fails an assertion', () => expect(1).toBe(2));
-it('times out', () => new Promise(assert), 20);
 it('throws from a timer', () => (assert(), setTimeout(() => { throw new Error(); }), wait()));
 it('leaves a rejection unhandled', () => (assert(), Promise.reject(new Error()), wait()));
 it('misses an assertion', () => (assert(), expect.assertions(2)));
@@ -31,7 +30,11 @@ describe('with hooks that assert', () => {
 });
 it.concurrent('asserts before another test ends', () => (assert(), wait().then(wait)));
 it.concurrent('asserts after another test starts', () => wait().then(assert));
-it.concurrent('has no assertion while another test has one', wait);`;
+it.concurrent('has no assertion while another test has one', wait);
+describe('a timeout', () => {
+  it('fails its test', () => new Promise(assert), 20);
+  it('skips the next test', assert);
+});`;
 
 it('reports each kind of failure, in every file of a worker', async () => {
   const rootDir = await mkdtemp(join(tmpdir(), 'frontdesk-runner-'));
@@ -48,14 +51,14 @@ it('reports each kind of failure, in every file of a worker', async () => {
 
   expect(code).toBe(1);
   const files = JSON.parse(stdout).testResults.sort((a, b) => a.name.localeCompare(b.name));
-  const sequential = ['passed', 'passed', ...Array(7).fill('failed')];
-  const statuses = [...sequential, 'passed', 'passed', 'failed'];
+  const sequential = ['passed', 'passed', ...Array(6).fill('failed')];
+  const statuses = [...sequential, 'passed', 'passed', 'failed', 'failed', 'pending'];
   expect(files.map((file) => [file.status, file.assertionResults.map((t) => t.status)])).toEqual([
     ['failed', statuses],
     ['failed', statuses],
     ['failed', []],
   ]);
-  expect(files[0].assertionResults.at(-1).failureMessages).toEqual([
+  expect(files[0].assertionResults.at(-3).failureMessages).toEqual([
     expect.stringContaining('The test made no assertion'),
   ]);
 });
