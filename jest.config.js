@@ -20,6 +20,10 @@ execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--a
 selectEtcdPrograms();
 hidePrograms();
 
+// The workers inherit these flags. Most of their code runs too briefly for inlining to pay for its
+// compilation, and a larger young generation is collected less often.
+process.execArgv.push('--no-turbo-inlining', '--min-semi-space-size=16');
+
 const projectOf = (tier, files) => ({
   displayName: tier,
   roots: ['<rootDir>/test'],

@@ -153,6 +153,9 @@ async function compareDeletions(directory: string, kubectl, ourTools) {
   }
 }
 
+/** kubectl spends most of an apply on parsing OpenAPI, which valid built-in objects do not need. */
+const withoutOpenApi = ['--validate=false', '--openapi-patch=false'];
+
 const frontdeskWith = (kubeconfig: string) => (args: string[]) =>
   runCli([...args, '--kubeconfig', kubeconfig]);
 
@@ -163,7 +166,9 @@ itWithServer(
     onTestFinished(() => rm(directory, { recursive: true }));
     await withRealServer(async (realApi, release, _restart, realKubeconfig) => {
       const kubectl = await Kubectl.find(realKubeconfig, directory);
-      const real = await runAll(realApi, directory, (args) => kubectl.run(args));
+      const real = await runAll(realApi, directory, (args) =>
+        kubectl.run(args[0] === 'apply' ? [...args, ...withoutOpenApi] : args),
+      );
       expect(JSON.stringify(real)).toContain(' pruned"');
       await withOurServer(release, async (api, kubeconfig) => {
         const ours = await runAll(api, directory, frontdeskWith(kubeconfig));
