@@ -20,7 +20,7 @@ import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { listEntries } from '../files/find-files.js';
 import { findKustomization } from '../kustomize/program.js';
-import { isSameUrl } from '../model/checkout.js';
+import { isSameUrl, type Checkout } from '../model/checkout.js';
 import { applicationFields } from '../model/delivery-fields.js';
 import type { RenderedManifest, Rendering } from '../model/rendering.js';
 import { isUrl } from '../model/project-format.js';
@@ -52,12 +52,18 @@ export function sourcesOf(application: KubeObject): readonly JsonObject[] {
   return single === undefined ? [] : [single];
 }
 
-/** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
+/** Matches a revision that looks like a version tag (`v1.2`) or a commit. */
 const pinnedRevision = /^v?\d+\.|^[\da-f]{7,}$/;
 
-function branchOf(source: JsonObject): string {
+/** Argo CD has one field for tags and branches, and a branch such as `1.x` looks like a tag. */
+function isPinned(source: JsonObject, checkout: Checkout): boolean {
+  const revision = getString(source, 'targetRevision');
+  return pinnedRevision.test(revision) && !checkout.hasBranch(revision);
+}
+
+function branchOf(source: JsonObject, checkout: Checkout): string {
   const revision = getString(source, 'targetRevision').replace(/^refs\/heads\//, '');
-  return revision === 'HEAD' || pinnedRevision.test(revision) ? '' : revision;
+  return revision === 'HEAD' || isPinned(source, checkout) ? '' : revision;
 }
 
 const listApplications = ({ manifests }: DeliveryContext): KubeObject[] =>
@@ -67,16 +73,17 @@ const listApplications = ({ manifests }: DeliveryContext): KubeObject[] =>
 function gitSourceOf(source: JsonObject, context: DeliveryContext): GitSource {
   const url = getString(source, 'repoURL');
   const { checkout } = context.repository;
-  const branch = branchOf(source);
+  const branch = branchOf(source, checkout);
   const isOtherBranch =
     !checkout.isDefaultBranch(branch) &&
     listApplications(context)
       .flatMap(sourcesOf)
       .some(
-        (it) => isSameUrl(url, getString(it, 'repoURL')) && checkout.isDefaultBranch(branchOf(it)),
+        (it) =>
+          isSameUrl(url, getString(it, 'repoURL')) &&
+          checkout.isDefaultBranch(branchOf(it, checkout)),
       );
-  const isPinned = pinnedRevision.test(getString(source, 'targetRevision'));
-  return { url, isPinned, branch, isOtherBranch };
+  return { url, isPinned: isPinned(source, checkout), branch, isOtherBranch };
 }
 
 /** Argo CD's name for the cluster in which it runs. */

@@ -63,8 +63,11 @@ export const hasNamedSegment = (path: string): boolean => /[^./]/.test(path);
 export class Checkout {
   readonly remotes: readonly string[];
   readonly #defaultBranches: readonly string[];
+  readonly #workTree: string;
+  #packedRefs: string | undefined;
 
   constructor(workTree: string) {
+    this.#workTree = workTree;
     this.remotes = readRemotes(workTree);
     const remoteHead = readGitFile(workTree, 'refs/remotes/origin/HEAD');
     const branch = /^ref: refs\/remotes\/origin\/(.+)/.exec(remoteHead)?.[1];
@@ -75,6 +78,15 @@ export class Checkout {
   /** An empty name stands for the default branch. */
   isDefaultBranch(branch: string): boolean {
     return branch === '' || this.#defaultBranches.includes(branch);
+  }
+
+  /** Whether git knows the branch. A shallow checkout in CI knows at most its own. */
+  hasBranch(name: string): boolean {
+    if (name.includes('..')) return false;
+    const packedRefs = (this.#packedRefs ??= `${readGitFile(this.#workTree, 'packed-refs')}\n`);
+    return [`refs/heads/${name}`, `refs/remotes/origin/${name}`].some(
+      (ref) => packedRefs.includes(` ${ref}\n`) || readGitFile(this.#workTree, ref) !== '',
+    );
   }
 
   confidenceIn({ url, isBootstrap, isMapped }: SourceIdentity, relativePath: string): Confidence {

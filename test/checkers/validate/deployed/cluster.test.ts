@@ -604,3 +604,27 @@ describe('adding an unrelated delivery', () => {
     await fc.assert(property, { numRuns: 25 });
   });
 });
+
+describe('an Application with the revision 1.x', () => {
+  const commit = 'a'.repeat(40);
+
+  it.each([
+    ['is rendered for a local branch', { '.git/refs/heads/1.x': commit }, false],
+    [
+      'is rendered for a packed remote branch',
+      { '.git/packed-refs': `${commit} refs/remotes/origin/1.x\n` },
+      false,
+    ],
+    ['is not rendered for a tag', { '.git/refs/tags/1.x': commit }, true],
+  ])('%s', async (_case, refs, ok) => {
+    const source = ['  path: web', '  targetRevision: 1.x', '  kustomize: {namePrefix: Not_Valid}'];
+    useFiles({
+      ...checkout,
+      ...refs,
+      'argo/a.yaml': application('a', ...source),
+      'web/kustomization.yaml': 'resources: [pod.yaml]',
+      'web/pod.yaml': pod(),
+    });
+    expect(await validate()).toMatchObject({ ok, errors: [] });
+  });
+});
