@@ -218,7 +218,7 @@ export const exceptions: Record<string, Exception[]> = {
       file: 'test/checkers/validate/charts/charts.test.ts',
       title: /do not stand for a values file that no case uses/,
       message: /Received: undefined/,
-      reason: 'an invalid values-prod.yaml passed, because it was no case',
+      reason: 'an invalid values-prod.yaml passed, because it was not rendered',
     },
   ],
   '12faba05': [refusesParentPath, deletesServiceInVain],

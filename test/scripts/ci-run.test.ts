@@ -14,6 +14,8 @@ full_stages=(lint broken first)
 stages_beside_lint=(first)
 stage_lint() { echo 'output of lint'; [ -z "\${LINT_FAILS:-}" ]; }
 stage_first() { echo 'output of first'; }
+stage_second() { true; }
+stage_editing() { touch edited; }
 stage_broken() { echo "seed $seed"; false; echo 'after the failure'; }
 `;
 
@@ -83,14 +85,21 @@ describe('.ci/run', () => {
     expect(resume().stderr).toContain('commit your changes first');
     execSync(`git add . && ${commit}`, { cwd: clone });
     expect(resume().stdout).toContain('output of first');
+
+    const { results } = run(['--resume', 'editing', 'second']);
+    expect(results).toEqual({ editing: 'passed', second: 'FAILED' });
+    rmSync(join(clone, 'edited'));
+    expect(run(['--resume', 'editing']).stdout).not.toContain('already passed');
   });
 
   it('skips a test file that a resumed stage has recorded', () => {
     const env = { ...process.env, TEST_PASSED_FILES: join(clone, 'passed') };
-    const args = ['scripts/test.mjs', 'quick', 'test/tiers.test.ts'];
-    const runJest = () => spawnSync(process.execPath, args, { cwd: root, env, encoding: 'utf8' });
+    const args = ['scripts/test.mjs', 'quick'];
+    const runJest = (file = 'test/tiers.test.ts') =>
+      spawnSync(process.execPath, [...args, file], { cwd: root, env, encoding: 'utf8' });
     expect(runJest()).toMatchObject({ status: 0, stderr: expect.stringContaining('PASS') });
     expect(runJest()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('PASS') });
+    expect(runJest('test/renamed.test.ts').status).toBe(1);
   });
 
   it('defines each stage of the two real tiers', () => {

@@ -11,7 +11,7 @@ export function hidePrograms() {
   const { env } = process;
   const directories = (env.PATH ?? '').split(delimiter);
   const helm = directories.map((directory) => resolve(directory, 'helm')).find(existsSync);
-  if (helm !== undefined) env.TEST_HELM ??= helm;
+  if (helm !== undefined) env.TEST_HELM = helm;
   env.PATH = directories.map(withoutHiddenPrograms).join(delimiter);
 }
 

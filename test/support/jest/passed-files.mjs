@@ -6,17 +6,20 @@ const recordPath = process.env.TEST_PASSED_FILES;
 delete process.env.TEST_PASSED_FILES;
 
 /** A stage can run one file several times, with other arguments or another Node.js. */
-const lineOf = (path) => JSON.stringify([process.version, process.argv.slice(2), path]);
+const command = JSON.stringify([process.version, ...process.argv.slice(2)]);
+const lineOf = (path) => `${command} ${path}`;
 
-export const isResumed = recordPath !== undefined && existsSync(recordPath);
+const hasRecord = recordPath !== undefined && existsSync(recordPath);
+const recorded = hasRecord ? readFileSync(recordPath, 'utf8').split('\n') : [];
 
-const recorded = new Set(isResumed ? readFileSync(recordPath, 'utf8').split('\n') : []);
+export const isResumed = recorded.some((line) => line.startsWith(command));
 
-export const hasPassed = (path) => recorded.has(lineOf(path));
+export const hasPassed = (path) => recorded.includes(lineOf(path));
 
 export default class PassedFiles {
-  onTestFileResult({ path }, { numFailingTests, testExecError }) {
-    if (recordPath !== undefined && numFailingTests === 0 && !testExecError)
+  onTestFileResult({ path }, { numFailingTests, numPendingTests, testExecError }) {
+    // A test that was skipped for lack of a program may be able to run the next time.
+    if (recordPath !== undefined && numFailingTests + numPendingTests === 0 && !testExecError)
       appendFileSync(recordPath, `${lineOf(path)}\n`);
   }
 }
