@@ -10,6 +10,7 @@ import { inParallel } from '../../runtime/in-parallel.js';
 import { listAliases } from '../ignore-pattern.js';
 import { parseOptions, type OptionNamer } from '../option-table.js';
 import { causesFailure } from '../report.js';
+import { expandPathPattern } from '../repository/files/path-pattern.js';
 import { isInside } from '../repository/files/root.js';
 import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
 import { hideSecrets, hideSecretsInError } from '../repository/secrets/hide-secrets.js';
@@ -68,7 +69,7 @@ export async function runValidate(
   const { paths, kustomize } = parseOptions(validateOptionTable, given, nameOf);
   if (paths.length + kustomize.length === 0)
     throw new UsageError('name the files or directories to check, or - for standard input');
-  const named = [...paths, ...kustomize];
+  const named = [...(await Promise.all(paths.map(expandPathPattern))).flat(), ...kustomize];
   const run = prepareRun(await applySettings(given), nameOf, named);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
   const plan = planBySettings(searches, { paths, kustomize });

@@ -103,10 +103,11 @@ export function dropPatternsOf(
   exclude: readonly string[],
   directory?: string,
 ): string[] {
+  // A pattern such as `bad/**` matches every entry of the directory, but not the directory itself.
   const excludes =
     (matches: ExcludeMatcher) =>
     (path: string): boolean =>
-      matches(statSync(path).isDirectory() ? join(path, sep) : path, path);
+      matches(statSync(path).isDirectory() ? join(path, '*') : path, path);
   const excluded = paths
     .filter((path) => existsSync(path) && resolve(path) !== resolve(directory ?? '.'))
     .filter(excludes(compileExclude(exclude, directory)));

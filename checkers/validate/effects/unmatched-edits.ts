@@ -91,7 +91,8 @@ async function findEffective(
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
   const withoutAll = await buildWithout(selectors, selected, context);
-  // A root's own build saves that of an unchanged copy. The settings of a delivery could undo an edit.
+  // The run has already built a root. A delivery's build cannot be reused, because its settings
+  // could undo an edit.
   const isRoot = outcome?.type === 'built' && selected.delivery === undefined;
   if (isRoot && withoutAll === stringifyObjects(outcome.objects)) return [];
   const whole = await buildWithout([], selected, context);

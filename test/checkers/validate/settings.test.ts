@@ -47,6 +47,8 @@ describe('.frontdesk.yaml', () => {
     ['shop', []],
     ['shop/bad/a.yaml', ['shop/bad/a.yaml']],
     ['shop/bad', ['shop/bad/a.yaml', 'shop/bad/b.yaml']],
+    ['shop/ok.yaml shop/bad/a.*', ['shop/bad/a.yaml']],
+    ['shop/bad --exclude shop/bad/**', ['shop/bad/a.yaml', 'shop/bad/b.yaml']],
     ['shop shop/old.yaml', ['shop/old.yaml']],
     ['shop/bad/a.yaml shop/ok.yaml --check-named-paths=false', []],
     ['shop/bad --exclude bad/ --exclude b.yaml', ['shop/bad/a.yaml']],
