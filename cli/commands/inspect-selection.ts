@@ -56,6 +56,10 @@ export async function adviseOnPrefix(
   if (!prefix.startsWith('/'))
     return `keys begin with /registry/, such as ${stored ?? '/registry/pods/'}`;
   if (stored === undefined || stored === `/registry/${typed}/`) return undefined;
+  if (renamed !== undefined) {
+    const key = stored + path.slice(typed.length + 1, -1);
+    return `${typed}/ belongs to --storage-layout=kubernetes; on this server, inspect ${key}`;
+  }
   return `the keys of ${word} begin with ${stored}`;
 }
 

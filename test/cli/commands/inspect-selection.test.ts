@@ -28,9 +28,12 @@ it.each([
   ['deploy', 'frontdesk: keys begin with /registry/, such as /registry/deployments/\n'],
   [
     '/registry/services/specs/default',
-    'frontdesk: the keys of services begin with /registry/services/\n',
+    'frontdesk: services/specs/ belongs to --storage-layout=kubernetes; on this server, inspect /registry/services/default\n',
   ],
-  ['/registry/minions/', 'frontdesk: the keys of nodes begin with /registry/nodes/\n'],
+  [
+    '/registry/minions/',
+    'frontdesk: minions/ belongs to --storage-layout=kubernetes; on this server, inspect /registry/nodes/\n',
+  ],
   ['/registry/pods/', ''],
 ])('inspect %s finds no key, and says which prefix has them', async (prefix, stderr) => {
   expect(await cli.run('inspect', prefix)).toMatchObject({ code: 0, stderr });
