@@ -71,7 +71,8 @@ export async function runHelmTemplate(
       // Helm would reject an unknown kind, but it validates only what it has not written to files.
       flags.push('--validate', '--disable-openapi-validation', `--output-dir=${outputDirectory}`);
     }
-    const command = ['helm', 'template', ...args, resolve(path), ...flags];
+    const [name = '', ...releaseFlags] = args;
+    const command = ['helm', 'template', name, resolve(path), ...releaseFlags, ...flags];
     const end = await runRenderer(command, { env, signal, timeoutMs });
     if (end.type === 'not-started') throw new NotRendered(describeFailedStart(end));
     // Go's runtime exits with code 2, as when it runs out of memory.

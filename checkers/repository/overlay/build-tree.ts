@@ -34,6 +34,8 @@ export interface BuildContext extends Pick<
   readonly index: KustomizationIndex;
   /** Whether the objects and errors must be those of `kubectl apply -k`, with its load restrictor. */
   readonly isPlain?: boolean;
+  /** The top directory as the user wrote it, which an error repeats. */
+  readonly namedAs?: string;
   readonly timeoutMs?: number;
 }
 
@@ -123,8 +125,8 @@ async function buildInPlace(tree: Tree, context: BuildContext): Promise<BuildOut
     isOffline,
     readsAnyFile: isOffline && tree.restricted.length > 0,
   };
-  const buildPlain = (): Promise<BuildOutput[]> =>
-    run(pathNameOf(directory) || '.', directory, options);
+  const { namedAs = pathNameOf(directory) || '.' } = context;
+  const buildPlain = (): Promise<BuildOutput[]> => run(namedAs, directory, options);
 
   const wrapper = realpathSync.native(mkdtempSync(join(context.directory, 'origins-')));
   const base = portablePath(wrapper, directory);

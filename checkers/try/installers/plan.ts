@@ -187,14 +187,15 @@ async function loadKustomization(
     [],
     repository.kustomizations.sources,
   );
-  const tree = index.findTree(await realpath(requireKustomization(path)));
+  const namedAs = requireKustomization(path);
+  const tree = index.findTree(await realpath(namedAs));
   if (tree === undefined) throw new UsageError(`${path} leads out of the repository`);
   const files = listKustomizationFiles(tree, index);
   if (entry !== undefined) return renderedProject(entry, files);
   if (files.some(({ content }) => isSet(content, 'helmCharts')))
     return loadKustomizedCharts(path, files, settings, context);
   if (settings.isConfined === true) requireConfined(tree, index);
-  const built = await buildTree(tree, { ...context, index, isPlain: true });
+  const built = await buildTree(tree, { ...context, index, isPlain: true, namedAs });
   repository.markRead(tree.roles.keys());
   return renderedProject(built, files);
 }
