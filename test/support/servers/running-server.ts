@@ -4,7 +4,6 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createSecureContext } from 'node:tls';
 import { parseFlags } from '../../../cluster/flags/config.js';
 import { logLine } from '../../../cli/output/stderr-log.js';
 import { startServer, type RunningServer } from '../../../cluster/server/server.js';
@@ -47,9 +46,7 @@ export class TestServer {
     this.folder = folder;
     this.port = Number(new URL(server.url).port);
     this.authority = kubeconfigField('certificate-authority-data');
-    // Without a shared context, each connection would parse the CA again.
-    const secureContext = createSecureContext({ ca: this.authority });
-    this.anonymous = new Agent({ keepAlive: true, secureContext });
+    this.anonymous = new Agent({ keepAlive: true, ca: this.authority });
     this.admin = new Agent({
       keepAlive: true,
       ca: this.authority,
