@@ -108,6 +108,20 @@ function untilListedDifference(steps) {
   return end < 0 ? steps : steps.slice(0, end);
 }
 
+/**
+ * Returns the number of steps up to a write in v1 that changes nothing there, while `colour` may be
+ * stored. kube-apiserver then drops that field, and frontdesk keeps it, as the same page says.
+ */
+function countUntilLossyNoOp(steps): number {
+  const end = steps.findIndex(({ kind, step, resourceVersion }, index) => {
+    const earlier = steps.slice(0, index).filter((it) => it.resourceVersion !== undefined);
+    const isNoOp = resourceVersion === earlier.at(-1)?.resourceVersion;
+    const mayLoseField = kind !== 'Renamed' && earlier.some((it) => it.step.colour !== undefined);
+    return step.version === 'v1' && isNoOp && mayLoseField;
+  });
+  return end < 0 ? steps.length : end + 1;
+}
+
 async function write(api, kind, name, { version, verb, manager, watts, colour }) {
   const path = `/apis/example.com/${version}/${kind.toLowerCase()}s/${name}`;
   const query = `?fieldManager=${manager}`;
@@ -129,7 +143,12 @@ async function write(api, kind, name, { version, verb, manager, watts, colour })
     .map((entry) =>
       [entry.manager, entry.operation, entry.apiVersion, entry.subresource].join(' '),
     );
-  return { code, spec: json.spec, managers: managers.sort() };
+  return {
+    code,
+    spec: json.spec,
+    managers: managers.sort(),
+    resourceVersion: json.metadata.resourceVersion,
+  };
 }
 
 itWithServer(
@@ -150,8 +169,10 @@ itWithServer(
         await createCrd(api, kind, [lampVersion('v1', v1), lampVersion('v2', v2)], conversion);
         for (let index = 0; index < sequenceCount; index++) {
           const steps = [];
-          for (const step of generateWrites(random))
-            steps.push({ kind, step, result: await write(api, kind, `lamp-${index}`, step) });
+          for (const step of generateWrites(random)) {
+            const { resourceVersion, ...result } = await write(api, kind, `lamp-${index}`, step);
+            steps.push({ kind, step, result, resourceVersion });
+          }
           sequences.push(steps);
         }
       }
@@ -160,7 +181,11 @@ itWithServer(
     expect(real.flat().map(({ result }) => result.code)).toEqual(
       expect.arrayContaining([200, 409, 500]),
     );
-    expect(ours.map(untilListedDifference)).toEqual(real.map(untilListedDifference));
+    const comparable = (steps, index) =>
+      untilListedDifference(steps)
+        .slice(0, countUntilLossyNoOp(ours[index]))
+        .map(({ kind, step, result }) => ({ kind, step, result }));
+    expect(ours.map(comparable)).toEqual(real.map(comparable));
   },
   600_000,
 );
