@@ -81,7 +81,9 @@ export function tryItemElement(type: ListType, item: Json): string | undefined {
   if (!isJsonObject(item)) return undefined;
   let keyJson = '';
   for (const key of type.sortedKeys) {
-    const value = ownValue(item, key.name) ?? key.default;
+    const written = ownValue(item, key.name);
+    // As in kube-apiserver, a key that is null is not omitted.
+    const value = written ?? key.default ?? written;
     if (value === undefined) continue;
     keyJson += `${keyJson === '' ? '' : ','}${goJson(key.name)}:${goJson(value)}`;
   }

@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';
+import { typeNamed } from '../kubernetes-types.js';
 import { configMap, containers, deployment, catchApiError, Script } from '../script.js';
 
 describe('applying a configuration', () => {
@@ -167,6 +168,14 @@ describe('applying a configuration', () => {
       code: 400,
       message: 'metadata.managedFields must be nil',
     });
+  });
+
+  it('accepts an item whose key is null, but not one that omits it', () => {
+    const type = typeNamed('io.k8s.api.core.v1.ServiceAccount');
+    const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'a' } };
+    const apply = (secret) => new Script().apply('a', { ...account, secrets: [secret] }, { type });
+    expect(apply({ name: null }).owners()).toEqual({ 'a Apply': ['.secrets[name=null]'] });
+    expect(catchApiError(() => apply({})).message).toContain('omits all key fields ["name"]');
   });
 
   it('rejects items that share a key', () => {
