@@ -136,6 +136,8 @@ describe('a single member', () => {
     expect(member.healthProblem).toBeUndefined();
     release();
     await defragmentation;
+    // The released commit takes real time, and must not end while the fake clock runs.
+    await member.maintenance.defragment();
 
     hang('database');
     await put(member, 'after');
