@@ -19,7 +19,8 @@ export function hidePrograms() {
 function withoutHiddenPrograms(directory) {
   if (!hiddenPrograms.some((name) => existsSync(resolve(directory, name)))) return directory;
   const links = mkdtempSync(join(tmpdir(), 'frontdesk-path-'));
-  process.once('exit', () => rmSync(links, { recursive: true }));
+  // scripts/test.mjs may have removed the whole temporary directory first.
+  process.once('exit', () => rmSync(links, { recursive: true, force: true }));
   for (const name of readdirSync(resolve(directory)))
     if (!hiddenPrograms.includes(name)) symlinkSync(resolve(directory, name), join(links, name));
   return links;

@@ -14,7 +14,8 @@ export function selectEtcdPrograms() {
   const selected = Object.entries(variables).filter(([, variable]) => process.env[variable]);
   if (selected.length === 0) return;
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-etcd-bin-'));
-  process.once('exit', () => rmSync(directory, { recursive: true }));
+  // scripts/test.mjs may have removed the whole temporary directory first.
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   for (const [name, variable] of selected) {
     const path = resolve(process.env[variable]);
     accessSync(path, constants.X_OK);
