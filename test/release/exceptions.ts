@@ -199,6 +199,7 @@ const refusesParentPath: Exception = {
 
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
+  '2d926e4a': [],
   '8d5ad49d': [
     { ...refusesParentPath, file: 'test/checkers/try/gitops/confinement.test.ts' },
     {

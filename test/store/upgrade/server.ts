@@ -20,6 +20,7 @@ export const recordedCommits = [
   '31766d5b',
   '12faba05',
   '8d5ad49d',
+  '2d926e4a',
 ];
 
 export const fixturePath = (name) =>
