@@ -23,6 +23,7 @@ import {
 import { admissionRequestOf } from '../admission-request.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
+import { propagationFinalizers } from '../propagation-policy.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
 import { objectTimeMs, type RestDeps } from '../rest-deps.js';
 import { writeOptions } from '../write-context.js';
@@ -136,10 +137,10 @@ function decideRemoval(
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
   if (!wasMarked) markForDeletion(resource, object, options, nowMs);
   else if (!shortenGrace(object.metadata, options)) return undefined;
-  if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));
-  const finalizers = propagationFinalizers(object.metadata.finalizers ?? [], options, resource);
+  const finalizers = propagationFinalizers(resource, old, options);
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
+  if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));
   if (isNamespaces(resource)) markTerminating(object);
   if (isReadyForRemoval(object)) {
     if (wasMarked) return { type: 'delete', object };
@@ -187,31 +188,6 @@ function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): boolean {
   metadata.deletionGracePeriodSeconds = requested;
   return true;
 }
-
-const orphan = 'orphan';
-const foreground = 'foregroundDeletion';
-
-/** Sets the garbage collector's finalizer for the policy. Without one, finalizers are unchanged. */
-function propagationFinalizers(
-  current: readonly string[],
-  { propagation, orphanDependents }: DeleteOptions,
-  resource: Resource,
-): string[] {
-  const hasGcFinalizer = current.includes(orphan) || current.includes(foreground);
-  const byDefault =
-    resource.orphansByDefault === undefined || hasGcFinalizer ? undefined : ('Orphan' as const);
-  const policy =
-    propagation ??
-    (orphanDependents === undefined ? byDefault : orphanDependents ? 'Orphan' : 'Background');
-  if (policy === undefined || isNamespaces(resource)) return [...current];
-  const others = current.filter((name) => name !== orphan && name !== foreground);
-  if (policy === 'Background' || isEvent(resource)) return others;
-  return [...others, policy === 'Orphan' ? orphan : foreground];
-}
-
-/** Events have no dependents, so propagation policies add no finalizer to them. */
-const isEvent = ({ group, plural }: Resource): boolean =>
-  plural === 'events' && (group === '' || group === 'events.k8s.io');
 
 function markTerminating(object: KubeObject): void {
   object['status'] = { ...getObject(object, 'status'), phase: 'Terminating' };

@@ -1,0 +1,52 @@
+// Turns the propagation policy of a deletion into the garbage collector's finalizers. See
+// deletionFinalizersForGarbageCollection in k8s.io/apiserver. Namespaces and CRDs have a Delete of
+// their own there.
+import { isNamespaces } from '../apimachinery/api-error.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { Resource } from '../kinds/resource.js';
+import type { DeleteOptions } from './delete-options.js';
+import { namespaceFinalizers } from './update-pipeline.js';
+
+const policyFinalizers = { Orphan: 'orphan', Foreground: 'foregroundDeletion' } as const;
+
+const isPolicyFinalizer = (name: string): boolean =>
+  name === policyFinalizers.Orphan || name === policyFinalizers.Foreground;
+
+/** Returns the finalizers that the stored object has after a DELETE with these options. */
+export function propagationFinalizers(
+  resource: Resource,
+  stored: KubeObject,
+  options: DeleteOptions,
+): string[] {
+  const { finalizers = [] } = stored.metadata;
+  const policy = requestedPolicy(options) ?? defaultPolicy(resource, finalizers);
+  if (policy === undefined || ignoresPolicy(resource, stored, policy)) return [...finalizers];
+  const wanted =
+    policy === 'Background' || isEvent(resource) ? undefined : policyFinalizers[policy];
+  const kept = finalizers.filter((name) => name === wanted || !isPolicyFinalizer(name));
+  return wanted === undefined || kept.includes(wanted) ? kept : [...kept, wanted];
+}
+
+type Policy = DeleteOptions['propagation'];
+
+function requestedPolicy({ propagation, orphanDependents }: DeleteOptions): Policy {
+  if (orphanDependents === undefined) return propagation;
+  return orphanDependents ? 'Orphan' : 'Background';
+}
+
+const defaultPolicy = ({ orphansByDefault }: Resource, finalizers: readonly string[]): Policy =>
+  orphansByDefault === undefined || finalizers.some(isPolicyFinalizer) ? undefined : 'Orphan';
+
+function ignoresPolicy(resource: Resource, stored: KubeObject, policy: Policy): boolean {
+  const isRepeated = stored.metadata.deletionTimestamp !== undefined;
+  if (isNamespaces(resource)) return isRepeated && namespaceFinalizers(stored).length > 0;
+  // kube-apiserver ignores Orphan too, and so deletes the dependents that the client asked to keep.
+  return isCrd(resource) && !isRepeated && policy !== 'Orphan';
+}
+
+const isCrd = ({ group, plural }: Resource): boolean =>
+  group === 'apiextensions.k8s.io' && plural === 'customresourcedefinitions';
+
+/** Events have no dependents, so propagation policies add no finalizer to them. */
+const isEvent = ({ group, plural }: Resource): boolean =>
+  plural === 'events' && (group === '' || group === 'events.k8s.io');
