@@ -42,6 +42,8 @@ export interface ClientOptions {
   readonly onRejectedWrite?: (request: RestRequest, error: unknown) => void;
   /** Returns only the `metadata` of single objects, for a caller that would discard the rest. */
   readonly returnsOnlyMetadata?: boolean;
+  /** For a caller that changes only metadata. Its writes prune no stored field of a custom resource. */
+  readonly keepsStoredFields?: boolean;
   /** Sees only the served resources, as an HTTP client does. */
   readonly isExternal?: boolean;
 }
@@ -176,7 +178,7 @@ class LocalBackend implements ClientBackend {
     const { verb, target, query, body, contentType, signal = neverAborted, onWarning } = call;
     const { resource, namespace } = this.#resolve(target);
     const warnings: string[] | undefined = onWarning && [];
-    const { onAnyWarning, preconditions } = this.#options;
+    const { onAnyWarning, preconditions, keepsStoredFields = false } = this.#options;
     return {
       verb,
       resource,
@@ -192,6 +194,7 @@ class LocalBackend implements ClientBackend {
       valueBytes,
       preconditions,
       skipLock,
+      keepsStoredFields: keepsStoredFields && resource.isCustom,
       signal,
       warnings,
       warn: (text, origin) => {

@@ -39,6 +39,8 @@ export interface RestRequest {
     | undefined;
   /** Set when an in-process caller manages the object's lock itself (see storage/key-locks.ts). */
   readonly skipLock?: boolean | undefined;
+  /** Set when a controller changes only the metadata of a custom resource. */
+  readonly keepsStoredFields?: boolean | undefined;
   /** Returns objects in their storage version, for the caller to convert. */
   readonly isAsStored?: boolean | undefined;
   /** Aborts when the client disconnects or the deadline passes. */
@@ -82,6 +84,7 @@ export const withRequestChanges = (
   valueBytes: request.valueBytes,
   preconditions: request.preconditions,
   skipLock: request.skipLock,
+  keepsStoredFields: request.keepsStoredFields,
   isAsStored: request.isAsStored,
   signal: request.signal,
   warn: request.warn,

@@ -57,4 +57,10 @@ export const writeOptions = (
   request: RestRequest,
   { isDryRun }: { readonly isDryRun: boolean },
   skipLock = request.skipLock,
-): WriteOptions => ({ isDryRun, skipLock, requestId: request.id, user: request.user });
+): WriteOptions => ({
+  isDryRun,
+  skipLock,
+  keepsStoredFields: request.keepsStoredFields,
+  requestId: request.id,
+  user: request.user,
+});

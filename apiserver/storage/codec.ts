@@ -204,7 +204,7 @@ export class Codec {
   }
 }
 
-function parseStored(stored: Uint8Array): KubeObject {
+export function parseStored(stored: Uint8Array): KubeObject {
   const value = retryDecryption(stored);
   try {
     const object = isProtobuf(value)

@@ -17,6 +17,7 @@ import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
 import { findCachedObject, type CachedValue } from './cached-object.js';
 import { commit, finishCommit, type Attempt } from './commit.js';
 import { isStaleEncryption } from './decryption-state.js';
+import { keepStoredFields } from './keep-stored-fields.js';
 import { LockHandle } from './key-locks.js';
 import { rejectOversizedValue } from './object-size.js';
 import { findFailedPreconditions, lockKeyOf, type WritePrecondition } from './preconditions.js';
@@ -157,7 +158,9 @@ export class ObjectWrite implements WriteTarget {
     const { rules, storageVersion } = this.deps;
     const after = mutation.type === 'put' ? mutation.object : undefined;
     const encoded = after && storageVersion.encode(after, this.options.user);
-    const value = encoded instanceof Promise ? await encoded : encoded;
+    let value = encoded instanceof Promise ? await encoded : encoded;
+    if (this.options.keepsStoredFields === true && value && this.#current)
+      value = await keepStoredFields(this.#current.value, value, storageVersion);
     let { preconditions } = mutation;
     const before = this.#current?.object;
     const change = { location: this.location, before, after, preconditions };

@@ -78,6 +78,8 @@ export interface WriteOptions {
   readonly isDryRun: boolean;
   /** Skips the object's lock, because the caller holds it or would fail after waiting anyway. */
   readonly skipLock?: boolean | undefined;
+  /** The caller changes only metadata, so pruning must not remove a field (keep-stored-fields.ts). */
+  readonly keepsStoredFields?: boolean | undefined;
   /** The only revision of the object for which the write can succeed, if the caller knows one. */
   readonly expectedRevision?: number | undefined;
   /** The ID under which the write is traced. */

@@ -77,9 +77,8 @@ export const createSimulationHooks = (
 const createClient = (
   deps: ApiDeps,
   user: UserInfo,
-  { fieldManager, preconditions, returnsOnlyMetadata = false }: ClientOptions,
-): LocalClient =>
-  localClient(deps, user, { manager: fieldManager, preconditions, returnsOnlyMetadata });
+  { fieldManager, ...options }: ClientOptions,
+): LocalClient => localClient(deps, user, { manager: fieldManager, ...options });
 
 function watchResource(
   deps: ApiDeps,

@@ -72,6 +72,7 @@ export class CrdFinalizer {
     const client = storage.clientWithoutAdmission(stored, {
       fieldManager: 'crd-finalizer',
       preconditions: () => [precondition],
+      keepsStoredFields: true,
     });
     const remaining = await bulkDelete(this.#api, client, [stored]);
     // The removal of a remaining object queues the CRD again.

@@ -8,7 +8,10 @@ import {
   WebhookDenialError,
   type QualifiedResource,
 } from '../../apiserver/apimachinery/api-error.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import type {
+  DeleteOptions,
+  LocalClient,
+} from '../../apiserver/apimachinery/local-client-types.js';
 import { keyFor } from '../../apiserver/apimachinery/object-key.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
@@ -17,7 +20,7 @@ import { decodeKey, encodeKey } from '../../apiserver/storage/keys.js';
 import { sleep } from '../../runtime/clock.js';
 import { prefixEnd, StoreError } from '../../store/index.js';
 import type { ControllerContext } from './types.js';
-import { objectRef, type ObjectRef } from './client.js';
+import { objectRef, versionForWrites, type ObjectRef } from './client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ControllerApi } from './controller-api.js';
@@ -30,6 +33,12 @@ export interface RemainingObject {
   readonly deletionError?: ApiError;
 }
 
+interface BulkDeleteOptions {
+  readonly namespace?: string;
+  /** Without a policy, each object's `orphan` or `foregroundDeletion` finalizer applies. */
+  readonly propagationPolicy?: DeleteOptions['propagationPolicy'];
+}
+
 const pageSize = 5_000;
 /**
  * After this many rejections for one resource, its other objects are skipped until the next pass.
@@ -40,7 +49,7 @@ export async function bulkDelete(
   api: ControllerApi,
   client: LocalClient,
   resources: readonly Resource[],
-  namespace?: string,
+  { namespace, propagationPolicy }: BulkDeleteOptions = {},
 ): Promise<RemainingObject[]> {
   const remaining: RemainingObject[] = [];
   const errorCounts = new Map<Resource, number>();
@@ -55,7 +64,8 @@ export async function bulkDelete(
       return;
     }
     if ((errorCounts.get(resource) ?? 0) >= maxErrorsPerResource) return;
-    const survivor = await deleteOne(client, ref);
+    const target = objectRef(versionForWrites(api, resource), ref.namespace, ref.name);
+    const survivor = await deleteOne(client, target, { propagationPolicy });
     if (survivor === undefined) return;
     remaining.push(survivor);
     if (survivor.deletionError) errorCounts.set(resource, (errorCounts.get(resource) ?? 0) + 1);
@@ -122,10 +132,11 @@ const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
 async function deleteOne(
   client: LocalClient,
   ref: ObjectRef,
+  options: DeleteOptions,
 ): Promise<RemainingObject | undefined> {
   const { resource } = ref;
   try {
-    const terminating = await client.delete(ref, { propagationPolicy: 'Background' });
+    const terminating = await client.delete(ref, options);
     return terminating && { resource, finalizers: terminating.metadata.finalizers ?? [] };
   } catch (error) {
     const code = error instanceof ApiError ? error.code : 500;

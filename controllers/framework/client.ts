@@ -5,7 +5,11 @@ import {
   StaleObjectError,
   WebhookDenialError,
 } from '../../apiserver/apimachinery/api-error.js';
-import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  apiVersionOf,
+  parseApiVersion,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import type {
   ChangeOptions,
   LocalClient,
@@ -31,8 +35,8 @@ import type { Identity } from './reconcile/reconciler.js';
 export const controllerClient = (
   api: ControllerApi,
   name: string,
-  preconditions?: ClientOptions['preconditions'],
-): LocalClient => api.client(controllerUser(name), { fieldManager: name, preconditions });
+  options?: Omit<ClientOptions, 'fieldManager'>,
+): LocalClient => api.client(controllerUser(name), { fieldManager: name, ...options });
 
 export const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
@@ -82,6 +86,18 @@ export const objectRef = (
   namespace,
   name,
 });
+
+/**
+ * Returns the version in which to change an object's metadata. For a custom resource, that is the
+ * storage version if it is served, because another would need the conversion webhook.
+ */
+export function versionForWrites({ resources }: ControllerApi, resource: Resource): Resource {
+  if (resource.isCustom !== true) return resource;
+  const { version } = parseApiVersion(resource.storage.apiVersion);
+  const stored = resources.find(resource.group, version, resource.plural);
+  // A built-in resource can shadow a version of a CRD.
+  return stored?.isCustom === true ? stored : resource;
+}
 
 /**
  * Returns a precondition that makes writes to other objects fail with 409 Conflict once this object

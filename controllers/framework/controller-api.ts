@@ -61,6 +61,8 @@ export interface ClientOptions {
   readonly preconditions?: (() => readonly WritePrecondition[]) | undefined;
   /** Returns only the `metadata` of single objects, which saves parsing the other fields. */
   readonly returnsOnlyMetadata?: boolean;
+  /** For a caller that changes only metadata. Its writes prune no stored field of a custom resource. */
+  readonly keepsStoredFields?: boolean;
 }
 
 /**

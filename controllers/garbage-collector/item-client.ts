@@ -17,6 +17,8 @@ import {
   ignoreNotFoundOrConflict,
   objectRef,
   updateIfUnchanged,
+  versionForWrites,
+  type ObjectRef,
 } from '../framework/client.js';
 import {
   absent,
@@ -43,7 +45,7 @@ export class ItemClient {
   constructor(context: ControllerContext) {
     const { api, aggregatedApis, signal } = context;
     this.#context = context;
-    this.#local = controllerClient(api, collectorServiceAccount);
+    this.#local = controllerClient(api, collectorServiceAccount, { keepsStoredFields: true });
     this.#aggregated = aggregatedApis?.client(controllerUser(collectorServiceAccount), signal);
   }
 
@@ -93,7 +95,7 @@ export class ItemClient {
     await this.#send<unknown>(item, (resource) =>
       isAggregated(resource)
         ? this.#remote.delete({ resource, namespace, name }, options)
-        : this.#local.delete(objectRef(resource, namespace, name), options),
+        : this.#local.delete(this.#refForWrite(resource, item), options),
     );
   }
 
@@ -103,7 +105,7 @@ export class ItemClient {
     await yieldBeforeItem(this.peek(item)?.sizeBytes);
     const changed = await this.#send<KubeObject>(item, async (resource) => {
       if (!isAggregated(resource))
-        return this.#local.change(objectRef(resource, namespace, name), change);
+        return this.#local.change(this.#refForWrite(resource, item), change);
       const ref = { resource, namespace, name };
       const object = await this.#remote.get(ref);
       if (change(object)) await this.#remote.updateMetadata(ref, object);
@@ -118,11 +120,15 @@ export class ItemClient {
     const { namespace, name } = item;
     await this.#send(item, async (resource) => {
       if (!isAggregated(resource)) {
-        const ref = objectRef(resource, namespace, name);
+        const ref = this.#refForWrite(resource, item);
         await updateIfUnchanged(this.#local, ref, seen.metadata.resourceVersion, change);
       } else if (change(seen))
         await this.#remote.updateMetadata({ resource, namespace, name }, seen);
     });
+  }
+
+  #refForWrite(resource: Resource, { namespace, name }: Item): ObjectRef {
+    return objectRef(versionForWrites(this.#context.api, resource), namespace, name);
   }
 
   /**

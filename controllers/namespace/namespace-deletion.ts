@@ -127,16 +127,20 @@ class NamespaceDeletionController {
     const api = this.#api;
     const { name: namespace } = entry;
     const precondition = whileUnchanged(this.#namespaces, namespace, entry);
-    const client = controllerClient(api, user, () => [precondition]);
+    const client = controllerClient(api, user, {
+      preconditions: () => [precondition],
+      keepsStoredFields: true,
+    });
+    const options = { namespace, propagationPolicy: 'Background' } as const;
     const resources = await listNamespacedResources(api);
     const isPods = (resource: Resource): boolean =>
       resource.group === '' && resource.plural === 'pods';
-    const pods = await bulkDelete(api, client, resources.filter(isPods), namespace);
+    const pods = await bulkDelete(api, client, resources.filter(isPods), options);
     const mayBeRunning = ({ deletionError }: RemainingObject): boolean =>
       deletionError === undefined || isUnknownState(deletionError);
     if (pods.some(mayBeRunning)) return pods;
     const others = resources.filter((resource) => !isPods(resource));
-    const local = await bulkDelete(api, client, others, namespace);
+    const local = await bulkDelete(api, client, others, options);
     const unserved = (await listUnservedResources(api, namespace)).map((resource) => ({
       resource,
       finalizers: [],

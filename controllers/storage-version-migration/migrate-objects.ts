@@ -4,6 +4,7 @@
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { keyFor } from '../../apiserver/apimachinery/object-key.js';
 import { parseTime } from '../../apiserver/apimachinery/time.js';
 import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
 import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
@@ -71,14 +72,18 @@ export async function migrateObjects(
     throw new MigrationFailure(unhandled('the resource is no longer served'));
   const upTo = Number(getString(migration, 'status', 'resourceVersion'));
   const entries = await api.lister(served).list(undefined, { type: 'at-least', revision: upTo });
-  const older = entries.filter(({ revision }) => revision <= upTo);
+  // Without a webhook, a controller's write can keep an older version (keep-stored-fields.ts).
+  const anyWriteMigrates = served.converter !== undefined || (served.apiVersions?.size ?? 1) === 1;
+  const pending = anyWriteMigrates ? entries.filter(({ revision }) => revision <= upTo) : entries;
   const migrate = async (entry: StoredEntry): Promise<void> => {
     if (signal.aborted || !isActive()) return;
     // Yields before every object, however small, so that other requests are served.
     await yieldToEventLoop();
-    await rewrite(client, served, entry);
+    if ((await rewrite(client, served, entry)) === 'done' || anyWriteMigrates) return;
+    const latest = await api.lister(served).get(keyFor(entry.namespace, entry.name));
+    if (latest !== undefined && latest.revision !== entry.revision) await migrate(latest);
   };
-  await inParallel(older, migrate, concurrency);
+  await inParallel(pending, migrate, concurrency);
   signal.throwIfAborted();
 }
 
@@ -110,17 +115,22 @@ const unhandled = (message: string): string => `migration encountered unhandled 
 /**
  * Rewrites one object. The UID and resourceVersion keep it from being recreated or written twice.
  */
-async function rewrite(client: LocalClient, served: Resource, entry: StoredEntry): Promise<void> {
+async function rewrite(
+  client: LocalClient,
+  served: Resource,
+  entry: StoredEntry,
+): Promise<'done' | 'conflict'> {
   const { name, namespace, revision } = entry;
   const { uid } = entry.metadata;
   const apiVersion = apiVersionOf(served.group, served.version);
   const metadata = { name, namespace, uid, resourceVersion: String(revision) };
   try {
     await client.apply({ apiVersion, kind: served.kind, metadata });
+    return 'done';
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    // The object was changed, deleted or replaced since, so it needs no migration.
-    if (error.reason === 'Conflict') return;
+    // The object was changed, deleted or replaced since it was read.
+    if (error.reason === 'Conflict') return 'conflict';
     if (transientReasons.has(error.reason)) throw error;
     throw new MigrationFailure(unhandled(error.message), { cause: error });
   }

@@ -527,6 +527,17 @@ describe('the deletion of a CRD', () => {
     await expect(client.get(widgetCrd)).rejects.toMatchObject({ code: 404 });
   });
 
+  it('keeps the dependents of an object with the finalizer orphan', async () => {
+    const fixture = await openWithWidgets();
+    const { client } = fixture;
+    const owner = await client.create(widget('a', { finalizers: ['orphan'] }));
+    const child = await client.create(secret('child', dependentOf(owner)));
+    await client.delete(widgetCrd);
+    await fixture.settle(0);
+    expect((await client.get(child)).metadata).not.toHaveProperty('ownerReferences');
+    await expect(client.get(widgetCrd)).rejects.toMatchObject({ code: 404 });
+  });
+
   it("waits while the store fails a dependent's deletion", async () => {
     const fixture = await openWithWidgets();
     const { client } = fixture;
@@ -599,4 +610,39 @@ describe('a Pod whose deletion was interrupted', () => {
     term.abort();
     expect(clock.timerCount).toBe(0);
   });
+});
+
+it.each([
+  ['Namespace', [], 'Orphan', ['child']],
+  ['Namespace', ['orphan'], undefined, ['child']],
+  ['Namespace', ['orphan'], 'Background', []],
+  ['Namespace', [], 'Foreground', []],
+  ['CRD', [], 'Orphan', ['child']],
+  ['CRD', ['orphan'], 'Background', ['child']],
+  ['CRD', ['orphan'], 'Foreground', ['child']],
+  ['CRD', [], 'Foreground', []],
+])(
+  'the deletion of a %s with the finalizers %j and the policy %s leaves the dependents %j',
+  async (kind, finalizers, propagationPolicy, remaining) => {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const owner = await client.create(kind === 'CRD' ? widgetCrd : namespace('owner'));
+    await setMetadata(client, owner, { finalizers });
+    await client.create(secret('child', dependentOf(owner)));
+    await client.delete(owner, { propagationPolicy });
+    await fixture.settle();
+    expect(await fixture.names('secrets')).toEqual(remaining);
+    await expect(client.get(owner)).rejects.toMatchObject({ code: 404 });
+  },
+);
+
+it("a second deletion does not cancel the orphaning of a namespace's dependents", async () => {
+  const fixture = await openFixture();
+  const owner = await fixture.client.create(namespace('owner'));
+  await fixture.client.create(secret('child', dependentOf(owner)));
+  fixture.stop();
+  for (const propagationPolicy of ['Orphan', 'Background'])
+    await fixture.client.delete(owner, { propagationPolicy });
+  await fixture.restart();
+  expect(await fixture.names('secrets')).toEqual(['child']);
 });

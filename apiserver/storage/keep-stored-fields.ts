@@ -1,0 +1,41 @@
+// A write of a custom resource prunes it to the schemas of the requested version and of the storage
+// version. A controller that changes only metadata must not lose data in that way.
+import { encodeUnpooled } from '../../runtime/unpooled.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { parseStored } from './codec.js';
+import type { StorageVersion } from './storage-version.js';
+
+/**
+ * Returns the value to store: `next`, or if that lacks a field of `previous`, the version and the
+ * content of `previous` with the metadata of `next`.
+ */
+export async function keepStoredFields(
+  previous: Uint8Array,
+  next: Uint8Array,
+  { usesWebhook }: StorageVersion,
+): Promise<Uint8Array> {
+  await yieldBeforeItem(previous.length);
+  const before = parseStored(previous);
+  await yieldBeforeItem(next.length);
+  const after = parseStored(next);
+  // A conversion webhook may rename fields, or move them to an annotation.
+  if (usesWebhook && before.apiVersion !== after.apiVersion) return next;
+  before.metadata = after.metadata;
+  await yieldBeforeItem(previous.length);
+  return hasFieldsOf(before, after) ? next : encodeUnpooled(stringifyJson(before));
+}
+
+function hasFieldsOf(before: Json | undefined, after: Json | undefined): boolean {
+  if (before === after) return true;
+  if (Array.isArray(before))
+    return Array.isArray(after) && before.every((item, index) => hasFieldsOf(item, after[index]));
+  if (!isJsonObject(before)) return after !== undefined;
+  return (
+    isJsonObject(after) &&
+    Object.keys(before).every(
+      (key) => Object.hasOwn(after, key) && hasFieldsOf(before[key], after[key]),
+    )
+  );
+}

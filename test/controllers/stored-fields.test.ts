@@ -1,0 +1,101 @@
+// Tests that a controller's change of a custom resource's metadata loses none of its stored fields.
+import { describe, expect, it } from '@jest/globals';
+import { configMap, namespace } from '../support/objects/objects.js';
+import { dependentOf, held, widget, widgetCrd } from '../support/objects/owners.js';
+import { openFixture } from './restart-fixture.js';
+
+const objectOf = (properties) => ({ type: 'object', properties });
+const version = (name, fields, options) => {
+  const items = objectOf(Object.fromEntries(fields.map((field) => [field, { type: 'string' }])));
+  const openAPIV3Schema = objectOf({ disks: { type: 'array', items } });
+  return { name, served: true, storage: false, schema: { openAPIV3Schema }, ...options };
+};
+const narrow = (name, options) => version(name, ['size'], options);
+const wide = (name, options) => version(name, ['size', 'backup'], options);
+const storage = { storage: true };
+const disks = [{ backup: 'daily', size: 'small' }];
+
+/** The collector first sees the Widget in v1. It gains a field in v2, and then the CRD changes. */
+async function open(spec) {
+  const fixture = await openFixture();
+  const { client } = fixture;
+  async function changeCrd(changes) {
+    await client.patch(widgetCrd, { spec: changes }, { type: 'merge' });
+    await fixture.settle(0);
+  }
+  await client.create(widgetCrd);
+  await client.create(namespace('shop'));
+  await changeCrd({ versions: [narrow('v1', storage)] });
+  const owner = await client.create(configMap('owner', {}, { namespace: 'shop' }));
+  const child = await client.create(
+    widget('a', { namespace: 'shop', ...dependentOf(owner), ...held }),
+  );
+  await changeCrd({ versions: [narrow('v1'), wide('v2', storage)] });
+  await client.patch({ ...child, apiVersion: 'example.com/v2' }, { disks }, { type: 'merge' });
+  await changeCrd(spec);
+  const readStored = async () => (await fixture.storedObjects()).get('example.com/widgets/shop/a');
+  return { fixture, client, owner, readStored };
+}
+
+const newStorageVersion = { versions: [narrow('v1'), wide('v2'), narrow('v3', storage)] };
+const newPreferredVersion = { versions: [narrow('v1'), wide('v2', storage), narrow('v3')] };
+const deadWebhook = {
+  strategy: 'Webhook',
+  webhook: {
+    conversionReviewVersions: ['v1'],
+    clientConfig: { service: { namespace: 'default', name: 'none' } },
+  },
+};
+
+describe.each([
+  ['the first version lacks it', {}],
+  ['the preferred version lacks it', newPreferredVersion],
+  ['the new storage version lacks it', newStorageVersion],
+  [
+    'no served version has it',
+    { versions: [narrow('v1'), wide('v2', { ...storage, served: false })] },
+  ],
+  ['its schema has lost it', { versions: [narrow('v1'), narrow('v2', storage)] }],
+  ['the conversion webhook is down', { ...newPreferredVersion, conversion: deadWebhook }],
+])('a stored field stays if %s', (_, spec) => {
+  it.each([
+    ['orphaning', (client, owner) => client.delete(owner, { propagationPolicy: 'Orphan' })],
+    ['garbage collection', (client, owner) => client.delete(owner)],
+    ['the deletion of the namespace', (client) => client.delete(namespace('shop'))],
+    ['the deletion of the CRD', (client) => client.delete(widgetCrd)],
+  ])('during %s', async (name, act) => {
+    const { fixture, client, owner, readStored } = await open(spec);
+    await act(client, owner);
+    await fixture.settle(0);
+    const stored = await readStored();
+    expect(stored).toMatchObject({ apiVersion: 'example.com/v2', disks });
+    if (name === 'orphaning') expect(stored.metadata).not.toHaveProperty('ownerReferences');
+    else expect(stored.metadata).toHaveProperty('deletionTimestamp');
+  });
+});
+
+it('writes the new storage version if that has all stored fields', async () => {
+  const { fixture, client, owner, readStored } = await open({
+    versions: [narrow('v1'), wide('v2'), wide('v3', storage)],
+  });
+  await client.delete(owner, { propagationPolicy: 'Orphan' });
+  await fixture.settle(0);
+  expect(await readStored()).toMatchObject({ apiVersion: 'example.com/v3', disks });
+});
+
+it('migrates an object that a controller has left in its version since the migration began', async () => {
+  const { fixture, client, owner, readStored } = await open(newStorageVersion);
+  await client.delete(owner, { propagationPolicy: 'Orphan' });
+  await fixture.settle(0);
+  fixture.stop();
+  const migration = await client.create({
+    apiVersion: 'storagemigration.k8s.io/v1',
+    kind: 'StorageVersionMigration',
+    metadata: { name: 'widgets' },
+    spec: { resource: { group: 'example.com', resource: 'widgets' } },
+  });
+  const status = { resourceVersion: owner.metadata.resourceVersion };
+  await client.patch(migration, { status }, { type: 'merge', subresource: 'status' });
+  await fixture.restart();
+  expect((await readStored()).apiVersion).toBe('example.com/v3');
+});
