@@ -75,6 +75,3 @@ export const describeObject = (
 
 export const describeSource = ({ file, line }: Source): string =>
   line === undefined ? file : `${file}:${line}`;
-
-export const pluralize = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -1,5 +1,6 @@
 // Serves metrics.k8s.io from the behaviors of Pods. A request reads the Pods or Nodes through the
 // usual verbs, so selectors and paging work, and a server that does not lead can answer too.
+import { getOrCompute } from '../runtime/collections.js';
 import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
 import { notFound } from '../apiserver/apimachinery/api-error.js';
 import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
@@ -126,9 +127,7 @@ async function createMeasure(
   for (const { bytes } of others) {
     await yieldBeforeItem(bytes.length);
     const pod: Pod = parse(bytes);
-    const usage = usageByNode.get(pod.spec.nodeName) ?? [];
-    usageByNode.set(pod.spec.nodeName, usage);
-    usage.push(...podUsage(pod));
+    getOrCompute(usageByNode, pod.spec.nodeName, () => []).push(...podUsage(pod));
   }
   return (node: Node) =>
     isKubeletRunning(node)

@@ -1,6 +1,7 @@
 // Applies the server's release to a write: which fields are unknown, which are dropped and which
 // values are rejected. As in kube-apiserver, an update keeps a feature that the stored object already
 // uses, so an older release loses nothing that a newer one wrote.
+import { append } from '../../runtime/collections.js';
 import type { UnknownFields } from '../apimachinery/compiled-type.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
@@ -65,7 +66,7 @@ export function findUnknownFields(
   const uses = findNewUses(deps, 'unknown', schemaName, [body, stored]);
   if (uses.length === 0) return undefined;
   const fields = new Map<JsonObject, string[]>();
-  for (const { parent, key } of uses) fields.set(parent, [...(fields.get(parent) ?? []), key]);
+  for (const { parent, key } of uses) append(fields, parent, key);
   return fields;
 }
 

@@ -5,7 +5,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
-import { uniqueBy } from '../append.js';
+import { uniqueBy } from '../../runtime/collections.js';
 import { RenderCache, type BuildCache } from '../repository/model/render-cache.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { KnownSecrets } from '../repository/secrets/known-secrets.js';

@@ -3,7 +3,7 @@
 import type { Diagnostic, DiagnosticCode } from '../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
-import { uniqueBy } from '../append.js';
+import { uniqueBy } from '../../runtime/collections.js';
 import type { Deployed } from './deployed/deployed.js';
 import type { Input, Results } from './input.js';
 import type { ValidateReport } from './types.js';

@@ -1,7 +1,7 @@
 // Finds out what a file that no kustomization lists is used for.
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { getOrCompute } from '../append.js';
+import { getOrCompute } from '../../runtime/collections.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { isInside } from '../repository/files/root.js';
 import { readText } from '../repository/files/source-files.js';

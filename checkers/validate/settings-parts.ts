@@ -2,7 +2,7 @@
 // whose files have different settings is then one run for each, so that no verdict depends on the
 // other files that a hook names.
 import { basename, dirname, resolve } from 'node:path';
-import { getOrCompute, uniqueBy } from '../append.js';
+import { getOrCompute, uniqueBy } from '../../runtime/collections.js';
 import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/files/root.js';
 import { settingsFileName } from '../repository/files/settings-file.js';

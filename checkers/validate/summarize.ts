@@ -2,8 +2,8 @@
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { isError } from '../../client/diagnostics/problem.js';
+import { groupBy } from '../../runtime/collections.js';
 import { compareAscending } from '../../runtime/compare.js';
-import { groupBy } from '../append.js';
 import type { Inputs } from './collect-inputs.js';
 import { resultOf, type Input, type Results } from './input.js';
 import { findingInput } from './kustomize/tree-inputs.js';

@@ -3,6 +3,7 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
+import { append } from '../../runtime/collections.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { metadataOnly, readList } from './objects.js';
 
@@ -37,11 +38,8 @@ export async function readDependents(
       const { items } = await readList(client, resourcePath(resource, namespace), {}, metadataOnly);
       for (const { metadata } of items) {
         const label = `${resource.kind}/${metadata.name}`;
-        for (const { uid } of metadata.ownerReferences ?? []) {
-          const siblings = byOwnerUid.get(uid) ?? [];
-          siblings.push({ label, metadata });
-          byOwnerUid.set(uid, siblings);
-        }
+        for (const { uid } of metadata.ownerReferences ?? [])
+          append(byOwnerUid, uid, { label, metadata });
       }
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;

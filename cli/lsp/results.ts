@@ -1,9 +1,9 @@
 // Keeps the last report of each open document, and sends the editor what follows from them.
 import { resolve } from 'node:path';
 import { MessageType, ShowMessageNotification, type Connection } from 'vscode-languageserver/node';
-import { append, uniqueBy } from '../../checkers/append.js';
 import type { Diagnostic } from '../../checkers/validate/types.js';
 import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
+import { append, uniqueBy } from '../../runtime/collections.js';
 import { printable } from '../../runtime/sanitize.js';
 import { listNotes, toProtocolDiagnostic } from './protocol-types.js';
 

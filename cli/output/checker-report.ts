@@ -1,5 +1,4 @@
 // The text of the sections that the reports of `try` and `test-controller` share.
-import { append } from '../../checkers/append.js';
 import {
   describeObject,
   describeSource,
@@ -8,6 +7,7 @@ import {
   type Severity,
   type Source,
 } from '../../checkers/report.js';
+import { append } from '../../runtime/collections.js';
 import { invisibleCharacters, printable } from '../../runtime/sanitize.js';
 import { colorize } from './colors.js';
 

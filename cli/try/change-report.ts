@@ -1,8 +1,9 @@
 // The text of `frontdesk try --base`, which has only what the change breaks, deletes, restarts and
 // leaves unchecked. With --verbose, report.ts and summary.ts print everything instead.
-import { append } from '../../checkers/append.js';
-import { pathOf, pluralize, type FailOptions, type ObjectName } from '../../checkers/report.js';
+import { pathOf, type FailOptions, type ObjectName } from '../../checkers/report.js';
 import type { TryReport } from '../../checkers/try/types.js';
+import { append } from '../../runtime/collections.js';
+import { pluralize } from '../../runtime/pluralize.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatCoverage, joinSections } from '../output/checker-report.js';
 import type { NamedReport } from './diagnostics.js';

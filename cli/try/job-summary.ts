@@ -1,10 +1,10 @@
 // The Markdown that `-o github` adds to the page of a workflow run. GitHub shows only ten
 // annotations of each severity, and none for what an upgrade does or what was not checked.
 // https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands#adding-a-job-summary
-import { append } from '../../checkers/append.js';
 import { describeObject, type Severity } from '../../checkers/report.js';
 import type { SkippedProject } from '../../checkers/try/cases/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
+import { append } from '../../runtime/collections.js';
 import { printable } from '../../runtime/sanitize.js';
 import { shorten } from '../../runtime/shorten.js';
 import type { Annotation } from '../output/annotation.js';

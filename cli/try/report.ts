@@ -1,11 +1,9 @@
 // The text and JUnit forms of the report of `frontdesk try`.
-import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitCase, type JUnitSuite } from '../../checkers/junit.js';
 import {
   causesFailure,
   describeObject,
   pathOf,
-  pluralize,
   type FailOptions,
   type ObjectName,
   type Severity,
@@ -19,6 +17,8 @@ import type {
   TryReport,
   TryWorkload,
 } from '../../checkers/try/types.js';
+import { append } from '../../runtime/collections.js';
+import { pluralize } from '../../runtime/pluralize.js';
 import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { stdoutScreen } from '../output/screen.js';

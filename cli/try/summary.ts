@@ -1,11 +1,12 @@
 // The one report of several cases, in each output format. The text has a line for each case, and
 // details only for those with findings, restarts or deletions.
-import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitSuite } from '../../checkers/junit.js';
-import { pluralize, type FailOptions } from '../../checkers/report.js';
+import type { FailOptions } from '../../checkers/report.js';
 import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
 import type { TryCase, TryRepositoryReport } from '../../checkers/try/cases/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
+import { append } from '../../runtime/collections.js';
+import { pluralize } from '../../runtime/pluralize.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatCoverage, formatJson, joinSections } from '../output/checker-report.js';
 import { colorize } from '../output/colors.js';

@@ -1,5 +1,4 @@
 // The report of `frontdesk validate` in the formats that programs read.
-import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { causesFailure, describeObject, type FailOptions } from '../../checkers/report.js';
 import {
@@ -15,6 +14,7 @@ import {
   renderDiagnostic,
   renderShort,
 } from '../../client/diagnostics/render.js';
+import { append } from '../../runtime/collections.js';
 import type { Annotation } from '../output/annotation.js';
 import { formatJson } from '../output/checker-report.js';
 import { defuseCommands, formatAnnotation } from '../output/github.js';

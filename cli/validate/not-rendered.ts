@@ -1,12 +1,12 @@
 // Says how many charts and deliveries were not rendered, why, and what would check them.
-import { groupBy } from '../../checkers/append.js';
-import { pluralize } from '../../checkers/report.js';
 import { usesRemoteCharts } from '../../checkers/validate/prepare-run.js';
 import type {
   NotRenderedSource,
   ValidateOptions,
   ValidateReport,
 } from '../../checkers/validate/types.js';
+import { groupBy } from '../../runtime/collections.js';
+import { pluralize } from '../../runtime/pluralize.js';
 
 /** Reasons beyond these are counted together. */
 const maxLines = 8;

@@ -1,9 +1,9 @@
 // The report of `frontdesk validate` as text: the diagnostics, what was not checked, and the verdict.
-import { groupBy } from '../../checkers/append.js';
-import { pluralize } from '../../checkers/report.js';
 import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
+import { groupBy } from '../../runtime/collections.js';
+import { pluralize } from '../../runtime/pluralize.js';
 import { printable } from '../../runtime/sanitize.js';
 import type { Screen } from '../output/screen.js';
 import { countDeliveries, listFirst, summarizeNotRendered } from './not-rendered.js';

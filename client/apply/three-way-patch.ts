@@ -9,6 +9,7 @@ import {
 import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
 import { anything, type Field, type Type } from '../../apiserver/apimachinery/compiled-type.js';
 import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
+import { getOrCompute } from '../../runtime/collections.js';
 
 export interface Versions<T> {
   /** The manifest that was applied last. It is empty if there is none. */
@@ -155,6 +156,6 @@ function groupByKey(
   keyOf: (item: Json) => Json | undefined,
 ): Map<Json | undefined, Json[]> {
   const groups = new Map<Json | undefined, Json[]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  for (const item of items) getOrCompute(groups, keyOf(item), () => []).push(item);
   return groups;
 }

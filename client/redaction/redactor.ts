@@ -6,6 +6,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
+import { append } from '../../runtime/collections.js';
 import { encodingsOf, partsOf } from './secret-forms.js';
 
 /** A shorter value is hidden in its Secret, but cannot be recognized in other text. */
@@ -68,10 +69,7 @@ export class Redactor {
     for (const secret of secrets) if (isJsonObject(secret)) this.#learn(secret);
     for (const value of [...this.#labels.keys()].sort((a, b) => b.length - a.length)) {
       if (value.length < minLength || /^(?:true|false|null)$/.test(value)) continue;
-      const prefix = value.slice(0, minLength);
-      const values = this.#byPrefix.get(prefix) ?? [];
-      this.#byPrefix.set(prefix, values);
-      values.push(value);
+      append(this.#byPrefix, value.slice(0, minLength), value);
     }
     const escaped = [...this.#byPrefix.keys()].map((prefix) => prefix.replace(/\W/g, '\\$&'));
     this.#prefixes = escaped.length > 0 ? new RegExp(`(?=${escaped.join('|')})`, 'g') : undefined;

@@ -339,6 +339,7 @@ export const mayImport = {
     'apiserver/apimachinery/test-control-types',
     'runtime/columns',
     'runtime/format-bytes',
+    'runtime/pluralize',
     'runtime/shell/shell-quote',
     'runtime/shell/shells',
   ],

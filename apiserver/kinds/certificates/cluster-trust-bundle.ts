@@ -1,5 +1,6 @@
 // Strategy for ClusterTrustBundle (KEP-3257), a set of trust anchors that Pods can mount. A bundle
 // may belong to a signer, and the ClusterTrustBundleAttest admission plugin checks who writes it.
+import { append } from '../../../runtime/collections.js';
 import { getString } from '../../apimachinery/field-accessors.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
@@ -53,7 +54,7 @@ function* findAnchorProblems(pem: string): Incremental<string[]> {
     else if (hasHeaders) problems.push(`entry ${index} has PEM block headers`);
     else if (certificate === undefined) problems.push(`entry ${index} does not parse as X.509`);
     else if (!certificate.ca) problems.push(`entry ${index} does not have the CA bit set`);
-    else indicesByContent.set(content, [...(indicesByContent.get(content) ?? []), index]);
+    else append(indicesByContent, content, index);
   }
   if (blocks.length === 0) problems.push('at least one trust anchor must be provided');
   for (const indices of indicesByContent.values())

@@ -1,5 +1,5 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
-import { groupBy } from '../../append.js';
+import { groupBy } from '../../../runtime/collections.js';
 import type { StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Baseline } from '../compare/baseline.js';
 import { kindInKey } from '../model/object-key.js';

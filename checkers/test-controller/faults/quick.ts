@@ -1,5 +1,5 @@
 // Reduces a plan for --quick: one run of each class of near-duplicates, without the later steps.
-import { groupBy } from '../../append.js';
+import { groupBy } from '../../../runtime/collections.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Step } from '../model/scenario.js';
 import type { PlannedRun } from './fault.js';

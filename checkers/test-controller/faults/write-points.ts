@@ -4,7 +4,7 @@ import type {
   RequestRecord,
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { matchesRequest } from '../../../cluster/test-controls/match.js';
-import { append } from '../../append.js';
+import { append } from '../../../runtime/collections.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { withoutItemNames } from '../model/field-path.js';

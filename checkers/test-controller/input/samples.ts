@@ -8,10 +8,10 @@ import {
   readDocuments,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { append } from '../../../runtime/collections.js';
 import { findManifestFiles } from '../../../runtime/glob.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { append } from '../../append.js';
 import { findStrings } from '../../repository/files/source-files.js';
 import { findKustomizationFile, renderKustomization } from '../../repository/kustomize/program.js';
 import type { SweepNote } from '../model/remark-types.js';

@@ -18,7 +18,7 @@ import {
 } from '../../../apiserver/pki/certificates.js';
 import { validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
-import { getOrCompute } from '../../append.js';
+import { getOrCompute } from '../../../runtime/collections.js';
 import { clientConfigsOf } from '../model/webhooks.js';
 
 const caName = 'frontdesk-cert-manager';

@@ -2,8 +2,8 @@
 // request, and a template could otherwise print any file of the machine into the report.
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
+import { append } from '../../../runtime/collections.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { append } from '../../append.js';
 import { hasFileUrlBase, listInputs, locationOf } from '../../repository/helm/project-inputs.js';
 import { findRepositoryRoot, isInside, leadsOut } from '../../repository/files/root.js';
 import { expandFilename } from '../input/sources.js';

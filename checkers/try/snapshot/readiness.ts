@@ -9,8 +9,8 @@ import {
   type Observed,
   type Pod,
 } from '../../../apiserver/kinds/objects.js';
+import { append } from '../../../runtime/collections.js';
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
-import { append } from '../../append.js';
 import type { Readiness } from '../types.js';
 import type { AnyObject, Entry, Snapshot } from './snapshot.js';
 

@@ -1,6 +1,7 @@
 // Records which sources of Flux and Argo CD objects a run has rendered, and which it could not, for
 // the report's "Checked" and "Not checked" sections.
-import { describeObject, pluralize, type Coverage } from '../../report.js';
+import { pluralize } from '../../../runtime/pluralize.js';
+import { describeObject, type Coverage } from '../../report.js';
 import type { Omission } from '../rules/moments.js';
 
 /** A chart or a remote base that the project's own kustomization was built without. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { groupBy } from '../../append.js';
+import { groupBy } from '../../../runtime/collections.js';
 import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import type { OutdatedDependency } from '../../repository/model/chart.js';
 import { realPathOf } from '../survey.js';

@@ -1,9 +1,9 @@
 // Finds the cases of a repository's charts, and renders them with the user's `helm template`.
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { append } from '../../../runtime/collections.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
-import { append } from '../../append.js';
 import { describeObject } from '../../report.js';
 import { isPartOfSync } from '../../repository/argo/argo-sync.js';
 import { readText } from '../../repository/files/source-files.js';

@@ -3,7 +3,7 @@ import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { isSamePath, isWithin, parentOf } from '../../../client/diagnostics/problem.js';
-import { uniqueBy } from '../../append.js';
+import { uniqueBy } from '../../../runtime/collections.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import type { CaseValues } from './case-values.js';
 import { listValuePaths, type TemplateText } from './template-text.js';

@@ -4,7 +4,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
-import { maxBy } from '../../append.js';
+import { maxBy } from '../../../runtime/collections.js';
 import { copyChart, listChartFiles } from '../../repository/helm/chart-files.js';
 import { runHelmTemplate } from '../../repository/helm/helm-template.js';
 import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';

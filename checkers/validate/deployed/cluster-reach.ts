@@ -14,7 +14,7 @@ import {
   stringOrEmpty,
   type Json,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { getOrCompute } from '../../append.js';
+import { getOrCompute } from '../../../runtime/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../../repository/files/find-files.js';
 import { withinSource } from '../../repository/flux/flux-sources.js';

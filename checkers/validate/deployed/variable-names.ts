@@ -1,7 +1,7 @@
 // Finds the misspelled variables of a Kustomization that also has a source outside the repository.
 // That source may define any name, so only a slip of one letter counts.
 import { isTypoOf } from '../../../client/diagnostics/unknown-kind.js';
-import { getOrCompute, groupBy } from '../../append.js';
+import { getOrCompute, groupBy } from '../../../runtime/collections.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { VariableUse } from '../../repository/model/delivery.js';
 import { correctTypo } from '../../suggest-name.js';

@@ -9,7 +9,7 @@ import {
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import { closureOf, getOrCompute } from '../../append.js';
+import { closureOf, getOrCompute } from '../../../runtime/collections.js';
 import { variable } from '../../repository/clusters/gitops-files.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';

@@ -14,7 +14,7 @@ import {
   needsQuotes,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../append.js';
+import { getOrCompute } from '../../../runtime/collections.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {

@@ -18,7 +18,7 @@ import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
 import { quote } from '../../../client/diagnostics/wording.js';
-import { append } from '../../append.js';
+import { append } from '../../../runtime/collections.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
 import {

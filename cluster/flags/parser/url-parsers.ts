@@ -1,6 +1,7 @@
 // Parses URL flags as strictly as etcd: only a scheme, host and port are allowed. Results are
 // canonical and sorted, so that member IDs do not depend on the order of the URLs.
 import { isIP } from 'node:net';
+import { append } from '../../../runtime/collections.js';
 import { list } from './value-parsers.js';
 
 export interface NamedPeer {
@@ -46,7 +47,7 @@ export function initialCluster(value: string): readonly NamedPeer[] {
     const equals = item.indexOf('=');
     const name = item.slice(0, equals).trim();
     if (equals < 0 || name === '') throw new Error('expected name=http://host:port,…');
-    peers.set(name, [...(peers.get(name) ?? []), parseUrl(item.slice(equals + 1).trim())]);
+    append(peers, name, parseUrl(item.slice(equals + 1).trim()));
   }
   if (peers.size === 0) throw new Error('expected name=http://host:port,…');
   const allUrls = [...peers.values()].flat();

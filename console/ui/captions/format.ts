@@ -1,4 +1,5 @@
 // Formats kinds, durations and sizes for captions, and classifies keys.
+import { inflect } from '../../../runtime/pluralize.js';
 import type { KeyChange } from '../../events.js';
 
 const kindByResource: Readonly<Record<string, string>> = {
@@ -45,8 +46,9 @@ export const numberWord = (value: number): string => numberWords[value] ?? Strin
 /** Strips the `/registry/` prefix from a key. */
 export const shortKey = (key: string): string => key.replace(/^\/registry\//, '');
 
-export const pluralize = (count: number, one: string, many = `${one}s`): string =>
-  `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
+/** Unlike the commands, the console groups the digits, as in `2,000 keys`. */
+export const pluralize = (count: number, one: string, many?: string): string =>
+  `${count.toLocaleString('en')} ${inflect(count, one, many)}`;
 
 /** Events and Lease renewals are written all the time, and would push other changes out of view. */
 export const isBackgroundChange = ({ key, version }: Pick<KeyChange, 'key' | 'version'>): boolean =>

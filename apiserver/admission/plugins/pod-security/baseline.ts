@@ -1,6 +1,7 @@
 // The checks of the `baseline` level, which prevent known privilege escalations. They are listed in
 // reporting order, and the messages match upstream's PodSecurity plugin.
 // See https://kubernetes.io/docs/concepts/security/pod-security-standards/.
+import { inflect } from '../../../../runtime/pluralize.js';
 import {
   getObject,
   getObjects,
@@ -24,7 +25,6 @@ import {
   type PodView,
   type Violation,
   reportUses,
-  pluralize,
 } from './pod-view.js';
 
 const toSet = (list: string): ReadonlySet<string> => new Set(list.split(' '));
@@ -72,14 +72,14 @@ function appArmor(pod: PodView): Violation | undefined {
   if (!hasSetters(setters) && annotations.length === 0) return undefined;
   const subjects = [
     ...(hasSetters(setters) ? [formatSetters(setters)] : []),
-    ...(annotations.length > 0 ? [pluralize('annotation', annotations)] : []),
+    ...(annotations.length > 0 ? [inflect(annotations.length, 'annotation')] : []),
   ];
   const values = [
     ...(hasSetters(setters) ? ['"Unconfined"'] : []),
     ...annotations.map(([name, value]) => `"${name}=${JSON.stringify(value)}"`).sort(),
   ];
   return {
-    title: pluralize('forbidden AppArmor profile', values),
+    title: inflect(values.length, 'forbidden AppArmor profile'),
     detail: `${subjects.join(' and ')} must not set AppArmor profile type to ${values.join(', ')}`,
   };
 }
@@ -169,7 +169,9 @@ function selinux(pod: PodView, version: number): Violation | undefined {
   const contexts = [pod.securityContext, ...setters.containers.map(securityContextOf)];
   const forbidden = sortedUnique(contexts.flatMap(typeOf));
   const problems = [
-    ...(forbidden.length > 0 ? [`${pluralize('type', forbidden)} ${joinQuoted(forbidden)}`] : []),
+    ...(forbidden.length > 0
+      ? [`${inflect(forbidden.length, 'type')} ${joinQuoted(forbidden)}`]
+      : []),
     ...['user', 'role']
       .filter((field) => contexts.some((context) => hasOption(context, field)))
       .map((field) => `${field} may not be set`),
@@ -206,7 +208,7 @@ function seccompAnnotations({ annotations, containers }: PodView): Violation | u
     return isAllowed || value.startsWith('localhost/') ? [] : [`${name}=${JSON.stringify(value)}`];
   });
   const all = sortedUnique(offenders);
-  const detail = `forbidden ${pluralize('annotation', all)} ${all.join(', ')}`;
+  const detail = `forbidden ${inflect(all.length, 'annotation')} ${all.join(', ')}`;
   return all.length === 0 ? undefined : { title: 'seccompProfile', detail };
 }
 

@@ -1,5 +1,6 @@
 // The view of a Pod that Pod Security checks use, and helpers that name the violators in messages,
 // such as `pod and containers "a", "b"`.
+import { inflect } from '../../../../runtime/pluralize.js';
 import {
   getObject,
   getObjects,
@@ -62,12 +63,9 @@ export const sortedUnique = (values: Iterable<string>): readonly string[] =>
 export const namesOf = (items: readonly JsonObject[]): readonly string[] =>
   items.map((item) => getString(item, 'name'));
 
-export const pluralize = (noun: string, items: readonly unknown[]): string =>
-  items.length === 1 ? noun : `${noun}s`;
-
 /** Formats named items as `container "a"` or `containers "a", "b"`. */
 export const formatNames = (noun: string, items: readonly JsonObject[]): string =>
-  `${pluralize(noun, items)} ${joinQuoted(namesOf(items))}`;
+  `${inflect(items.length, noun)} ${joinQuoted(namesOf(items))}`;
 
 /** Reports the items in which `findValues` finds any: `container "a" uses hostPorts 80, 81`. */
 export function reportUses(
@@ -79,7 +77,7 @@ export function reportUses(
   const offenders = items.filter((item) => findValues(item).length > 0);
   if (offenders.length === 0) return undefined;
   const values = sortedUnique(offenders.flatMap(findValues));
-  const uses = `${offenders.length === 1 ? 'uses' : 'use'} ${pluralize(noun, values)}`;
+  const uses = `${offenders.length === 1 ? 'uses' : 'use'} ${inflect(values.length, noun)}`;
   return { title, detail: `${formatNames(subject, offenders)} ${uses} ${formatValues(values)}` };
 }
 
