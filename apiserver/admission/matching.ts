@@ -49,7 +49,7 @@ const matchesName = (names: ReadonlySet<string>, name: string): boolean =>
   names.has('*') || names.has(name);
 
 /**
- * Webhook configurations and policies are exempt from webhooks and policies. Otherwise one that
+ * Webhook configurations and policies are exempt from webhooks. Otherwise a webhook that
  * rejected its own removal could never be fixed.
  */
 export const isAdmissionConfigResource = ({ group }: Resource): boolean =>

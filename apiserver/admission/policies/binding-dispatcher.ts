@@ -13,7 +13,6 @@ import { convertForAdmission } from '../conversion.js';
 import { buildCelVariables, type CelVariables } from '../cel-evaluation.js';
 import {
   matchesObjectSelector,
-  isAdmissionConfigResource,
   matchesNamespaceSelector,
   matchedResource,
   type MatchCriteria,
@@ -39,17 +38,16 @@ export interface BoundPolicy<P extends Policy> {
   readonly binding: PolicyBinding;
 }
 
-/**
- * Authentication and authorization reviews are exempt, because policy expressions rely on these
- * checks themselves.
- */
-const reviewGroups: ReadonlySet<string> = new Set([
-  'authentication.k8s.io',
-  'authorization.k8s.io',
+const exemptResources: ReadonlySet<string> = new Set([
+  'validatingadmissionpolicies',
+  'validatingadmissionpolicybindings',
+  'mutatingadmissionpolicies',
+  'mutatingadmissionpolicybindings',
 ]);
 
-export const isExempt = (resource: Resource): boolean =>
-  isAdmissionConfigResource(resource) || reviewGroups.has(resource.group);
+/** Policies and their bindings are exempt, so that a policy cannot prevent its own removal. */
+export const isExempt = ({ group, plural }: Resource): boolean =>
+  group === 'admissionregistration.k8s.io' && exemptResources.has(plural);
 
 /** Runs `work` only if bindings exist, so that admission stays synchronous when there are none. */
 export function runIfBound(
