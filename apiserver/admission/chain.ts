@@ -3,7 +3,7 @@
 // run for dry-run requests.
 import { errorMessage } from '../../runtime/error-message.js';
 import { qualifiedName } from '../apimachinery/api-error.js';
-import { equalJson } from '../apimachinery/json/json.js';
+import { cloneJson, equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { decodeClientManagers, encodeManagers } from '../patch/managed-fields/managers.js';
 import { setManagedFields } from '../patch/managed-fields/update.js';
@@ -11,6 +11,7 @@ import type { Resource } from '../kinds/resource.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Tracer } from '../../store/index.js';
+import { makeInputsRenewable } from './inputs.js';
 import { ReinvocationContext } from './reinvocation.js';
 import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 
@@ -52,8 +53,8 @@ export interface AdmissionRequest {
   readonly id?: string | undefined;
   /**
    * Preconditions and additional writes that are committed together with the object. A plugin that
-   * admits a write based on another object adds `requireUnchanged(entry)`. If that object changes
-   * before the commit, admission runs again.
+   * admits a write based on another object adds `requireInput(entry)`. If that object changes
+   * before the commit, the plugin runs again.
    */
   readonly preconditions: WritePrecondition[];
 }
@@ -75,7 +76,12 @@ export interface AdmissionPlugin {
   readonly validate?: (request: AdmissionRequest) => Promise<void> | void;
   /** True if the plugin calls external webhooks, which may be slow. */
   readonly callsExternalService?: boolean;
+  /** True if the plugin evaluates admission policies, whose mutations need not be idempotent. */
+  readonly evaluatesPolicies?: boolean;
 }
+
+const isBuiltIn = ({ callsExternalService, evaluatesPolicies }: AdmissionPlugin): boolean =>
+  callsExternalService !== true && evaluatesPolicies !== true;
 
 interface SelectedPlugins {
   readonly mutating: readonly AdmissionPlugin[];
@@ -130,6 +136,32 @@ export class AdmissionChain {
         this.#markTrace('validated', request);
       },
     );
+  }
+
+  /**
+   * Makes the admitted object final. If an input of a built-in plugin changes before the commit,
+   * only the built-in checks are repeated, and no webhook or policy.
+   */
+  keepResult(request: AdmissionRequest): void {
+    makeInputsRenewable(request.preconditions, () => this.#recheck(request));
+  }
+
+  async #recheck(request: AdmissionRequest): Promise<readonly WritePrecondition[]> {
+    const { mutating, validating } = this.#select(request);
+    const { signal, object } = request;
+    signal.throwIfAborted();
+    const again: AdmissionRequest = {
+      ...request,
+      signal,
+      preconditions: [],
+      warn: () => undefined,
+    };
+    // Some plugins check while they mutate. Their changes go to a copy, which is discarded.
+    const withCopy = { ...again, object: object && cloneJson(object) };
+    for (const plugin of mutating.filter(isBuiltIn))
+      await plugin.mutate?.(withCopy, new ReinvocationContext());
+    for (const plugin of validating.filter(isBuiltIn)) await plugin.validate?.(again);
+    return again.preconditions;
   }
 
   #select({ resource, subresource }: AdmissionRequest): SelectedPlugins {

@@ -2,7 +2,7 @@
 import { errorMessage } from '../../runtime/error-message.js';
 import { forbidden, ApiError, type StatusCause, notFound } from '../apimachinery/api-error.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import { requireUnchanged } from '../storage/preconditions.js';
+import { requireInput } from './inputs.js';
 import { displayName, type AdmissionRequest, type Operation } from './chain.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { type EntryGetter, namespaces } from './listers.js';
@@ -53,7 +53,7 @@ export async function readNamespace<T>(
 ): Promise<T> {
   const entry = await getEntry(namespaces, namespace);
   if (entry === undefined) throw notFound(namespaces, namespace);
-  preconditions.push(requireUnchanged(entry));
+  preconditions.push(requireInput(entry));
   try {
     return read(entry);
   } catch (error) {

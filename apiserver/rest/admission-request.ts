@@ -37,9 +37,9 @@ export class WriteAdmissionRequest implements AdmissionRequest {
     this.operation = isCreate ? 'CREATE' : 'UPDATE';
     this.verb = isCreate ? undefined : request.verb;
     this.resource = write.resource;
-    this.subresource = isCreate ? undefined : request.subresource;
+    this.subresource = request.subresource;
     this.namespace = object.metadata.namespace;
-    this.name = object.metadata.name ?? '';
+    this.name = request.name ?? object.metadata.name ?? '';
     this.nameInPath = isCreate ? request.name : undefined;
     this.object = object;
     this.oldObject = oldObject;
@@ -70,7 +70,7 @@ export class WriteAdmissionRequest implements AdmissionRequest {
   };
 }
 
-/** Returns the admission request for a deletion, a connection or a token. */
+/** Returns the admission request for a deletion or a connection. */
 export const admissionRequestOf = (
   {
     resource,

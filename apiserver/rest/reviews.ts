@@ -25,7 +25,7 @@ import { wipeMetadata } from './new-object.js';
 import { ownKind, readBody } from './read-body.js';
 import { type RestRequest, type RestReply, objectReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
-import { bindByBody } from './subresources/binding.js';
+import { bindPod } from './subresources/binding.js';
 
 type ReviewHandler = (
   deps: RestDeps,
@@ -49,11 +49,7 @@ export async function review(deps: RestDeps, request: RestRequest): Promise<Rest
   if (resource.group === 'metrics.k8s.io' && deps.simulation !== undefined)
     return deps.simulation.readMetrics(request);
   if (verb !== 'create') throw methodNotSupported(resource, verb);
-  if (resource.plural === 'bindings') {
-    const pods = deps.resources.find('', 'v1', 'pods');
-    if (pods === undefined) throw methodNotSupported(resource, verb);
-    return bindByBody(deps, request, pods);
-  }
+  if (resource.plural === 'bindings') return bindPod(deps, request);
   const handler = reviewHandlers[resource.plural];
   if (handler === undefined) throw methodNotSupported(resource, verb);
   const { fieldValidation } = writeParameters(request.query, 'CreateOptions');

@@ -56,6 +56,8 @@ export interface UpdateRules {
   readonly isMain: boolean;
   /** `applied`: managedFields are already up to date. `none`: the write changes no ownership. */
   readonly ownership: 'record' | 'applied' | 'none';
+  /** True if the handler runs admission itself, because its body is of another kind. */
+  readonly hasOwnAdmission?: boolean;
   /** If true, the generation is never incremented. */
   readonly hasFixedGeneration?: boolean;
 }
@@ -157,6 +159,7 @@ function managersOf(
 
 function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
   const { write, object, old, rules, admission, sentVersion } = attempt;
+  if (rules.hasOwnAdmission === true) return undefined;
   attempt.view = rules.viewOf?.(object, old);
   if (attempt.view !== undefined) Object.assign(admission, attempt.view.request);
   if (sentVersion !== undefined) object.metadata.resourceVersion = sentVersion;
@@ -164,7 +167,8 @@ function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
 }
 
 function runValidatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
-  const { write, object, old, admission } = attempt;
+  const { write, object, old, rules, admission } = attempt;
+  if (rules.hasOwnAdmission === true) return undefined;
   const { resourceVersion } = old.metadata;
   if (resourceVersion !== undefined) object.metadata.resourceVersion = resourceVersion;
   return removeVersionAfter(object.metadata, write.deps.admission.validate(admission));
@@ -274,6 +278,12 @@ function outcomeOf({ object, old, admission: { preconditions } }: UpdateAttempt)
   if (restoreTimestampsIfNoOp(old, object)) return { type: 'unchanged', preconditions };
   return { type: 'put', object, preconditions };
 }
+
+/** Adds the preconditions of a handler's own admission to an outcome. */
+export const withPreconditions = (outcome: Outcome, added: Outcome['preconditions']): Outcome => ({
+  ...outcome,
+  preconditions: added.concat(outcome.preconditions),
+});
 
 /** Returns true if the object is terminating, with no grace period and no finalizers left. */
 export function isReadyForRemoval(object: KubeObject): boolean {

@@ -28,9 +28,8 @@ export function createWriteContext(
   deps: RestDeps,
   request: RestRequest,
   parameters: WriteParameters,
-  resource: Resource = request.resource,
 ): WriteContext {
-  const { user, warn } = request;
+  const { resource, user, warn } = request;
   const now = formatTime(objectTimeMs(deps));
   return {
     deps,

@@ -5,7 +5,7 @@
 import { getObject, getObjects, getBool } from '../../apimachinery/field-accessors.js';
 import { forbiddenField, invalidObject } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { type EntryGetter, namespaces } from '../listers.js';
 
@@ -31,7 +31,7 @@ export const draAdminAccess = (getEntry: EntryGetter): AdmissionPlugin => ({
           `admin access to devices requires the \`${label}: true\` label on the containing namespace`,
         ),
       ]);
-    request.preconditions.push(requireUnchanged(entry));
+    request.preconditions.push(requireInput(entry));
   },
 });
 

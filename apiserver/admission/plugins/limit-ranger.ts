@@ -14,7 +14,7 @@ import {
   getString,
 } from '../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../kinds/validation/quantities.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { ListerSnapshot, EntryLister } from '../listers.js';
@@ -48,7 +48,7 @@ export function limitRanger(listObjects: EntryLister): AdmissionPlugin {
       ),
     validate: (request) =>
       withRanges(request, ({ entries, unchanged }, object) => {
-        request.preconditions.push(requireUnchanged(unchanged));
+        request.preconditions.push(requireInput(unchanged));
         if (entries.length === 0) return undefined;
         return forEachRange(entries, object, (limits) => {
           enforceLimits(request, limits);

@@ -4,7 +4,7 @@
 import { andThen } from '../../../runtime/maybe-promise.js';
 import { forbidden, notFound, isNamespaces } from '../../apimachinery/api-error.js';
 import { defaultRelease } from '../../releases/release.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import type { CacheEntry } from '../../storage/cache/watch-cache-types.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { type EntryGetter, namespaces } from '../listers.js';
@@ -45,7 +45,7 @@ function admitInto(
   if (entry === undefined) throw notFound(namespaces, namespace);
   if (operation !== 'CREATE') return;
   if (entry.fields['status.phase'] !== 'Terminating') {
-    preconditions.push(requireUnchanged(entry));
+    preconditions.push(requireInput(entry));
     return;
   }
   throw admissionForbidden(

@@ -3,7 +3,7 @@
 import { asQuantity } from '../../kinds/validation/quantities.js';
 import { getBool, getString, valueAt } from '../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import type { AdmissionPlugin } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
 import { matchObject, admissionForbidden } from '../plugin-helpers.js';
@@ -21,7 +21,7 @@ export const persistentVolumeClaimResize = (getEntry: EntryGetter): AdmissionPlu
       getString(pvc, 'spec', 'storageClassName');
     const storageClass = name === '' ? undefined : await getEntry(storageClasses, name);
     if (storageClass !== undefined && getBool(storageClass.read(), 'allowVolumeExpansion')) {
-      request.preconditions.push(requireUnchanged(storageClass));
+      request.preconditions.push(requireInput(storageClass));
       return;
     }
     throw admissionForbidden(

@@ -13,7 +13,7 @@ import {
   getString,
 } from '../../apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import {
   memoizeByEntry,
@@ -90,7 +90,7 @@ async function applyNamedClass(
   const entry = await getEntry(priorityClasses, name);
   if (entry === undefined)
     throw admissionForbidden(request, `no PriorityClass with name ${name} was found`);
-  request.preconditions.push(requireUnchanged(entry));
+  request.preconditions.push(requireInput(entry));
   applyPriority(request, spec, readClass(entry));
 }
 
@@ -147,5 +147,5 @@ async function requireSingleDefault(
       `PriorityClass ${other.name} is already marked as default. Only one default can exist`,
     );
   // Prevents two concurrent writes from both creating a global default.
-  request.preconditions.push(requireUnchanged(condition));
+  request.preconditions.push(requireInput(condition));
 }

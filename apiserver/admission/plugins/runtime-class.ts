@@ -8,7 +8,7 @@ import {
 } from '../../apimachinery/field-accessors.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
 import type { OfflinePlugin } from '../offline-plugin.js';
@@ -64,7 +64,7 @@ async function applyRuntimeClass(
 ): Promise<void> {
   const entry = await getEntry(runtimeClasses, name);
   if (entry === undefined) deny(request, `RuntimeClass ${JSON.stringify(name)} not found`);
-  request.preconditions.push(requireUnchanged(entry));
+  request.preconditions.push(requireInput(entry));
   const classObject = entry.parse();
   applyOverhead(request, spec, getObject(classObject, 'overhead'));
   const scheduling = getObject(classObject, 'scheduling');

@@ -13,7 +13,7 @@ import { quote } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { nameSuffix } from '../../apimachinery/generate-name.js';
-import { requireUnchanged } from '../../storage/preconditions.js';
+import { requireInput } from '../inputs.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
@@ -56,7 +56,7 @@ function getServiceAccount(
     if (entry !== undefined) {
       // Both admission phases read the ServiceAccount, and one precondition is enough.
       if (!preconditions.some(({ conditions }) => conditions[0] === entry))
-        preconditions.push(requireUnchanged(entry));
+        preconditions.push(requireInput(entry));
       if (entry.sizeBytes <= largeObjectBytes) return readAccount(entry);
       return yieldForLargeObject(request, entry.sizeBytes).then(() => entry.read());
     }

@@ -53,6 +53,7 @@ const pluginName = 'MutatingAdmissionPolicy';
 
 export const mutatingPolicies = (deps: MutatingPolicyDeps): AdmissionPlugin => ({
   name: pluginName,
+  evaluatesPolicies: true,
   mutate: (request, reinvocation) =>
     isExempt(request.resource)
       ? undefined

@@ -27,6 +27,7 @@ export interface ValidatingPolicyDeps extends PolicySource<ValidatingPolicy> {
 
 export const validatingPolicies = (deps: ValidatingPolicyDeps): AdmissionPlugin => ({
   name: 'ValidatingAdmissionPolicy',
+  evaluatesPolicies: true,
   validate: (request) => {
     if (isExempt(request.resource)) return undefined;
     return runIfBound(deps, () => validate(deps, request));

@@ -1,7 +1,7 @@
 // pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
 // resource does the same, with the Pod's name in the body.
-import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, badRequest } from '../../apimachinery/api-error.js';
+import { andThen } from '../../../runtime/maybe-promise.js';
+import { conflict, badRequest, methodNotSupported } from '../../apimachinery/api-error.js';
 import {
   invalidObject,
   invalid,
@@ -9,34 +9,26 @@ import {
   type FieldError,
   unsupported,
 } from '../../apimachinery/validation/field-error.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import {
   getObject,
   getObjects,
   getOrCreateObject,
-  getOptionalString,
   getString,
 } from '../../apimachinery/field-accessors.js';
 import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
 import type { Release } from '../../releases/release.js';
-import { toAdmissionOptions, writeParameters } from '../query-options.js';
-import { checkParentName, readBody } from '../read-body.js';
-import {
-  withRequestChanges,
-  type RestRequest,
-  type RestReply,
-  createdReply,
-} from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import { createWriteContext, writeOptions } from '../write-context.js';
+import { checkParentName } from '../read-body.js';
+import { withRequestChanges, type RestReply, createdReply } from '../rest-request.js';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
 import {
   uidMismatch,
   prepareUpdate,
-  type AdmissionView,
+  withPreconditions,
   type UpdateRules,
 } from '../update-pipeline.js';
+import { createActionHandler, type Admitted } from './action.js';
 
 const bindingKind = {
   gvk: { group: '', version: 'v1', kind: 'Binding' },
@@ -48,94 +40,57 @@ const rules: UpdateRules = {
   validate: () => [],
   isMain: false,
   ownership: 'none',
+  hasOwnAdmission: true,
   hasFixedGeneration: true,
 };
 
-export async function bindPod(deps: RestDeps, request: RestRequest): Promise<RestReply> {
-  const binding = await readBinding(deps, request);
-  checkParentName(request, binding, 'Binding');
-  return bind(deps, request, request.resource, binding);
+export const bindPod = createActionHandler({
+  kind: bindingKind,
+  prepare: ({ deps, request }, binding) => {
+    if (request.subresource !== undefined) checkParentName(request, binding, 'Binding');
+    const { name = '' } = binding.metadata;
+    if (name === '') throw badRequest('Name parameter required.');
+    checkTarget(name, getObject(binding, 'target') ?? {}, deps.release);
+  },
+  act: (write, admitted) => bind(toPodWrite(write), admitted),
+});
+
+/** Turns a POST to `bindings` into one to pods/binding. */
+function toPodWrite(write: WriteContext): WriteContext {
+  const { deps, request, parameters } = write;
+  if (request.subresource !== undefined) return write;
+  const resource = deps.resources.find('', 'v1', 'pods');
+  if (resource === undefined) throw methodNotSupported(request.resource, request.verb);
+  const podRequest = withRequestChanges(request, { resource, subresource: 'binding' });
+  return createWriteContext(deps, podRequest, parameters);
 }
 
-/** POST /api/v1/namespaces/x/bindings */
-export async function bindByBody(
-  deps: RestDeps,
-  request: RestRequest,
-  pods: Resource,
-): Promise<RestReply> {
-  const binding = await readBinding(deps, request);
-  // Admission sees this request as the resource `bindings`, not as a subresource of pods.
-  return bind(deps, request, pods, binding, { resource: request.resource, subresource: undefined });
-}
-
-function readBinding(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
-  const { fieldValidation } = writeParameters(request.query, 'CreateOptions');
-  return readBody(deps, request, bindingKind, fieldValidation);
-}
-
-async function bind(
-  deps: RestDeps,
-  request: RestRequest,
-  pods: Resource,
-  binding: KubeObject,
-  admissionOverrides: Pick<Partial<AdmissionRequest>, 'resource' | 'subresource'> = {},
-): Promise<RestReply> {
-  const { name = '' } = binding.metadata;
-  if (name === '') throw badRequest('Name parameter required.');
-  const target = getObject(binding, 'target') ?? {};
-  const nodeName = checkTarget(name, target, deps.release);
-  // Bind the Pod that the scheduler saw, not a recreated Pod of the same name.
-  const preconditions = {
-    uid: getOptionalString(binding, 'metadata', 'uid'),
-    resourceVersion: getOptionalString(binding, 'metadata', 'resourceVersion'),
-  };
-  const parameters = writeParameters(request.query, 'CreateOptions');
-  const write = createWriteContext(
-    deps,
-    request.subresource === 'binding'
-      ? request
-      : withRequestChanges(request, { resource: pods, subresource: 'binding' }),
-    parameters,
-    pods,
-  );
-  const viewOf = (next: KubeObject): AdmissionView => {
-    const object = cloneJson(binding);
-    return {
-      request: {
-        ...admissionOverrides,
-        operation: 'CREATE',
-        object,
-        oldObject: undefined,
-        options: () => toAdmissionOptions('CreateOptions', request.query),
-      },
-      applyMutations: () => {
-        const spec = next['spec'] as JsonObject; // Safe because a stored Pod always has a spec.
-        spec['nodeName'] = checkTarget(name, getObject(object, 'target') ?? {}, deps.release);
-        const { labels } = object.metadata;
-        if (labels !== undefined) next.metadata.labels = { ...next.metadata.labels, ...labels };
-      },
-    };
-  };
-  const location = write.storage.locate(request.namespace, name);
-  await write.storage.guaranteedUpdate(location, writeOptions(request, parameters), (current) => {
-    checkPreconditions(pods, current.object, preconditions);
-    // The stages modify only the top level of the metadata and the spec.
+async function bind(write: WriteContext, { body, preconditions }: Admitted): Promise<RestReply> {
+  const { request, resource, storage, parameters } = write;
+  const { name = '', labels, annotations } = body.metadata;
+  const location = storage.locate(request.namespace, name);
+  await storage.guaranteedUpdate(location, writeOptions(request, parameters), (current) => {
     const { object: old } = current;
-    const next = { ...old, metadata: { ...old.metadata }, spec: { ...getObject(old, 'spec') } };
-    assign(next, nodeName, write.now);
-    const { annotations } = binding.metadata;
-    if (annotations !== undefined) {
-      next.metadata.annotations = { ...next.metadata.annotations, ...annotations };
-    }
-    return prepareUpdate(write, current, next, { ...rules, viewOf: () => viewOf(next) });
+    checkPreconditions(resource, old, body.metadata);
+    // The stages modify only the top level of the metadata and the spec.
+    const metadata = { ...old.metadata };
+    const next = { ...old, metadata, spec: { ...getObject(old, 'spec') } };
+    assign(next, getString(body, 'target', 'name'), write.now);
+    if (annotations !== undefined)
+      metadata.annotations = { ...metadata.annotations, ...annotations };
+    if (labels !== undefined) metadata.labels = { ...metadata.labels, ...labels };
+    return andThen(prepareUpdate(write, current, next, rules), (outcome) =>
+      withPreconditions(outcome, preconditions),
+    );
   });
   return createdReply;
 }
 
+/** Ensures that this is the Pod that the scheduler saw, not a recreated Pod of the same name. */
 function checkPreconditions(
   resource: Resource,
   old: KubeObject,
-  options: { readonly uid: string | undefined; readonly resourceVersion: string | undefined },
+  options: KubeObject['metadata'],
 ): void {
   const { name = '', uid = '', resourceVersion = '' } = old.metadata;
   if (options.uid !== undefined && options.uid !== uid) {
@@ -150,7 +105,7 @@ function checkPreconditions(
   }
 }
 
-function checkTarget(name: string, target: JsonObject, release: Release): string {
+function checkTarget(name: string, target: JsonObject, release: Release): void {
   const errors: FieldError[] = [];
   const { kind = '', name: nodeName = '' } = target;
   if (kind !== '' && kind !== 'Node') {
@@ -161,7 +116,6 @@ function checkTarget(name: string, target: JsonObject, release: Release): string
     for (const problem of validateDns1123Subdomain(stringOrEmpty(nodeName)))
       errors.push(invalid('target.name', nodeName, problem));
   if (errors.length > 0) throw invalidObject({ group: '', kind: 'Binding' }, name, errors);
-  return stringOrEmpty(nodeName);
 }
 
 /** The resource named in conflict errors. */

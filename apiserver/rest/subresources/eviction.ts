@@ -12,8 +12,7 @@ import { isConditionTrue } from '../../kinds/validation/status.js';
 import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.js';
 import { deleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
-import { toAdmissionOptions, writeParameters } from '../query-options.js';
-import { checkParentName, readBody } from '../read-body.js';
+import { checkParentName } from '../read-body.js';
 import {
   withRequestChanges,
   type RestRequest,
@@ -22,6 +21,8 @@ import {
 } from '../rest-request.js';
 import { objectTimeMs, type RestDeps } from '../rest-deps.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import type { WriteContext } from '../write-context.js';
+import { createActionHandler, type Admitted } from './action.js';
 
 const evictionKind = {
   gvk: { group: 'policy', version: 'v1', kind: 'Eviction' },
@@ -30,25 +31,26 @@ const evictionKind = {
   olderVersion: 'policy/v1beta1',
 };
 
-export async function evict(deps: RestDeps, request: RestRequest): Promise<RestReply> {
-  const parameters = writeParameters(request.query, 'CreateOptions');
-  const eviction = await readBody(deps, request, evictionKind, parameters.fieldValidation);
+export const evict = createActionHandler({
+  kind: evictionKind,
+  prepare: ({ request }, eviction) => {
+    checkParentName(request, eviction, 'Eviction');
+  },
+  act: removePod,
+});
+
+async function removePod(write: WriteContext, admitted: Admitted): Promise<RestReply> {
+  const { deps, request, parameters } = write;
   const { name = '', namespace } = request;
-  checkParentName(request, eviction, 'Eviction');
-  const value = getObject(eviction, 'deleteOptions') ?? {};
+  const value = getObject(admitted.body, 'deleteOptions') ?? {};
   const requested = await deleteOptions(withRequestChanges(request, { value }));
   const options = { ...requested, isDryRun: requested.isDryRun || parameters.isDryRun };
   // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
   const preconditions = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
-    pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(deps, request, pod);
-  const admissionOverrides = {
-    operation: 'CREATE' as const,
-    subresource: 'eviction',
-    object: eviction,
-    oldObject: undefined,
-    options: () => toAdmissionOptions('CreateOptions', request.query),
-  };
-  const removal = { namespace, name, options, onMarked: addDisruptionTarget, admissionOverrides };
+    pod === undefined || mayIgnoreBudgets(pod)
+      ? admitted.preconditions
+      : admitted.preconditions.concat(await spendBudget(deps, request, pod));
+  const removal = { namespace, name, options, onMarked: addDisruptionTarget, isAdmitted: true };
   await removeObject(deps, withRequestChanges(request, { preconditions }), removal);
   return createdReply;
 }

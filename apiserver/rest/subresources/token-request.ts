@@ -14,11 +14,10 @@ import {
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
-import { admissionRequestOf } from '../admission-request.js';
-import { toAdmissionOptions, writeParameters } from '../query-options.js';
-import { readBody } from '../read-body.js';
 import { type RestRequest, type RestReply, objectReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
+import type { WriteContext } from '../write-context.js';
+import { createActionHandler, type Admitted } from './action.js';
 import { boundObjects, findCore, type BoundObjects } from './token-binding.js';
 
 const gvk = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
@@ -33,45 +32,60 @@ const maxSeconds = 2 ** 32;
 const projectedTokenSeconds = hourSeconds + 7;
 const yearSeconds = 365 * 24 * hourSeconds;
 
-export async function createToken(deps: RestDeps, request: RestRequest): Promise<RestReply> {
-  const { fieldValidation, isDryRun } = writeParameters(request.query, 'CreateOptions');
-  const body = await readBody(deps, request, tokenRequest, fieldValidation);
-  const spec = getOrCreateObject(body, 'spec');
-  spec['expirationSeconds'] ??= hourSeconds;
-  const admitted = admissionRequestOf(request, {
-    operation: 'CREATE',
-    object: body,
-    isDryRun,
-    options: () => toAdmissionOptions('CreateOptions', request.query),
-  });
-  await deps.admission.mutate(admitted);
+export const createToken = createActionHandler({
+  kind: tokenRequest,
+  applyDefaults: (body) => {
+    getOrCreateObject(body, 'spec')['expirationSeconds'] ??= hourSeconds;
+  },
+  prepare: completeRequest,
+  act: respondWithToken,
+});
+
+/** Validates the request, and adds the default audiences and the ServiceAccount's identity. */
+async function completeRequest({ deps, request }: WriteContext, body: KubeObject): Promise<void> {
   const { name = '', namespace = '' } = request;
-  throwIfError(nameError(body, name), name);
+  const spec = getOrCreateObject(body, 'spec');
+  throwIfError(identityError(body, 'name', name), name);
+  throwIfError(identityError(body, 'namespace', namespace), name);
   const account = await findCore(deps, 'serviceaccounts', namespace, name);
   if (account === undefined) throw notFound(request.resource, name);
   const { uid = '' } = account.metadata;
   checkUid(body, name, uid);
   if (getStrings(spec, 'audiences').length === 0)
     spec['audiences'] = [...deps.accountTokens.rules.audiences];
-  const nowMs = deps.clock.now();
   spec['boundObjectRef'] ??= null;
-  const identity = { name, namespace, uid, creationTimestamp: formatTime(nowMs) };
+  const identity = { name, namespace, uid, creationTimestamp: formatTime(deps.clock.now()) };
   body.metadata = { ...body.metadata, ...identity };
   throwIfError(secondsError(getInt(spec, 'expirationSeconds')), '');
-  await deps.admission.validate(admitted);
+}
+
+async function respondWithToken(
+  { deps, request }: WriteContext,
+  { body }: Admitted,
+): Promise<RestReply> {
+  const spec = getOrCreateObject(body, 'spec');
   const bound = await boundObjects(deps, request, getObject(spec, 'boundObjectRef'));
-  const token = await issue(deps, request, account, spec, bound);
+  const nowMs = deps.clock.now();
+  const token = await issue(deps, request, body, spec, bound);
   const expiresMs = nowMs + getInt(spec, 'expirationSeconds') * 1000;
   const status = { token, expirationTimestamp: formatTime(expiresMs) };
   const { kind, apiVersion, metadata } = body;
   return objectReply(201, { kind, apiVersion, metadata, spec, status });
 }
 
-/** The name is optional, but must match the URL if it is set. */
-function nameError({ metadata }: KubeObject, expected: string): FieldError | undefined {
-  const { name = '' } = metadata;
-  if (name === '' || name === expected) return undefined;
-  return invalid('metadata.name', name, 'must match the service account name if specified');
+/** The name and the namespace are optional, but must match the URL if they are set. */
+function identityError(
+  { metadata }: KubeObject,
+  field: 'name' | 'namespace',
+  expected: string,
+): FieldError | undefined {
+  const value = metadata[field] ?? '';
+  if (value === '' || value === expected) return undefined;
+  return invalid(
+    `metadata.${field}`,
+    value,
+    `must match the service account ${field} if specified`,
+  );
 }
 
 /** If the request has a UID, no token is issued for a recreated ServiceAccount of the same name. */

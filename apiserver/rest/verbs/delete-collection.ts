@@ -40,12 +40,7 @@ export async function removeCollection(
     try {
       const { namespace, name } = entry;
       // The request has no name, so admission receives an empty one.
-      await removeObject(deps, request, {
-        namespace,
-        name,
-        options,
-        admissionOverrides: { name: '' },
-      });
+      await removeObject(deps, request, { namespace, name, options });
       removed[index] = { bytes: entry.bytes };
     } catch (error) {
       if (!(error instanceof ApiError && error.reason === 'NotFound')) throw error;

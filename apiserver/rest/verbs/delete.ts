@@ -1,6 +1,5 @@
 // Handles DELETE. The object is removed immediately, or marked as terminating if it has finalizers
 // or a grace period, or is a namespace with content to clean up.
-import type { AdmissionRequest } from '../../admission/chain.js';
 import {
   ApiError,
   conflict,
@@ -60,14 +59,14 @@ export interface Removal {
   readonly options: DeleteOptions;
   /** Mutates the object when it is marked as terminating rather than removed. */
   readonly onMarked?: (object: KubeObject, now: string) => void;
-  /** Overrides for the admission request, as an eviction needs. */
-  readonly admissionOverrides?: Partial<AdmissionRequest>;
+  /** True for an eviction, which admission has seen as the creation of an Eviction. */
+  readonly isAdmitted?: boolean;
 }
 
 export async function removeObject(
   deps: RestDeps,
   request: RestRequest,
-  { namespace, name, options, onMarked, admissionOverrides }: Removal,
+  { namespace, name, options, onMarked, isAdmitted = false }: Removal,
 ): Promise<WriteResult> {
   const { resource } = request;
   const storage = deps.storage.for(resource);
@@ -77,19 +76,16 @@ export async function removeObject(
     const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
     const admission = admissionRequestOf(request, {
       operation: 'DELETE',
-      subresource: undefined,
       namespace,
-      name,
       oldObject: current.object,
       isDryRun: options.isDryRun,
       options: () => toAdmissionDeleteOptions(options),
       preconditions,
-      ...admissionOverrides,
     });
-    await deps.admission.mutate(admission);
+    if (!isAdmitted) await deps.admission.mutate(admission);
     // Check preconditions first, so that validating admission only sees the intended object.
     checkPreconditions(resource, current.object, options);
-    await deps.admission.validate(admission);
+    if (!isAdmitted) await deps.admission.validate(admission);
     const yielder = new WriteYielder(current.sizeBytes, request);
     if (yielder.isLarge) await yielder.next();
     const nowMs = objectTimeMs(deps);

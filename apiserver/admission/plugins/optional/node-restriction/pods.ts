@@ -12,7 +12,7 @@ import {
 import { quote } from '../../../../apimachinery/api-error.js';
 import { ownValue } from '../../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../../../storage/preconditions.js';
+import { requireInput } from '../../../inputs.js';
 import type { Operation } from '../../../chain.js';
 import { getEntryOrThrow, type NodeRule } from './types.js';
 
@@ -71,7 +71,7 @@ const checkEviction: NodeRule = async (context) => {
   );
   if (!isBoundTo(entry.read(), node))
     throw deny(`node ${node} can only evict pods with spec.nodeName set to itself`);
-  request.preconditions.push(requireUnchanged(entry));
+  request.preconditions.push(requireInput(entry));
 };
 
 const checkMirrorPod: NodeRule = async (context) => {
@@ -84,7 +84,7 @@ const checkMirrorPod: NodeRule = async (context) => {
   const { uid = '' } = entry.read().metadata;
   const ownerUid = pod.metadata.ownerReferences?.[0]?.uid ?? '';
   if (ownerUid !== uid) throw deny(`node ${node} UID mismatch: expected ${ownerUid} got ${uid}`);
-  request.preconditions.push(requireUnchanged(entry));
+  request.preconditions.push(requireInput(entry));
   const reference = findApiReference(pod);
   if (reference !== undefined)
     throw deny(`node ${quote(node)} can not create pods that reference ${reference}`);
