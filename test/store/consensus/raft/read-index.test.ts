@@ -106,6 +106,17 @@ describe.each([
     expect(member.reads).toEqual([1n, 2n].map((id) => ({ id, index: undefined })));
   });
 
+  it('no longer count against the limit once their whole round is confirmed', () => {
+    const member = start();
+    const { raft } = member;
+    for (let round = 0; round < 2; round++) {
+      for (let i = 0; i < maxPendingReads; i++) raft.requestRead(0n);
+      const { send, droppedReads } = raft.takeReady()!;
+      expect(droppedReads.length).toBe(0);
+      member.step(2n, confirm(contextOf(send)));
+    }
+  });
+
   it('are limited, and make room when they complete', () => {
     const member = start();
     const { raft } = member;
