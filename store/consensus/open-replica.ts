@@ -6,7 +6,7 @@ import { indexKey, termKey } from '../backend/write-buffer.js';
 import { damagedDatabaseAdvice, damagedWalAdvice } from '../recovery-advice.js';
 import { confStateWrite } from './conf-state.js';
 import { raftLimits } from './limits.js';
-import { Wal } from './wal/wal.js';
+import { emptySnapshot, Wal } from './wal/wal.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.js';
 import type { SnapshotMetadata } from './raft/message.js';
 import { Raft } from './raft/raft.js';
@@ -59,7 +59,7 @@ function explainLoadError(error: unknown): never {
 const initialSnapshot = (start: ReplicaStart): SnapshotMetadata =>
   start.type === 'bootstrap'
     ? { ...bootstrapPosition, membership: { voters: start.voters, learners: [] } }
-    : { index: 0, term: 0, membership: { voters: [], learners: [] } };
+    : emptySnapshot;
 
 /**
  * Initializes a new member. The backend is written first, because the existence of the WAL marks
@@ -68,7 +68,8 @@ const initialSnapshot = (start: ReplicaStart): SnapshotMetadata =>
 async function initialize(log: Wal, backend: Backend, start: ReplicaStart): Promise<void> {
   const { index, term, membership } = log.snapshot();
   // If the backend already has data, it was restored from a backup.
-  if (start.type === 'bootstrap' && readApplied(backend).index === 0) {
+  const startsEmpty = start.type === 'bootstrap' && readApplied(backend).index === 0;
+  if (startsEmpty) {
     await backend.commit([
       ...start.writes,
       confStateWrite(membership),
@@ -76,7 +77,7 @@ async function initialize(log: Wal, backend: Backend, start: ReplicaStart): Prom
       { bucket: 'meta', key: termKey, value: encodeCounter(term) },
     ]);
   }
-  await log.save({ hardState: { term, vote: 0n, commit: index }, entries: [] });
+  await log.save({ hardState: { term, vote: 0n, commit: index }, entries: [], startsEmpty });
 }
 
 function startRaft(
@@ -119,10 +120,10 @@ function checkBackendMatchesWal(applied: number, log: Wal): void {
       `the database is at entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing from member/wal. ${damagedWalAdvice}`,
     );
   }
-  // A single-member cluster can start from its WAL alone. With several members, only the backend
-  // holds their names and URLs.
+  // A single member can start from a WAL that has every write. The data of a restore, and the names
+  // and URLs of other members, are only in the backend.
   const { index, membership } = log.snapshot();
-  if (applied < index && (index > 1 || membership.voters.length > 1)) {
+  if (applied < index && (!log.hasEveryWrite || membership.voters.length > 1)) {
     throw new Error(
       `the database is at entry ${applied} but the write-ahead log starts after ${index}: the database is older than the log. Check member/snap/db. ${damagedDatabaseAdvice}`,
     );

@@ -85,6 +85,15 @@ describe('a durable member', () => {
     await expect(start()).rejects.toThrow(/log files are missing/);
   });
 
+  it('rebuilds a missing backend from a WAL that has every write', async () => {
+    const first = await start();
+    await put(first, 'a');
+    const before = await first.store.range({ key: bytes('a') });
+    await first.close();
+    fs.rmSync(join(dataDir, 'member', 'snap', 'db'));
+    expect(await (await start()).store.range({ key: bytes('a') })).toEqual(before);
+  });
+
   it('assigns each concurrent write its own revision', async () => {
     const member = await start();
     const results = await Promise.all(Array.from({ length: 200 }, (_, i) => put(member, `k${i}`)));

@@ -22,10 +22,19 @@ export interface SaveBatch {
   readonly hardState?: HardState | undefined;
   readonly entries: readonly Entry[];
   readonly snapshot?: SnapshotMetadata | undefined;
+  /** Set in the first batch of a store that has no data from a restore or a conversion. */
+  readonly startsEmpty?: boolean;
 }
 
 export const defaultSegmentBytes = 8 << 20;
 const emptyHardState: HardState = { term: 0, vote: 0n, commit: 0 };
+
+/** As a record, it means `startsEmpty`. Releases before 0.9.0 skip it as an outdated snapshot. */
+export const emptySnapshot: SnapshotMetadata = {
+  index: 0,
+  term: 0,
+  membership: { voters: [], learners: [] },
+};
 
 export class Wal implements StableLog {
   readonly #segments: Segments | undefined;
@@ -37,6 +46,7 @@ export class Wal implements StableLog {
   /** The total size of the data in #entries. */
   #entriesBytes = 0;
   #isNew = true;
+  #startsEmpty = false;
 
   /**
    * Replays the existing WAL and truncates a torn tail.
@@ -54,6 +64,11 @@ export class Wal implements StableLog {
   /** True if no WAL was found, so this is the member's first start. */
   get isNew(): boolean {
     return this.#isNew;
+  }
+
+  /** True if the replayed log is known to hold every write since the store was empty. */
+  get hasEveryWrite(): boolean {
+    return this.#startsEmpty && this.#snapshot.index === 1;
   }
 
   get identity(): LogIdentity {
@@ -194,6 +209,7 @@ export class Wal implements StableLog {
    * Discards all replayed entries, even those after the snapshot, which replaced the whole log.
    */
   #replaySnapshot(metadata: SnapshotMetadata): void {
+    if (metadata.index === emptySnapshot.index) this.#startsEmpty = true;
     const isNewer = metadata.index > this.#snapshot.index;
     this.#updateMemory({ entries: [], snapshot: isNewer ? metadata : this.#snapshot });
   }
@@ -226,9 +242,10 @@ export class Wal implements StableLog {
   }
 }
 
-function toRecords({ entries, snapshot, hardState }: SaveBatch): readonly WalRecord[] {
+function toRecords({ entries, snapshot, hardState, startsEmpty }: SaveBatch): readonly WalRecord[] {
   const records: WalRecord[] = entries.map((entry) => ({ type: 'entry', entry }));
   if (snapshot) records.unshift({ type: 'snapshot', metadata: snapshot });
+  if (startsEmpty === true) records.unshift({ type: 'snapshot', metadata: emptySnapshot });
   if (hardState) records.push({ type: 'hard-state', hardState });
   return records;
 }

@@ -89,6 +89,19 @@ describe('restoreBackup', () => {
     await member.close();
   });
 
+  it.each([
+    ['empty', fs.truncateSync],
+    ['missing', fs.rmSync],
+  ])('creates a member that does not start once its database is %s', async (name, lose) => {
+    const dataDir = join(dir, name);
+    await restoreTo(dataDir);
+    await (await openAt(dataDir)).close();
+    lose(join(dataDir, 'member/snap/db'));
+    // The first attempt leaves a new database behind, which the second must not accept.
+    for (let attempt = 0; attempt < 2; attempt++)
+      await expect(openAt(dataDir)).rejects.toThrow('older than the log. Check member/snap/db');
+  });
+
   it('with a revision bump continues at the higher revision and compacts earlier ones', async () => {
     const dataDir = join(dir, 'bumped');
     await restoreTo(dataDir, { bumpRevision: 1_000 });
