@@ -26,7 +26,7 @@ import {
 } from '../../apiserver/apimachinery/field-accessors.js';
 import { createAggregatedClient } from './aggregated-client.js';
 import { ExtensionServer, type ExtensionServerDeps } from './extension-server.js';
-import type { CheckResult } from './resolve-service.js';
+import { missingServiceReason, type CheckResult } from './resolve-service.js';
 import type { ControllerApi } from '../../controllers/framework/controller-api.js';
 import { listerFor } from '../../controllers/framework/listed-kinds.js';
 import type { Informer } from '../../apiserver/storage/informer.js';
@@ -165,6 +165,12 @@ export class Aggregator implements AggregatedApis {
       .filter((name) => !this.#builtIn.has(name))
       .map(groupVersionOf);
     return [...failing, ...unreadable].sort();
+  }
+
+  uninstalled(): readonly string[] {
+    return this.#activeServers()
+      .filter(({ result }) => result?.reason === missingServiceReason)
+      .map(({ version: { group, version } }) => `${group}/${version}`);
   }
 
   onChange(listener: () => void): () => void {

@@ -32,6 +32,7 @@ export interface ResolvedService {
   readonly tls: WebhookTlsConfig;
 }
 
+export const missingServiceReason = 'ServiceNotFound';
 export const simulatedReason = 'SimulatedEndpoints';
 
 /** The reasons for a Service that exists and has the port, but no ready endpoint. */
@@ -77,7 +78,7 @@ async function findAddresses(
   const subject = `service/${name} in "${namespace}"`;
   const service = await lookup.service(`${namespace}/${name}`);
   if (service === undefined)
-    return { reason: 'ServiceNotFound', message: `${subject} is not present` };
+    return { reason: missingServiceReason, message: `${subject} is not present` };
   if (getString(service, 'spec', 'type') === 'ExternalName')
     return [{ host: getString(service, 'spec', 'externalName'), port }];
   const declaredPort = getObjects(service, 'spec', 'ports').find(

@@ -46,7 +46,9 @@ export interface AggregatedApis {
   resources(): readonly AggregatedResource[];
   /** Returns the group versions whose backend does not answer, or whose APIService is unreadable. */
   unavailable(): readonly string[];
-  /** Subscribes to changes of either list, and returns a function that unsubscribes. */
+  /** Returns those unavailable group versions whose APIService names a Service that does not exist. */
+  uninstalled(): readonly string[];
+  /** Subscribes to changes of these lists, and returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
   client(user: UserInfo, signal: AbortSignal): AggregatedClient;
 }
@@ -54,15 +56,22 @@ export interface AggregatedApis {
 /** All versions of a resource have the same key. */
 export const resourceKey = ({ plural, group }: AggregatedResource): string => `${plural}.${group}`;
 
-/** Returns the preferred version of each resource that supports all of the verbs. */
+export const groupVersionOf = ({ group, version }: AggregatedResource): string =>
+  `${group}/${version}`;
+
+/**
+ * Returns one version of each resource that supports all of the verbs: the first that is available,
+ * or else the preferred one.
+ */
 export function resourcesWithVerbs(
   apis: AggregatedApis,
   verbs: readonly string[],
 ): ReadonlyMap<string, AggregatedResource> {
   const found = new Map<string, AggregatedResource>();
-  // In reverse order, the preferred version is set last and replaces the others.
-  for (const resource of apis.resources().toReversed())
-    if (verbs.every((verb) => resource.verbs.includes(verb)))
-      found.set(resourceKey(resource), resource);
+  const unavailable = apis.unavailable();
+  const all = apis.resources().filter((each) => verbs.every((verb) => each.verbs.includes(verb)));
+  const available = all.filter((each) => !unavailable.includes(groupVersionOf(each)));
+  for (const resource of [...available, ...all])
+    if (!found.has(resourceKey(resource))) found.set(resourceKey(resource), resource);
   return found;
 }

@@ -21,6 +21,10 @@ export const unknown = (reason: string): Unknown => ({ state: 'unknown', reason 
 /** Ends a reconcile that needs something unknown. The work queue logs it and tries again. */
 export class UnknownStateError extends Error {}
 
+export function throwIfUnknown(lookup: Lookup<unknown>): void {
+  if (lookup.state === 'unknown') throw new UnknownStateError(lookup.reason);
+}
+
 export const isUnknownState = (error: unknown): error is Error =>
   error instanceof UnknownStateError || error instanceof UnreadableValue;
 

@@ -4,6 +4,8 @@ import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { sleep } from '../../runtime/clock.js';
 import {
+  groupVersionOf,
+  resourceKey,
   resourcesWithVerbs,
   type AggregatedApis,
   type AggregatedClient,
@@ -12,7 +14,7 @@ import {
 import { stopOnAbort } from '../framework/leader-election.js';
 import type { ControllerContext } from '../framework/types.js';
 import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.js';
-import type { Item } from './item.js';
+import { resourceId, type AnyResource, type Item } from './item.js';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 
 export interface AggregatedInformersDeps extends Pick<ControllerContext, 'clock' | 'signal'> {
@@ -30,9 +32,13 @@ const retryMs = 1_000;
 /** The resource, custom and external metrics APIs store no objects, and are often unavailable. */
 const metricsApi = /^(custom\.|external\.)?metrics\.k8s\.io\//;
 
+export const unlistedReason = (resource: AnyResource): string =>
+  `the extension server has not listed ${resourceId(resource)}`;
+
 /** The state of one resource's informer. */
 interface Watched {
-  readonly scope: AggregatedResource['scope'];
+  /** The version for the next list. */
+  resource: AggregatedResource;
   readonly stop: AbortController;
   /** The objects that were reported, by UID. */
   readonly known: Map<string, readonly [AggregatedResource, KubeObject]>;
@@ -60,53 +66,65 @@ export class AggregatedInformers {
     const { apis } = this.#deps;
     // Deleting an APIService is the remedy for a lost backend, so it must not wait for a backend.
     if (resource.group === 'apiregistration.k8s.io') return absent;
-    const isDiscovered = (groupVersion: string): boolean =>
-      apis.resources().some(({ group, version }) => `${group}/${version}` === groupVersion);
-    for (const groupVersion of apis.unavailable())
-      if (!isDiscovered(groupVersion) && !metricsApi.test(groupVersion))
-        return unknown(`the extension server of ${groupVersion} has not answered`);
-    for (const [key, { scope, isSynced }] of this.#watched)
-      if (!isSynced && (namespace === undefined || scope === 'Namespaced'))
-        return unknown(`the extension server has not listed ${key}`);
+    const uninstalled = apis.uninstalled();
+    const discovered = apis.resources().map(groupVersionOf);
+    for (const name of apis.unavailable())
+      if (!discovered.includes(name) && !uninstalled.includes(name) && !metricsApi.test(name))
+        return unknown(`the extension server of ${name} has not answered`);
+    for (const { resource: watched } of this.#watched.values()) {
+      if (namespace !== undefined && watched.scope === 'Cluster') continue;
+      if (this.isUnlisted(watched) && !uninstalled.includes(groupVersionOf(watched)))
+        return unknown(unlistedReason(watched));
+    }
     return absent;
+  }
+
+  /** Returns true if the resource's informer is not current. `onKnown` follows when it is again. */
+  isUnlisted(resource: AggregatedResource): boolean {
+    const watched = this.#watched.get(resourceKey(resource));
+    if (watched === undefined) return false;
+    // The watch of a backend that has stopped responding can stay open.
+    return (
+      !watched.isSynced || this.#deps.apis.unavailable().includes(groupVersionOf(watched.resource))
+    );
   }
 
   readonly #update = (): void => {
     const { apis, signal, onDelete, onKnown } = this.#deps;
-    const wanted = () => resourcesWithVerbs(apis, ['list', 'watch', 'delete']);
-    const resources = signal.aborted ? new Map<string, AggregatedResource>() : wanted();
+    const resources = signal.aborted
+      ? new Map<string, AggregatedResource>()
+      : resourcesWithVerbs(apis, ['list', 'watch', 'delete']);
     for (const [key, { stop, known }] of this.#watched) {
       if (resources.has(key)) continue;
       stop.abort();
       this.#watched.delete(key);
       for (const entry of known.values()) onDelete(...entry);
     }
-    for (const [key, { scope }] of resources) {
-      if (this.#watched.has(key)) continue;
+    for (const [key, resource] of resources) {
+      const running = this.#watched.get(key);
+      if (running !== undefined) {
+        running.resource = resource;
+        continue;
+      }
       const watched: Watched = {
-        scope,
+        resource,
         stop: new AbortController(),
         known: new Map(),
         isSynced: false,
       };
       this.#watched.set(key, watched);
-      void runInformer(() => wanted().get(key), watched, this.#deps);
+      void runInformer(watched, this.#deps);
     }
     onKnown(apis.resources());
   };
 }
 
-async function runInformer(
-  findResource: () => AggregatedResource | undefined,
-  watched: Watched,
-  deps: AggregatedInformersDeps,
-): Promise<void> {
+async function runInformer(watched: Watched, deps: AggregatedInformersDeps): Promise<void> {
   const { signal } = watched.stop;
   const client = deps.apis.client(deps.user, signal);
-  // The preferred version can change between attempts.
-  for (let resource = findResource(); resource && !signal.aborted; resource = findResource()) {
+  while (!signal.aborted) {
     try {
-      await listAndWatch(client, resource, watched, deps);
+      await listAndWatch(client, watched, deps);
       watched.isSynced = false;
     } catch (error) {
       // The status of the APIService reports a backend that fails.
@@ -119,11 +137,10 @@ async function runInformer(
 
 async function listAndWatch(
   client: AggregatedClient,
-  resource: AggregatedResource,
   watched: Watched,
   { onUpsert, onDelete, onKnown }: AggregatedInformersDeps,
 ): Promise<void> {
-  const { known } = watched;
+  const { resource, known } = watched;
   const report = (object: KubeObject, isDeleted: boolean): void => {
     watched.stop.signal.throwIfAborted();
     const { uid = '' } = object.metadata;

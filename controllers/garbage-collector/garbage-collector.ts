@@ -1,19 +1,23 @@
 // The garbage collector deletes objects whose owners no longer exist. The graph builder tells it
 // which objects to look at. It re-reads an object and its owners for each decision, so a lost race
 // only causes a retry.
+import { copyString } from '../../apiserver/apimachinery/json/util.js';
 import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
 import { defaultConcurrency, inParallel } from '../../runtime/in-parallel.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 import { stopOnAbort } from '../framework/leader-election.js';
-import { unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
+import { throwIfUnknown, unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
+import { unlistedReason } from './aggregated-informers.js';
 import { classifyOwners } from './classify-owners.js';
+import { foreignOwnerMessage, ForeignOwners } from './foreign-owners.js';
 import { GraphBuilder } from './graph-builder.js';
 import { InterruptedDeletions } from './interrupted-deletions.js';
 import { ItemClient } from './item-client.js';
 import { resolveOwner, type Item } from './item.js';
 import { OwnerFinalizers } from './owner-finalizers.js';
 import { propagationPolicyOf, removeOwnerReferences } from './owner-references.js';
+import { createWarn, type Warn } from './warnings.js';
 import { StoreError } from '../../store/index.js';
 
 export const garbageCollectorName = 'garbage-collector';
@@ -21,12 +25,16 @@ export const garbageCollectorName = 'garbage-collector';
 export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
   new GarbageCollector(context).start();
 
+const maxImmediateAttempts = 5;
+
 class GarbageCollector {
   readonly #context: ControllerContext;
   readonly #client: ItemClient;
   readonly #queue: WorkQueue<Item>;
   readonly #builder: GraphBuilder;
   readonly #finalizers: OwnerFinalizers;
+  readonly #foreignOwners: ForeignOwners;
+  readonly #warn: Warn;
   /**
    * The UIDs of the owners that the last attempt found absent, by the dependent's ID. The next
    * attempt relies on them if their CRD has been deleted in between.
@@ -41,6 +49,8 @@ class GarbageCollector {
     const enqueue = this.#enqueue;
     this.#context = context;
     this.#client = client;
+    this.#foreignOwners = new ForeignOwners(context);
+    this.#warn = createWarn(context);
     this.#queue = new WorkQueue((item) => this.#reconcile(item), context, defaultConcurrency);
     this.#builder = new GraphBuilder(context, client, {
       enqueue,
@@ -51,13 +61,21 @@ class GarbageCollector {
         interrupted.forget(item);
         this.#absentOwners.delete(item.id);
         this.#finalizers.forget(uid);
+        if (this.#builder.graph.hasDependents(uid)) this.#foreignOwners.markAbsent(copyString(uid));
       },
       onDependentChange: (uid) => {
         this.#finalizers.retry(uid);
       },
       onKnown: this.#retryOwners,
     });
-    this.#finalizers = new OwnerFinalizers({ context, client, builder: this.#builder, enqueue });
+    this.#finalizers = new OwnerFinalizers({
+      context,
+      client,
+      builder: this.#builder,
+      enqueue,
+      collect: this.#collect,
+      warn: this.#warn,
+    });
   }
 
   async start(): Promise<void> {
@@ -80,15 +98,31 @@ class GarbageCollector {
     const { local, graph } = this.#builder;
     await local.synced();
     await this.#context.api.catchUp();
-    const unseen = local.findUnseen(undefined);
-    if (unseen.state === 'unknown') throw new UnknownStateError(unseen.reason);
-    await inParallel(graph.dependentsOfKind(ownerKind), (item) =>
-      this.#reconcile(item).catch((error: unknown) => {
+    throwIfUnknown(local.findUnseen(undefined));
+    await this.#collect(graph.dependentsOfKind(ownerKind));
+  }
+
+  /** Decides on the dependents at once, because the reason for their deletion is about to end. */
+  readonly #collect = (dependents: readonly Item[]): Promise<void> =>
+    inParallel(dependents, (item) =>
+      this.#collectOne(item).catch((error: unknown) => {
         if (error instanceof Error && error.cause instanceof StoreError) throw error;
-        // A webhook that rejects the deletion of a dependent must not block that of the CRD.
+        // A webhook that rejects the deletion of a dependent must not block the caller.
         this.#enqueue(item);
       }),
     );
+
+  /** Repeats the attempt while the object changes, because a concurrent write cancels it. */
+  async #collectOne(item: Item): Promise<void> {
+    let attemptedVersion: string | undefined;
+    for (let attempt = 0; attempt < maxImmediateAttempts; attempt++) {
+      const found = await this.#client.get(item);
+      if (found.state !== 'present') return;
+      const { deletionTimestamp, resourceVersion } = found.value.metadata;
+      if (deletionTimestamp !== undefined || resourceVersion === attemptedVersion) return;
+      attemptedVersion = resourceVersion;
+      await this.#attemptToDelete(item, found.value);
+    }
   }
 
   /** Reconciles the current state of one object. */
@@ -115,6 +149,7 @@ class GarbageCollector {
     if (absentUids.length > 0 && this.#builder.graph.has(item))
       this.#absentOwners.set(item.id, absentUids);
     else this.#absentOwners.delete(item.id);
+    await this.#warnOfForeignOwners(item, object, new Set(absentUids));
 
     const staleUids = [...absentUids, ...waitingUids];
     if (staleUids.length === 0) return;
@@ -131,8 +166,21 @@ class GarbageCollector {
     await this.#client.delete(item, { propagationPolicy, preconditions: { uid, resourceVersion } });
   }
 
+  async #warnOfForeignOwners(
+    item: Item,
+    object: KubeObject,
+    absentUids: ReadonlySet<string>,
+  ): Promise<void> {
+    for (const reference of object.metadata.ownerReferences ?? []) {
+      // The namespaced owner of a cluster-scoped object is unknown, not absent.
+      if (item.namespace !== undefined && !absentUids.has(reference.uid)) continue;
+      if (await this.#foreignOwners.isForeign(item, reference))
+        this.#warn(item, object, 'OwnerRefInvalidNamespace', foreignOwnerMessage(item, reference));
+    }
+  }
+
   #mayHaveDependents(item: Item, uid: string): boolean {
-    if (this.#builder.graph.dependentsOf(uid, item.namespace).length > 0) return true;
+    if (this.#builder.graph.hasDependents(uid)) return true;
     return this.#builder.findUnseen(item).state === 'unknown';
   }
 
@@ -142,7 +190,7 @@ class GarbageCollector {
     const item = resolveOwner(this.#context, reference, dependent.namespace);
     const scope = dependent.namespace === undefined ? ' as a cluster-scoped kind' : '';
     const owner = item
-      ? await this.#client.get(item)
+      ? await this.#readOwner(item)
       : unknown(`the owner's kind ${kind} of ${apiVersion} is not served${scope}`);
     const wasAbsent = this.#absentOwners.get(dependent.id)?.includes(uid) === true;
     if (owner.state === 'unknown' && !wasAbsent && !this.#reportedKinds.has(kind)) {
@@ -150,5 +198,15 @@ class GarbageCollector {
       this.#context.report(new UnknownStateError(owner.reason), dependent.id);
     }
     return owner;
+  }
+
+  /** An extension server that is down must not delay the deletion of a dependent's other owners. */
+  async #readOwner(item: Item): Promise<Lookup<KubeObject>> {
+    try {
+      return await this.#client.get(item);
+    } catch (error) {
+      if (this.#builder.isUnlisted(item)) return unknown(unlistedReason(item.resource));
+      throw error;
+    }
   }
 }

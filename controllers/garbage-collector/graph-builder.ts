@@ -3,18 +3,23 @@
 import type { ObjectMeta, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
 import type { InformerEvent } from '../../apiserver/storage/informer.js';
 import { controllerUser } from '../framework/client.js';
-import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.js';
+import {
+  absent,
+  throwIfUnknown,
+  UnknownStateError,
+  type Absent,
+  type Unknown,
+} from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
 import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
 import { AggregatedInformers } from './aggregated-informers.js';
 import { collectorServiceAccount, type ItemClient } from './item-client.js';
-import { itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
+import { isAggregated, itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
 import { LocalInformers } from './local-informers.js';
 import { OwnerGraph } from './owner-graph.js';
-import { mayHaveGcMetadata, propagationPolicyOf } from './owner-references.js';
+import { mayHaveGcMetadata, propagationPolicyOf, tryReadMetadata } from './owner-references.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 
@@ -76,15 +81,24 @@ export class GraphBuilder {
   /** Looks for served objects that may depend on an owner, and that the graph lacks. */
   findUnseen(owner: Item): Absent | Unknown {
     const unseen = this.local.findUnseen(owner.namespace);
-    if (unseen.state === 'unknown') return unseen;
+    return unseen.state === 'unknown' ? unseen : this.findUnseenAggregated(owner);
+  }
+
+  findUnseenAggregated(owner: Item): Absent | Unknown {
     return this.#aggregated?.findUnseen(owner) ?? absent;
   }
 
+  /** Returns true if the object is in an extension server that cannot be listed at the moment. */
+  isUnlisted({ resource }: Item): boolean {
+    return isAggregated(resource) && this.#aggregated?.isUnlisted(resource) === true;
+  }
+
   /**
-   * Returns all dependents of an owner, including those that were created just before the call, or
-   * the reason why there may be more.
+   * Waits until the graph has all dependents that this server stores, including those that were
+   * created just before the call.
+   * @throws UnknownStateError if there may be more.
    */
-  async listDependents(owner: Item, uid: string): Promise<DependentList | Unknown> {
+  async syncLocalDependents(owner: Item): Promise<void> {
     const { api } = this.#context;
     const { namespace } = owner;
     for (;;) {
@@ -92,10 +106,9 @@ export class GraphBuilder {
       await api.catchUp();
       const [unserved] = await listUnservedResources(api, namespace);
       if (generation !== api.resources.generation) continue;
-      if (unserved !== undefined) return unknown(unservedReason(unserved));
-      const unseen = this.findUnseen(owner);
-      if (unseen.state === 'unknown') return unseen;
-      return { state: 'complete', dependents: this.graph.dependentsOf(uid, namespace) };
+      if (unserved !== undefined) throw new UnknownStateError(unservedReason(unserved));
+      throwIfUnknown(this.local.findUnseen(namespace));
+      return;
     }
   }
 
@@ -161,19 +174,5 @@ export class GraphBuilder {
       this.#liveUids.set(entry, deletionTimestamp === undefined ? uid : undefined);
     }
     return this.#liveUids.get(entry) === reference.uid;
-  }
-}
-
-interface DependentList {
-  readonly state: 'complete';
-  readonly dependents: readonly Item[];
-}
-
-function tryReadMetadata(entry: StoredEntry): ObjectMeta | undefined {
-  try {
-    return entry.metadata;
-  } catch (error) {
-    if (error instanceof UnreadableValue) return undefined;
-    throw error;
   }
 }

@@ -10,7 +10,11 @@ import { keyFor } from '../../apiserver/apimachinery/object-key.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import type { AggregatedClient } from '../framework/aggregated-apis.js';
+import {
+  resourceKey,
+  resourcesWithVerbs,
+  type AggregatedClient,
+} from '../framework/aggregated-apis.js';
 import {
   controllerClient,
   controllerUser,
@@ -156,9 +160,7 @@ export class ItemClient {
       return (
         api.resources.find(group, version, plural) ?? api.resources.findPreferred(group, plural)
       );
-    const versions = (aggregatedApis?.resources() ?? []).filter(
-      (each) => each.group === group && each.plural === plural,
-    );
-    return versions.find((each) => each.version === version) ?? versions[0];
+    // The version in which the object was first seen may lack fields that it has gained since.
+    return aggregatedApis && resourcesWithVerbs(aggregatedApis, ['get']).get(resourceKey(resource));
   }
 }

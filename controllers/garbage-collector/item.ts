@@ -35,23 +35,38 @@ export const itemOf = (
   name,
 });
 
+type Discovery = Pick<ControllerContext, 'api' | 'aggregatedApis'>;
+
+/** Like client-go's discovery RESTMapper, it also accepts a kind in lower case. */
+export function findOwnerResource(
+  { api, aggregatedApis }: Discovery,
+  { apiVersion, kind }: OwnerReference,
+): AnyResource | undefined {
+  const { group, version } = parseApiVersion(apiVersion);
+  const matches = (each: AnyResource): boolean =>
+    each.group === group &&
+    each.version === version &&
+    (each.kind === kind || each.kind.toLowerCase() === kind);
+  const resource =
+    aggregatedApis?.resources().find(matches) ??
+    api.resources.findKind(group, version, kind) ??
+    api.resources.all().find(matches);
+  // The existence of a kind without `get`, such as TokenReview, cannot be checked.
+  return resource?.verbs.includes('get') === true ? resource : undefined;
+}
+
 /**
  * Returns the object that a reference names, which is cluster-scoped or in the dependent's
  * namespace. Returns undefined if no served resource can hold it.
  */
 export function resolveOwner(
-  { api, aggregatedApis }: Pick<ControllerContext, 'api' | 'aggregatedApis'>,
-  { apiVersion, kind, name }: OwnerReference,
+  discovery: Discovery,
+  reference: OwnerReference,
   namespace: string | undefined,
 ): Item | undefined {
-  const { group, version } = parseApiVersion(apiVersion);
-  const resource =
-    aggregatedApis
-      ?.resources()
-      .find((each) => each.kind === kind && each.group === group && each.version === version) ??
-    api.resources.findKind(group, version, kind);
-  // The existence of a kind without `get`, such as TokenReview, cannot be checked.
-  if (resource?.verbs.includes('get') !== true) return undefined;
+  const { name } = reference;
+  const resource = findOwnerResource(discovery, reference);
+  if (resource === undefined) return undefined;
   if (resource.scope === 'Cluster') return itemOf(resource, undefined, name);
   return namespace === undefined ? undefined : itemOf(resource, namespace, name);
 }

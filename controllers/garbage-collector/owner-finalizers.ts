@@ -1,10 +1,12 @@
 // Processes the finalizers of a terminating owner: `orphan`, which detaches its dependents, and
 // `foregroundDeletion`, which waits for those that block it. Either is removed only when the list of
-// dependents is complete.
+// dependents is complete, except that a foreground deletion stops waiting for an extension server.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { inParallel } from '../../runtime/in-parallel.js';
-import { UnknownStateError } from '../framework/lookup.js';
+import { throwIfUnknown, UnknownStateError } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
+import { unlistedReason } from './aggregated-informers.js';
+import { Deadlines } from './deadlines.js';
 import type { GraphBuilder } from './graph-builder.js';
 import type { ItemClient } from './item-client.js';
 import { resolveOwner, type Item } from './item.js';
@@ -15,36 +17,75 @@ import {
   propagationPolicyOf,
   removeOwnerReferences,
 } from './owner-references.js';
+import type { Warn } from './warnings.js';
 
 export interface OwnerFinalizersDeps {
   readonly context: ControllerContext;
   readonly client: ItemClient;
   readonly builder: GraphBuilder;
   readonly enqueue: (item: Item) => void;
+  /** Resolves when the collector has tried to delete each of the dependents. */
+  readonly collect: (dependents: readonly Item[]) => Promise<void>;
+  readonly warn: Warn;
 }
+
+/** Shorter waits are normal, for example after a restart, and cause no Event. */
+const warningDelayMs = 3_000;
+/** After this time, background collection is left to find the dependents in an extension server. */
+const maxExtensionWaitMs = 30_000;
 
 export class OwnerFinalizers {
   readonly #deps: OwnerFinalizersDeps;
   /** The owners whose finalizer is being processed, by UID. */
   readonly #owners = new Map<string, { readonly item: Item; readonly isForeground: boolean }>();
+  readonly #warningDeadlines: Deadlines;
+  readonly #extensionDeadlines: Deadlines;
 
   constructor(deps: OwnerFinalizersDeps) {
+    const enqueueOwner = (uid: string): void => {
+      const owner = this.#owners.get(uid);
+      if (owner !== undefined) deps.enqueue(owner.item);
+    };
     this.#deps = deps;
+    this.#warningDeadlines = new Deadlines(deps.context, warningDelayMs, enqueueOwner);
+    this.#extensionDeadlines = new Deadlines(deps.context, maxExtensionWaitMs, enqueueOwner);
   }
 
   /** @throws UnknownStateError if the owner may have dependents that the collector cannot see. */
   async finalize(item: Item, owner: KubeObject): Promise<void> {
-    const { client, builder, enqueue } = this.#deps;
+    const { uid = '' } = owner.metadata;
+    try {
+      await this.#processFinalizer(item, owner);
+      this.#warningDeadlines.clear(uid);
+    } catch (error) {
+      if (!(error instanceof UnknownStateError)) throw error;
+      this.#warningDeadlines.start(uid);
+      if (this.#warningDeadlines.hasPassed(uid))
+        this.#deps.warn(
+          item,
+          owner,
+          'DependentsUnknown',
+          `The deletion is waiting because ${error.message}`,
+        );
+      throw error;
+    }
+  }
+
+  async #processFinalizer(item: Item, owner: KubeObject): Promise<void> {
+    const { client } = this.#deps;
     const { uid = '' } = owner.metadata;
     const policy = propagationPolicyOf(owner.metadata);
     if (policy === 'Background') return;
-    // The graph builder queues the dependents that appear later.
-    if (policy === 'Foreground' && this.#owners.get(uid)?.isForeground !== true)
-      for (const dependent of builder.graph.dependentsOf(uid, item.namespace)) enqueue(dependent);
+    const wasForeground = this.#owners.get(uid)?.isForeground === true;
     this.#owners.set(uid, { item, isForeground: policy === 'Foreground' });
 
     if (policy === 'Orphan') await this.#orphanDependents(item, uid);
-    else if (await this.#isBlocked(item, owner)) return;
+    else {
+      // The graph builder queues the dependents that appear later.
+      if (!wasForeground) await this.#deleteDependents(item, uid);
+      if (await this.#isBlocked(item, owner)) return;
+      await this.#deleteDependents(item, uid);
+    }
 
     const finalizer = policy === 'Orphan' ? orphanFinalizer : foregroundFinalizer;
     await client.changeIfUnchanged(item, owner, ({ metadata }) => {
@@ -67,12 +108,25 @@ export class OwnerFinalizers {
 
   forget(uid: string): void {
     this.#owners.delete(uid);
+    this.#warningDeadlines.clear(uid);
+    this.#extensionDeadlines.clear(uid);
   }
 
+  /** The result includes cluster-scoped objects, but no tenant of another namespace can delay an owner. */
   async #listDependents(owner: Item, uid: string): Promise<readonly Item[]> {
-    const list = await this.#deps.builder.listDependents(owner, uid);
-    if (list.state === 'unknown') throw new UnknownStateError(list.reason);
-    return list.dependents;
+    const { builder } = this.#deps;
+    await builder.syncLocalDependents(owner);
+    throwIfUnknown(builder.findUnseenAggregated(owner));
+    const dependents = builder.graph
+      .dependentsOf(uid, undefined)
+      .filter(
+        ({ namespace }) =>
+          namespace === undefined || owner.namespace === undefined || namespace === owner.namespace,
+      );
+    // A known dependent in an uninstalled extension server would be deleted if that came back.
+    const unlisted = dependents.find((each) => builder.isUnlisted(each));
+    if (unlisted !== undefined) throw new UnknownStateError(unlistedReason(unlisted.resource));
+    return dependents;
   }
 
   async #orphanDependents(owner: Item, uid: string): Promise<void> {
@@ -85,11 +139,34 @@ export class OwnerFinalizers {
     if (added !== undefined) throw new Error(`${added.id} became a dependent during the deletion`);
   }
 
+  /**
+   * An owner that has another finalizer counts as live again once `foregroundDeletion` is removed.
+   * So the dependents that do not block it must not be left in the queue.
+   */
+  async #deleteDependents(owner: Item, uid: string): Promise<void> {
+    const { builder, enqueue, collect } = this.#deps;
+    const nonBlocking: Item[] = [];
+    for (const dependent of builder.graph.dependentsOf(uid, owner.namespace)) {
+      if (builder.graph.blocks(dependent, uid) || builder.isUnlisted(dependent)) enqueue(dependent);
+      else nonBlocking.push(dependent);
+    }
+    await collect(nonBlocking);
+  }
+
   async #isBlocked(item: Item, owner: KubeObject): Promise<boolean> {
-    const { graph } = this.#deps.builder;
+    const { builder } = this.#deps;
     const { uid = '' } = owner.metadata;
-    for (const dependent of await this.#listDependents(item, uid))
-      if (graph.blocks(dependent, uid) && (await this.#mustWaitFor(dependent, owner))) return true;
+    await builder.syncLocalDependents(item);
+    const unseen = builder.findUnseenAggregated(item);
+    if (unseen.state === 'unknown') this.#extensionDeadlines.start(uid);
+    else this.#extensionDeadlines.clear(uid);
+    if (!this.#extensionDeadlines.hasPassed(uid)) throwIfUnknown(unseen);
+    const listed = builder.graph
+      .dependentsOf(uid, item.namespace)
+      .filter((dependent) => !builder.isUnlisted(dependent));
+    for (const dependent of listed)
+      if (builder.graph.blocks(dependent, uid) && (await this.#mustWaitFor(dependent, owner)))
+        return true;
     return false;
   }
 
@@ -110,7 +187,7 @@ export class OwnerFinalizers {
    * an object has few owners but may have 100,000 dependents.
    */
   async #dependsOn(object: KubeObject, uid: string | undefined): Promise<boolean> {
-    const { context, client } = this.#deps;
+    const { context, client, builder } = this.#deps;
     const visited = new Set<string>();
     const pending = [object];
     for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
@@ -120,8 +197,9 @@ export class OwnerFinalizers {
         if (visited.has(reference.uid)) continue;
         visited.add(reference.uid);
         const item = resolveOwner(context, reference, namespace);
-        const owner = item && (await client.get(item));
-        if (owner?.state === 'present' && owner.value.metadata.uid === reference.uid)
+        if (item === undefined || builder.isUnlisted(item)) continue;
+        const owner = await client.get(item);
+        if (owner.state === 'present' && owner.value.metadata.uid === reference.uid)
           pending.push(owner.value);
       }
     }

@@ -28,12 +28,12 @@ export class OwnerGraph {
     if (isUnchanged(previous, references)) return [];
     for (const { uid, kind } of previous) {
       removeFrom(this.#byUid, uid, dependent);
-      removeFrom(this.#byKind, kind, dependent);
+      removeFrom(this.#byKind, kind.toLowerCase(), dependent);
     }
     const edges = references.map(toEdge);
     for (const { uid, kind } of edges) {
       addTo(this.#byUid, uid, dependent);
-      addTo(this.#byKind, kind, dependent);
+      addTo(this.#byKind, kind.toLowerCase(), dependent);
     }
     if (edges.length === 0) this.#edges.delete(dependent.id);
     else this.#edges.set(dependent.id, edges);
@@ -44,21 +44,25 @@ export class OwnerGraph {
     return this.#edges.has(id);
   }
 
+  hasDependents(ownerUid: string): boolean {
+    return this.#byUid.has(ownerUid);
+  }
+
   /** True if no object has an owner. */
   get isEmpty(): boolean {
     return this.#edges.size === 0;
   }
 
-  /** Returns an owner's dependents. References from other namespaces do not count. */
-  dependentsOf(ownerUid: string, ownerNamespace: string | undefined): readonly Item[] {
+  /** Returns an owner's dependents in one namespace, or in all. */
+  dependentsOf(ownerUid: string, inNamespace: string | undefined): readonly Item[] {
     const all = [...(this.#byUid.get(ownerUid)?.values() ?? [])];
-    if (ownerNamespace === undefined) return all;
-    return all.filter(({ namespace }) => namespace === ownerNamespace);
+    if (inNamespace === undefined) return all;
+    return all.filter(({ namespace }) => namespace === inNamespace);
   }
 
-  /** Returns the objects that have an owner of this kind, in any API group. */
+  /** Returns the objects that have an owner of this kind, in any API group and letter case. */
   dependentsOfKind(ownerKind: string): readonly Item[] {
-    return [...(this.#byKind.get(ownerKind)?.values() ?? [])];
+    return [...(this.#byKind.get(ownerKind.toLowerCase())?.values() ?? [])];
   }
 
   /** Returns true if the dependent's reference to the owner has `blockOwnerDeletion`. */

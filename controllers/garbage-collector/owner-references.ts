@@ -2,6 +2,7 @@
 import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
 import { deletionMarker } from '../framework/bulk-delete.js';
 
 /** The finalizers for the Orphan and Foreground propagation policies. */
@@ -42,4 +43,13 @@ export function removeOwnerReferences({ metadata }: KubeObject, uids: readonly s
   if (remaining.length === 0) delete metadata.ownerReferences;
   else metadata.ownerReferences = remaining;
   return true;
+}
+
+export function tryReadMetadata(entry: StoredEntry): ObjectMeta | undefined {
+  try {
+    return entry.metadata;
+  } catch (error) {
+    if (error instanceof UnreadableValue) return undefined;
+    throw error;
+  }
 }

@@ -170,6 +170,19 @@ export class RestartFixture {
     );
   }
 
+  /** Returns each Event in `default` as `type reason object: message`. */
+  async events(): Promise<string[]> {
+    const { items } = await this.client.list({
+      apiVersion: 'v1',
+      kind: 'Event',
+      namespace: 'default',
+    });
+    return items.map(
+      ({ type, reason, involvedObject, message }) =>
+        `${type} ${reason} ${involvedObject.name}: ${message}`,
+    );
+  }
+
   /** Writes or, without a value, deletes a key below the root, as etcdctl would. */
   async writeKey(path: string, value?: string): Promise<void> {
     const key = Buffer.from(`/registry/${path}`);

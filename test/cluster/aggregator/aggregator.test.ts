@@ -469,3 +469,19 @@ it('a backend learns the original URL, and is checked again only if its Service 
   await hasReason('Passed');
   expect(Object.keys((await api.get('/openapi/v3')).json.paths)).toContain(prefix.slice(1));
 });
+
+it('an APIService delays an orphan deletion only while its Service exists', async () => {
+  const { api, client, hasReason } = await setUp();
+  await client.apply(service({ ports: [{ port: 443 }] }));
+  await client.create(apiService({ insecureSkipTLSVerify: true }));
+  await hasReason('EndpointsNotFound');
+  const owner = await client.create({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } });
+  await client.delete(owner, { propagationPolicy: 'Orphan' });
+  const events = async () => (await api.get('/api/v1/namespaces/default/events')).json.items;
+  await until(async () => (await events()).length > 0);
+  expect(await events()).toMatchObject([
+    { reason: 'DependentsUnknown', involvedObject: { name: 'a' } },
+  ]);
+  await client.delete(service({}));
+  await until(async () => (await api.get('/api/v1/namespaces/default/secrets/a')).code === 404);
+});

@@ -25,7 +25,10 @@ it.each([
   server.put(widget('kept', dependentOf(owner)));
   await client.create(secret('collected', dependentOf(configMap('none', {}, { uid: '1' }))));
   await client.delete(owner, { propagationPolicy: 'Orphan' });
-  await fixture.settle(8);
+  await fixture.settle(40);
+  expect(await fixture.events()).toEqual([
+    expect.stringMatching(`^Warning DependentsUnknown owner: .*${reason}`),
+  ]);
   expect(await fixture.names('configmaps')).toEqual(['owner']);
   expect(await fixture.names('secrets')).toEqual([]);
   expect(fixture.reports).toEqual([expect.stringContaining(reason)]);
@@ -68,6 +71,63 @@ it.each([
     await fixture.settle();
     expect(await fixture.names('configmaps')).toEqual([]);
     expect([...server.objects.keys()]).toEqual(kept);
+  },
+);
+
+const down = { unavailable: ['example.com/v1'], listCode: 503 };
+const uninstalled = { ...down, uninstalled: ['example.com/v1'] };
+
+describe.each([
+  ['has never answered', []],
+  ['has answered before', [resource]],
+])('an extension server that %s', (_, resources) => {
+  it.each(['Orphan', 'Foreground'])(
+    'delays no %s deletion without its Service',
+    async (propagationPolicy) => {
+      const { fixture, owner, client } = await open({ ...uninstalled, resources });
+      await client.delete(owner, { propagationPolicy });
+      await fixture.settle(0);
+      expect([await fixture.names('configmaps'), await fixture.events()]).toEqual([[], []]);
+    },
+  );
+
+  it('delays a foreground deletion by 30 seconds, and loses its dependent later', async () => {
+    const { server, fixture, owner, client } = await open({ resources });
+    server.put(widget('a', dependentOf(owner)));
+    await client.create(secret('child', dependentOf(owner)));
+    await client.create(secret('shared', dependentOf(owner, server.put(widget('other')))));
+    await fixture.settle(0);
+    server.setState({ ...down, resources });
+    await client.delete(owner, { propagationPolicy: 'Foreground' });
+    await fixture.settle(29);
+    expect(await fixture.names('configmaps')).toEqual(['owner']);
+    await fixture.settle(1);
+    expect([await fixture.names('configmaps'), await fixture.names('secrets')]).toEqual([
+      [],
+      ['shared'],
+    ]);
+    server.setState({});
+    await fixture.settle(30);
+    expect([...server.objects.keys()]).toEqual(['other']);
+  });
+});
+
+it.each([
+  ['Foreground', [], []],
+  ['Orphan', ['owner'], ['a']],
+])(
+  'a %s deletion with a known dependent in an uninstalled server leaves %j',
+  async (propagationPolicy, waiting, kept) => {
+    const { server, fixture, owner, client } = await open();
+    server.put(widget('a', dependentOf(owner)));
+    await fixture.settle(0);
+    server.setState(uninstalled);
+    await client.delete(owner, { propagationPolicy });
+    await fixture.settle(0);
+    expect(await fixture.names('configmaps')).toEqual(waiting);
+    server.setState({});
+    await fixture.settle();
+    expect([await fixture.names('configmaps'), [...server.objects.keys()]]).toEqual([[], kept]);
   },
 );
 

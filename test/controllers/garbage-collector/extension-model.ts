@@ -19,6 +19,7 @@ export class ExtensionModel extends EventEmitter {
 
   resources = () => this.state.resources;
   unavailable = () => this.state.unavailable;
+  uninstalled = () => this.state.uninstalled ?? [];
 
   setState(state) {
     this.state = { resources: [resource], unavailable: [], listCode: 200, ...state };
@@ -51,6 +52,7 @@ export class ExtensionModel extends EventEmitter {
 
   client = (_user, signal) => ({
     get: async ({ name }) => {
+      if (this.state.listCode === 503) throw new ApiError(503, '', 'unavailable');
       if (!this.objects.has(name)) throw new ApiError(404, 'NotFound', name);
       return structuredClone(this.objects.get(name));
     },

@@ -646,3 +646,62 @@ it("a second deletion does not cancel the orphaning of a namespace's dependents"
   await fixture.restart();
   expect(await fixture.names('secrets')).toEqual(['child']);
 });
+
+describe('the foreground deletion of an owner with another finalizer', () => {
+  async function deleteOwner(fixture, dependentCount) {
+    const { client } = fixture;
+    const owner = await client.create(configMap('owner', {}, held));
+    const ownerReferences = [
+      { ...dependentOf(owner).ownerReferences[0], blockOwnerDeletion: false },
+    ];
+    for (let index = 0; index < dependentCount; index++)
+      await client.create(secret(`${index}`, { ownerReferences }));
+    await client.delete(owner, { propagationPolicy: 'Foreground' });
+    await fixture.settle(0);
+    return [(await client.get(owner)).metadata.finalizers, await fixture.names('secrets')];
+  }
+
+  it('deletes more non-blocking dependents than the queue has workers', async () => {
+    expect(await deleteOwner(await openFixture(), 200)).toEqual([held.finalizers, []]);
+  });
+
+  it('deletes a non-blocking dependent that changes, and does not wait for a denied one', async () => {
+    const fixture = await openFixture();
+    const labels = ['a', 'b', 'c'];
+    beforeRequest('delete', async ({ name }) => {
+      if (name === '0') throw new ApiError(403, 'Forbidden', 'denied');
+      if (labels.length > 0)
+        await setMetadata(fixture.client, secret(name), { labels: { step: labels.pop() } });
+    });
+    expect(await deleteOwner(fixture, 2)).toEqual([held.finalizers, ['0']]);
+  });
+});
+
+it('records an Event for each reference to an owner in another namespace, and for no other', async () => {
+  const fixture = await openFixture();
+  const { client } = fixture;
+  await client.create(namespace('other'));
+  const owner = await client.create(configMap('none', {}, { namespace: 'other' }));
+  await client.create(secret('copy', dependentOf(owner)));
+  await client.create(secret('stale', dependentOf(missing)));
+  await client.create(clusterRole('role', dependentOf(owner)));
+  await fixture.settle(0);
+  const message = (scope) =>
+    `ownerRef [v1/ConfigMap, namespace: ${scope}, name: none, uid: ${owner.metadata.uid}] does not exist in namespace "${scope}"`;
+  expect(await fixture.names('secrets')).toEqual([]);
+  expect(await fixture.events()).toEqual([
+    `Warning OwnerRefInvalidNamespace copy: ${message('default')}`,
+    `Warning OwnerRefInvalidNamespace role: ${message('')}`,
+  ]);
+});
+
+it("collects a dependent that names its owner's kind in lower case, once that is served", async () => {
+  const fixture = await openFixture();
+  await fixture.client.create(
+    secret('a', dependentOf({ ...widget('none', { uid: '1' }), kind: 'widget' })),
+  );
+  await fixture.settle(0);
+  await fixture.client.create(widgetCrd);
+  await fixture.settle(0);
+  expect(await fixture.names('secrets')).toEqual([]);
+});

@@ -31,7 +31,7 @@ it('GraphBuilder knows all objects only from its first lists to the end of its t
   expect(builder.findUnseen(owner).state).toBe('unknown');
   expect(builder.local.isListing(fixture.rest.resource({ resource: 'bindings' }))).toBe(false);
   await builder.local.synced();
-  expect(await builder.listDependents(owner, '1')).toEqual({ state: 'complete', dependents: [] });
+  await expect(builder.syncLocalDependents(owner)).resolves.toBeUndefined();
   term.abort();
   await fixture.settle(0);
   expect(builder.findUnseen(owner).state).toBe('unknown');
@@ -43,6 +43,6 @@ it('GraphBuilder looks for unserved objects again if the resources change during
   const catchUp = jest
     .spyOn(api, 'catchUp')
     .mockImplementationOnce(() => api.resources.remove('example.com', 'widgets'));
-  expect((await builder.listDependents(owner, '1')).state).toBe('unknown');
+  await expect(builder.syncLocalDependents(owner)).rejects.toThrow('it serves no version');
   expect(catchUp).toHaveBeenCalledTimes(2);
 });

@@ -23,14 +23,23 @@ async function open(...versions) {
     get: jest.fn(async (ref) => ({ from: ref.resource })),
     updateMetadata: jest.fn(),
   };
-  const aggregatedApis = { resources: () => [...unrelated, ...versions], client: () => remote };
+  const aggregatedApis = {
+    resources: () => [...unrelated, ...versions],
+    unavailable: () => ['example.com/v9'],
+    client: () => remote,
+  };
   const context = { api: createControllerApi(rest.deps), aggregatedApis };
   return { rest, context, remote, versions, client: new ItemClient(context) };
 }
 
 describe('ItemClient', () => {
   it.each([
-    ['its own version', [v2, resource], { state: 'present', value: { from: resource } }],
+    ['a newer version', [v2, resource], { state: 'present', value: { from: v2 } }],
+    [
+      'a newer, unavailable version',
+      [{ ...resource, version: 'v9' }, resource],
+      { state: 'present', value: { from: resource } },
+    ],
     ['only another version', [v2], { state: 'present', value: { from: v2 } }],
     ['no version', [], { state: 'unknown', reason: 'no version of widgets.example.com is served' }],
   ])('looks up an object of which %s is served', async (_, versions, result) => {
@@ -100,6 +109,9 @@ it.each([
   ['example.com/v1', 'Widget', 'shop', 'widgets.example.com/shop/a'],
   ['example.com/v3', 'Widget', 'shop', undefined],
   ['example.net/v1', 'Widget', 'shop', undefined],
+  ['example.com/v1', 'widget', 'shop', 'widgets.example.com/shop/a'],
+  ['v1', 'configmap', 'shop', 'configmaps/shop/a'],
+  ['v1', 'configMap', 'shop', undefined],
   ['v1', 'Node', 'shop', 'nodes/a'],
   ['v1', 'Node', undefined, 'nodes/a'],
   ['v1', 'Secret', undefined, undefined],
