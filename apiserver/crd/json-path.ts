@@ -1,10 +1,11 @@
 // Evaluates the JSONPath of kubectl and of printer columns, such as `.spec.items[0].name` or
 // `.status.conditions[?(@.type=="Ready")].status`. Each step maps a list of values to the next. A
 // missing field yields nothing, but a step that does not fit a value's type is an error.
+import { goJson } from '../apimachinery/json/go-json.js';
 import { ownValue } from '../apimachinery/json/json.js';
 import { isJsonNumber, isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { compareUtf8 } from '../apimachinery/utf8-compare.js';
-import { goJson, sortedEntries } from '../patch/managed-fields/go-format.js';
+import { sortedEntries } from '../patch/managed-fields/go-format.js';
 import {
   FloatLiteral,
   JsonPathError,

@@ -139,6 +139,7 @@ function buildResource(
       // Most beta versions differ from the stable version only in their `apiVersion`.
       upgrade: kind.upgrade ?? ((object) => object),
       ...(conversion === undefined ? {} : { conversion: withStoredZeros(conversion) }),
+      ...(kind.printMember && { printMember: kind.printMember }),
       ...(withoutZeros.has(entry.kind)
         ? {}
         : {

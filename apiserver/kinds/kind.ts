@@ -20,7 +20,10 @@ type DescriptorFields = Pick<
 >;
 
 export interface Kind
-  extends Strategy, Partial<DescriptorFields>, Pick<StorageDescriptor, 'conversion' | 'upgrade'> {
+  extends
+    Strategy,
+    Partial<DescriptorFields>,
+    Pick<StorageDescriptor, 'conversion' | 'upgrade' | 'printMember'> {
   /**
    * Field selector paths other than `metadata.name` and `metadata.namespace`. A field is read at
    * its path, unless it maps to a function that reads it.

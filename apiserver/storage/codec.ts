@@ -11,6 +11,7 @@
 //   toServedBytes   stored bytes -> served bytes    for a read or a watch event
 //   decode          stored bytes -> object          before an update
 //   print           object       -> served bytes    for a response that was never stored
+import { markLegacyMembers, printMembers } from '../apimachinery/json/legacy-members.js';
 import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import { concatUnpooled, encodeUnpooled } from '../../runtime/unpooled.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
@@ -79,18 +80,14 @@ export class Codec {
     const { conversion, pruneOtherVersions, storedKind, storedApiVersion } = this.form;
     // The `toStored` of a custom resource prunes to the storage version's schema itself.
     if (conversion === undefined) pruneOtherVersions?.(object);
-    const stored = ordered(
-      conversion?.toStored(object) ?? object,
-      storedKind,
-      storedApiVersion,
-      undefined,
-    );
-    return encodeUnpooled(serialize(stored));
+    const stored = conversion?.toStored(object) ?? object;
+    return encodeUnpooled(this.#serialize(stored, storedKind, storedApiVersion, undefined));
   }
 
   /** `storedBytes` limits the defaults that are added to a custom resource. */
   decode(value: Uint8Array, revision: number, storedBytes = value.length): KubeObject {
     const stored = this.#upgraded(parseStored(value));
+    this.#markLegacyMembers(stored, value);
     const object = this.#isSameForm ? stored : this.#fromStored(stored, storedBytes);
     this.form.pruneAndDefault?.(object, storedBytes);
     this.form.fillZeros?.(object);
@@ -131,7 +128,9 @@ export class Codec {
    * older values are checked for them.
    */
   toServedBytes(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
-    const { pruneAndDefault } = this.form;
+    const { pruneAndDefault, printMember, keepsLegacyMembers } = this.form;
+    if (printMember !== undefined && keepsLegacyMembers !== true)
+      return this.print(this.decode(value, revision), revision);
     // A value in any other form is decoded by spliceResourceVersion, which adds the zero values too.
     const mayLackZeros = !isRecent && this.#isSameForm && startsWith(value, this.#servedHead);
     const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
@@ -140,7 +139,10 @@ export class Codec {
       const stored = parseStored(value);
       const isRepaired =
         pruneAndDefault?.(stored, value.length) === true || hasOmittedDefaults(stored);
-      if (fillZeros?.(stored) === true || isRepaired) return this.print(stored, revision);
+      if (fillZeros?.(stored) === true || isRepaired) {
+        this.#markLegacyMembers(stored, value);
+        return this.print(stored, revision);
+      }
     }
     return this.spliceResourceVersion(value, revision);
   }
@@ -167,14 +169,14 @@ export class Codec {
 
   print(object: KubeObject, revision: number | undefined): Uint8Array {
     const { kind, apiVersion, isConvertedByWebhook = false } = this.form;
-    const shaped = ordered(
+    const text = this.#serialize(
       object,
       kind,
       isConvertedByWebhook ? object.apiVersion : apiVersion,
       revision,
     );
     // The watch cache retains the result, so it must not be a slice of Node's buffer pool.
-    return trackOmittedDefaults(object, encodeUtf8(serialize(shaped)));
+    return trackOmittedDefaults(object, encodeUtf8(text));
   }
 
   /** Replaces the resourceVersion of served bytes. A DELETED event has the deletion's revision. */
@@ -188,6 +190,23 @@ export class Codec {
       Buffer.from(label + String(revision)),
       view.subarray(end),
     ]);
+  }
+
+  #serialize(
+    object: KubeObject,
+    kind: string,
+    apiVersion: string,
+    revision: number | undefined,
+  ): string {
+    const { printMember } = this.form;
+    if (printMember === undefined) return serialize(ordered(object, kind, apiVersion, revision));
+    const head = { kind, apiVersion, metadata: object.metadata };
+    const unclosedHead = serialize(ordered(head, kind, apiVersion, revision)).slice(0, -1);
+    return `${[unclosedHead, ...printMembers(object, printMember, head)].join(',')}}`;
+  }
+
+  #markLegacyMembers(stored: KubeObject, value: Uint8Array): void {
+    if (this.form.keepsLegacyMembers === true) markLegacyMembers(stored, retryDecryption(value));
   }
 
   #upgraded(stored: KubeObject): KubeObject {

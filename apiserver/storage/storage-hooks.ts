@@ -1,5 +1,5 @@
 // The hooks that convert an object between its stored and served forms.
-import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { Json, KubeObject } from '../apimachinery/kube-object.js';
 
 /** How a resource's objects change between the store and the API. */
 export interface StorageHooks {
@@ -8,6 +8,11 @@ export interface StorageHooks {
     readonly fromStored: (object: KubeObject, storedBytes: number) => KubeObject;
     readonly toStored: (object: KubeObject) => KubeObject;
   };
+  /**
+   * Prints each member other than the metadata, if clients compare its bytes. Older stored values
+   * are printed again when they are read, unless `keepsLegacyMembers` is set.
+   */
+  readonly printMember?: (value: Json) => string;
 
   // Built-in kinds:
   /** Converts an object that kube-apiserver stored in an older version. */
@@ -19,6 +24,8 @@ export interface StorageHooks {
   readonly fillZeros?: (object: KubeObject) => boolean;
 
   // Custom resources:
+  /** See ../apimachinery/json/legacy-members.ts. */
+  readonly keepsLegacyMembers?: boolean;
   /** Prunes and defaults a stored object in place. Returns whether it changed the object. */
   readonly pruneAndDefault?: (object: KubeObject, storedBytes: number) => boolean;
   /** Removes, in place, the fields that only other versions have. */

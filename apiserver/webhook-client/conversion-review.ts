@@ -1,8 +1,10 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
+import { goJson } from '../apimachinery/json/go-json.js';
+import { printMembers } from '../apimachinery/json/legacy-members.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { ApiError, quote } from '../apimachinery/api-error.js';
 import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
-import { cloneJson, equalJson, stringifyJson } from '../apimachinery/json/json.js';
+import { cloneJson, equalJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
@@ -51,7 +53,7 @@ function* splitIntoBatches(objects: readonly KubeObject[]): Generator<Batch> {
     let size = 0;
     for (const object of objects.slice(start, start + maxBatchObjects)) {
       if (size >= maxBatchChars) break;
-      const text = stringifyJson(object);
+      const text = `{${printMembers(object, goJson).join(',')}}`;
       size += text.length;
       serialized.push(text);
     }

@@ -1,5 +1,6 @@
 // Applies one object, client-side or server-side. An object can move between the two modes, and
 // between kubectl and frontdesk, and still lose the fields that are removed from its manifest.
+import { goJson } from '../../apiserver/apimachinery/json/go-json.js';
 import { ServerError } from '../api-client.js';
 import type { ObjectEndpoint } from '../object-endpoint.js';
 import { createApplyPatch, withoutRepeatedItems } from './apply-patch.js';
@@ -12,7 +13,6 @@ import {
   type ManagedFieldsEntry,
 } from '../../apiserver/apimachinery/kube-object.js';
 import { hasPath, unionOf } from '../../apiserver/patch/managed-fields/field-set.js';
-import { goJson } from '../../apiserver/patch/managed-fields/go-format.js';
 import {
   kubectlManager,
   lastAppliedAnnotation,

@@ -1,6 +1,6 @@
 // Checks the size of an object against the limits of etcd and of `kubectl apply`.
 import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { goJson } from '../../apiserver/apimachinery/json/go-json.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/object-meta.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -12,7 +12,7 @@ const lastAppliedKey = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** Takes a valid object. This serializes it, so it is only worth calling for a long document. */
 export function checkSize({ object, label }: Subject, { isCustom }: Resource): Problem[] {
-  const json = stringifyJson(object);
+  const json = goJson(object);
   // Safe because the object is valid.
   if (isOversized(object as KubeObject, Buffer.byteLength(json), isCustom)) {
     const message = `${label} is larger than the ${maxObjectBytes / 2 ** 20} MiB that etcd stores`;
@@ -31,13 +31,11 @@ export function checkSize({ object, label }: Subject, { isCustom }: Resource): P
 }
 
 function fitsLastApplied(object: JsonObject, json: string): boolean {
-  // Go writes each of these as an escape such as `\u003c`.
-  const escapeBytes = 5 * (json.match(/[<>&]/g)?.length ?? 0);
   const others = Object.entries(getStringMap(object, 'metadata', 'annotations')).filter(
     ([key]) => key !== lastAppliedKey,
   );
   const text = [lastAppliedKey, json, ...others.flat()].join('');
-  return Buffer.byteLength(text) + escapeBytes <= maxAnnotationBytes;
+  return Buffer.byteLength(text) <= maxAnnotationBytes;
 }
 
 /** Helm keeps no such annotation, and Argo CD can be told not to. */

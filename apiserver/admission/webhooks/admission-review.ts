@@ -23,8 +23,12 @@ const toApiVersion = (version: string): string => `admission.k8s.io/${version}`;
 export const selectReviewVersion = (accepted: readonly string[]): string =>
   accepted.find((version) => reviewVersions.includes(version)) ?? 'v1';
 
-export const encodeReview = (version: string, request: JsonObject): string =>
-  stringifyJson({ kind: reviewKind, apiVersion: toApiVersion(version), request });
+/** `print` is the resource's `printMember`, so that a webhook gets the bytes that Go would send. */
+export const encodeReview = (
+  version: string,
+  request: JsonObject,
+  print: (value: Json) => string = stringifyJson,
+): string => print({ kind: reviewKind, apiVersion: toApiVersion(version), request });
 
 export interface AdmissionResponse {
   readonly isAllowed: boolean;

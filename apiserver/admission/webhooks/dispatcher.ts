@@ -152,13 +152,14 @@ async function callWebhook(
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
   const uid = deps.newUid();
   const version = selectReviewVersion(hook.reviewVersions);
-  const requestBody = encodeReview(version, {
+  const reviewRequest = {
     uid,
     ...buildRequestAttributes(request, resource),
     object,
     oldObject,
     options: request.options(),
-  });
+  };
+  const requestBody = encodeReview(version, reviewRequest, resource.storage.printMember);
   // Describes the step in progress, for the error message if that step fails.
   let problem = 'failed to call webhook';
   try {

@@ -1,4 +1,5 @@
 // Strategy for ControllerRevision, a snapshot of a workload's state whose `data` is immutable.
+import { goRawJson } from '../../apimachinery/json/go-json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { column, numberCell, scalarAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -21,6 +22,8 @@ export const controllerRevision: Kind = {
     column('Controller', 'Controller that owns the revision.', formatController),
     column('Revision', 'Number of the revision.', numberCell('revision')),
   ),
+  // The DaemonSet and StatefulSet controllers and kubectl compare the bytes of `data`.
+  printMember: goRawJson,
 
   validate: createValidator({ revision: notNegative }),
   validateCreate: createValidator({

@@ -55,28 +55,3 @@ export function goType(value: Json): string {
 }
 
 const isInteger = (value: Json): boolean => typeof value === 'bigint' || Number.isInteger(value);
-
-/** Encodes JSON as Go does, with sorted keys and with `<`, `>` and `&` escaped. */
-export function goJson(value: Json): string {
-  if (typeof value === 'bigint') return value.toString();
-  if (typeof value === 'string') return goJsonString(value);
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(goJson).join(',')}]`;
-  const entries = sortedEntries(value).map(
-    ([key, member]) => `${goJsonString(key)}:${goJson(member)}`,
-  );
-  return `{${entries.join(',')}}`;
-}
-
-function goJsonString(text: string): string {
-  if (needsNoEscaping.test(text)) return `"${text}"`;
-  const quoted = JSON.stringify(text);
-  return htmlCharacter.test(quoted) ? quoted.replaceAll(htmlCharacters, escapeCharacter) : quoted;
-}
-
-/** Matches strings that need no escaping, which includes most keys and names. */
-const needsNoEscaping = /^[\w ./:-]*$/;
-const htmlCharacter = /[<>&\u2028\u2029]/;
-const htmlCharacters = /[<>&\u2028\u2029]/g;
-const escapeCharacter = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -1,6 +1,7 @@
 // FieldsV1 path elements: `f:name` is a field, `k:{"name":"nginx"}` an item of a keyed list,
 // `v:"x"` an item of a set, and `i:0` an index. Elements use canonical JSON, as Go encodes it, so
 // equal elements are equal strings.
+import { goJson } from '../../apimachinery/json/go-json.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { parseJson } from '../../apimachinery/json/json.js';
 import {
@@ -11,7 +12,7 @@ import {
 } from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
 import { compareUtf8, isInByteOrder } from '../../apimachinery/utf8-compare.js';
-import { goJson, sortedEntries } from './go-format.js';
+import { sortedEntries } from './go-format.js';
 
 export const fieldElement = (name: string): string => `f:${name}`;
 

@@ -1,5 +1,6 @@
 // Helpers for traversing a value according to its type: its kind, its fields, and the path elements
 // of its list items. The rules are those of structured-merge-diff's typed package.
+import { goJson } from '../../apimachinery/json/go-json.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
@@ -8,7 +9,6 @@ import {
   type MapType,
   type Type,
 } from '../../apimachinery/compiled-type.js';
-import { goJson } from './go-format.js';
 import { valueElement } from './path-element.js';
 
 export type ValueKind = 'map' | 'scalar' | 'list';

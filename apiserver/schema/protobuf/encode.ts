@@ -3,6 +3,7 @@
 //
 // Everything is written backwards, last field first, so that the length of a nested message is
 // known by the time that `opening` writes its tag and length in front of it.
+import { goRawJson } from '../../apimachinery/json/go-json.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -185,5 +186,5 @@ function writeValue(field: MessageField, number: number, value: Json): void {
 /** FieldsV1 may be passed as JSON text, to avoid parsing it and serializing it again. */
 function embeddedText({ type }: MessageField, value: Json): string {
   if (typeof value === 'string' && type === 'meta.v1.FieldsV1') return value;
-  return stringifyJson(value);
+  return type === 'runtime.RawExtension' ? goRawJson(value) : stringifyJson(value);
 }
