@@ -76,7 +76,7 @@ export async function startClusters() {
   };
 }
 
-function startProgram(name, flags) {
+export function startProgram(name, flags) {
   const child = spawn(findProgram(name), flags, {
     // A CronJob without a time zone follows that of the controller.
     env: { ...process.env, TZ: 'UTC' },

@@ -31,6 +31,8 @@ export interface WebhookServer {
   /** The serving certificate, in PEM. */
   readonly certificate: string;
   readonly reviews: Review[];
+  /** The text of each review. */
+  readonly bodies: string[];
   /** The Authorization header of the latest request. */
   authorization: string | undefined;
   /**
@@ -70,8 +72,10 @@ export async function startWebhook(respond: WebhookHandler): Promise<WebhookServ
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
+      const body = Buffer.concat(chunks).toString();
+      webhook.bodies.push(body);
       // Safe because the API server sends reviews in this format.
-      const review = JSON.parse(Buffer.concat(chunks).toString()) as Review;
+      const review = JSON.parse(body) as Review;
       reviews.push(review);
       webhook.authorization = request.headers.authorization;
       if (webhook.switchesProtocol) {
@@ -101,6 +105,7 @@ export async function startWebhook(respond: WebhookHandler): Promise<WebhookServ
     caBundle: Buffer.from(authority.certificate).toString('base64'),
     certificate,
     reviews,
+    bodies: [],
     authorization: undefined,
     closesReusedConnections: false,
     switchesProtocol: false,

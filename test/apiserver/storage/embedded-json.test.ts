@@ -1,0 +1,65 @@
+// Tests the bytes of values that a release before 0.9.0 has stored.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { transcodeObject } from '../../../apiserver/schema/protobuf/transcode.js';
+import { crd, CrdFixture } from '../../controllers/crd-fixture.js';
+
+let fixture;
+beforeEach(async () => {
+  fixture = await new CrdFixture().open();
+});
+afterEach(() => fixture.close());
+
+async function store(path, kind, apiVersion, members) {
+  const metadata = { name: 'a', namespace: 'default', uid: 'u', generation: 1 };
+  const key = Buffer.from(`/registry/${path}/default/a`);
+  const value = Buffer.from(JSON.stringify({ kind, apiVersion, metadata, ...members }));
+  await fixture.store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
+}
+
+const textOf = async (verb, request) =>
+  Buffer.from((await fixture.handle(verb, request)).entry.bytes).toString();
+
+it("serves an old ControllerRevision's data with Go's escapes, in JSON and protobuf", async () => {
+  const data = { b: 'a && b', a: { 9: '', 10: '' } };
+  await store('controllerrevisions', 'ControllerRevision', 'apps/v1', { data, revision: 1 });
+  const text = await textOf('get', { group: 'apps', resource: 'controllerrevisions', name: 'a' });
+  const expected = '{"b":"a \\u0026\\u0026 b","a":{"10":"","9":""}}';
+  expect(text).toContain(expected);
+  expect(Buffer.from(transcodeObject(Buffer.from(text)).message).toString()).toContain(expected);
+});
+
+describe.each(['v1', 'v2'])(
+  'an old custom resource that is stored as v1 and used as %s',
+  (version) => {
+    const oldSpec = '"spec":{"size":1,"command":"a && b"}';
+    const target = () => fixture.widget('a', {}, version);
+    const patch = (body) =>
+      textOf('patch', { ...target(), body, contentType: 'application/merge-patch+json' });
+
+    beforeEach(async () => {
+      const schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+      await fixture.createCrd(crd([{ schema }, { name: 'v2', schema }]));
+      await store('example.com/widgets', 'Widget', 'example.com/v1', JSON.parse(`{${oldSpec}}`));
+    });
+
+    it('keeps the bytes of its spec while other members change', async () => {
+      expect(await textOf('get', target())).toContain(oldSpec);
+      expect(await patch({ status: { b: '>', a: 1 } })).toContain(
+        `${oldSpec},"status":{"a":1,"b":"\\u003e"}`,
+      );
+      const body = {
+        ...(await fixture.get(target())),
+        spec: { command: 'a && b', size: 1 },
+        status: {},
+      };
+      expect(await textOf('update', { ...target(), body })).toContain(`${oldSpec},"status":{}`);
+      expect(await textOf('get', target())).toContain(oldSpec);
+    });
+
+    it("gets Go's bytes when its spec changes", async () => {
+      expect(await patch({ spec: { size: 2 } })).toContain(
+        '"spec":{"command":"a \\u0026\\u0026 b","size":2}',
+      );
+    });
+  },
+);
