@@ -90,7 +90,7 @@ export function decodeRequest(
   const large = contentType === 'application/yaml' ? parseLargeYaml(request, kind) : undefined;
   return (
     large?.then((read) => requireObjectBody(read, body, kind)) ??
-    decodeBody(body, contentType, kind)
+    decodeBody(body, contentType, kind, request.warn)
   );
 }
 

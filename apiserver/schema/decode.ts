@@ -28,9 +28,14 @@ const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
  * expected kind, for error messages.
  * @throws ApiError 415 for an unsupported media type, or 400 for an unparsable body.
  */
-export function decodeBody(bytes: Uint8Array, mediaType: string, kind = ''): Decoded<JsonObject> {
+export function decodeBody(
+  bytes: Uint8Array,
+  mediaType: string,
+  kind = '',
+  warn?: (message: string) => void,
+): Decoded<JsonObject> {
   if (mediaType === protobufMediaType && bytes.length > 0)
-    return { value: decodeProtobuf(bytes), duplicates: [] };
+    return { value: decodeProtobuf(bytes, { warn }), duplicates: [] };
   if (mediaType !== '' && !bodyMediaTypes.includes(mediaType))
     throw unsupportedMediaType([...bodyMediaTypes, protobufMediaType]);
   return requireObjectBody(decodeValue(bytes, mediaType, kind), bytes, kind);

@@ -34,7 +34,7 @@ export const isProtobuf = (value: Uint8Array): boolean =>
 
 /** Returns the object in the version in which it was stored. Throws if it cannot be decoded. */
 export function decodeStoredProtobuf(value: Uint8Array): JsonObject {
-  const object = decodeProtobuf(value, storedMessageName);
+  const object = decodeProtobuf(value, { nameOf: storedMessageName });
   const { apiVersion, kind, spec, status, endpoints } = object;
   // Protobuf has no type fields in embedded objects, and kube-apiserver restores these ones.
   const claims = kind === 'StatefulSet' && isJsonObject(spec) && spec['volumeClaimTemplates'];

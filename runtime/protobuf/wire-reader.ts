@@ -89,6 +89,17 @@ export class WireReader {
     return this.#buffer.toString(encoding, this.#at, (this.#at += length));
   }
 
+  /** Works like `string`, but returns undefined and reads nothing if the bytes are not UTF-8. */
+  validString(): string | undefined {
+    const start = this.#at;
+    const text = this.string();
+    if (!text.includes('\ufffd')) return text;
+    this.#at = start;
+    if (Buffer.from(text).equals(this.bytes())) return text;
+    this.#at = start;
+    return undefined;
+  }
+
   /** Reads a length-delimited field by calling `read` with the reader limited to its content. */
   nested<T>(read: (reader: this) => T): T {
     const length = this.number();

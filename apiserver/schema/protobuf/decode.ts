@@ -10,12 +10,32 @@ import { getMessage, nestedMessage, type Message, type MessageField } from './me
 
 const maxDepth = 100;
 
+/** A Go string can hold any bytes, but a JSON string only Unicode. */
+class ObjectReader extends WireReader {
+  /** The names of the fields in which bytes were replaced with U+FFFD. */
+  readonly alteredFields = new Set<string>();
+
+  text(field: MessageField): string {
+    const text = this.validString();
+    if (text === undefined) this.alteredFields.add(field.name);
+    return text ?? this.string();
+  }
+}
+
+interface DecodeOptions {
+  /** Returns the message name for an apiVersion and kind. */
+  readonly nameOf?: typeof messageNameOf;
+  readonly warn?: ((message: string) => void) | undefined;
+}
+
 /**
  * Decodes one object, including its apiVersion and kind.
- * @param nameOf Returns the message name for an apiVersion and kind.
  * @throws ApiError 400 if the body is malformed or of an unknown kind.
  */
-export function decodeProtobuf(body: Uint8Array, nameOf = messageNameOf): JsonObject {
+export function decodeProtobuf(
+  body: Uint8Array,
+  { nameOf = messageNameOf, warn }: DecodeOptions = {},
+): JsonObject {
   if (protobufMagic.some((byte, index) => body[index] !== byte)) {
     throw badRequest(
       `provided data does not appear to be a protobuf message, expected prefix [${protobufMagic.join(' ')}]`,
@@ -29,11 +49,28 @@ export function decodeProtobuf(body: Uint8Array, nameOf = messageNameOf): JsonOb
         `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)} in protobuf`,
       );
     }
-    return readFields(new WireReader(raw), getMessage(name), { apiVersion, kind }, 0);
+    const reader = new ObjectReader(raw);
+    const message = getMessage(name);
+    const object = readFields(reader, message, { apiVersion, kind }, 0);
+    for (const field of reader.alteredFields) {
+      if (kind === 'Secret' && field === 'stringData') moveStringDataToData(object, raw, message);
+      else
+        warn?.(`field "${field}" is not valid UTF-8; its invalid bytes were replaced with U+FFFD`);
+    }
+    return object;
   } catch (error) {
     if (error instanceof WireError) throw badRequest(error.message);
     throw error;
   }
+}
+
+/** Reads a Secret's `stringData` again, as the Base64 that `data` holds, so that no byte is lost. */
+function moveStringDataToData(secret: JsonObject, raw: Uint8Array, message: Message): void {
+  const byNumber = message.byNumber.map((field) =>
+    field?.name === 'stringData' ? { ...field, name: 'data', kind: 'bytes' } : undefined,
+  );
+  delete secret['stringData'];
+  readFields(new ObjectReader(raw), { ...message, byNumber }, secret, 0);
 }
 
 /** Reads the runtime.Unknown that wraps every object. */
@@ -59,7 +96,7 @@ function readEnvelope(body: Uint8Array): { apiVersion: string; kind: string; raw
 
 /** Adds the fields of a message to `object` and returns it. */
 function readFields(
-  reader: WireReader,
+  reader: ObjectReader,
   { byNumber }: Message,
   object: JsonObject,
   depth: number,
@@ -89,7 +126,7 @@ function putField(object: JsonObject, field: MessageField, value: Json | undefin
 }
 
 function readEntry(
-  reader: WireReader,
+  reader: ObjectReader,
   field: MessageField,
   object: JsonObject,
   depth: number,
@@ -100,7 +137,7 @@ function readEntry(
     while (!reader.isAtEnd) {
       const { field: number, wire } = reader.tag();
       // A map entry is a message with the key in field 1 and the value in field 2.
-      if (number === 1) key = reader.string();
+      if (number === 1) key = reader.text(field);
       else if (number === 2) value = readValue(reader, wire, field, depth);
       else reader.skip(wire);
     }
@@ -112,7 +149,7 @@ function readEntry(
 
 /** Returns undefined for a message that means unset, such as an empty time. */
 function readValue(
-  reader: WireReader,
+  reader: ObjectReader,
   wire: number,
   field: MessageField,
   depth: number,
@@ -128,24 +165,25 @@ function readValue(
     return Number.isFinite(double) ? double : null;
   }
   if (wire !== wireType.bytes) throw new WireError(`wrong wireType = ${wire}`);
-  if (kind === 'string') return reader.string();
+  if (kind === 'string') return reader.text(field);
   if (kind === 'bytes') return reader.string('base64');
-  if (kind === 'json') return readEmbeddedJson(new WireReader(reader.bytes()));
+  if (kind === 'json') return reader.nested(() => readEmbeddedJson(reader, field));
   return readMessage(reader, nestedMessage(field), depth + 1);
 }
 
-function readMessage(reader: WireReader, message: Message, depth: number): Json | undefined {
+function readMessage(reader: ObjectReader, message: Message, depth: number): Json | undefined {
   const object = reader.nested(() => readFields(reader, message, {}, depth));
   return message.form === undefined ? object : message.form.toJson(object);
 }
 
-function readEmbeddedJson(reader: WireReader): Json | undefined {
+function readEmbeddedJson(reader: ObjectReader, field: MessageField): Json | undefined {
+  let value: Json | undefined;
   while (!reader.isAtEnd) {
-    const { field, wire } = reader.tag();
-    if (field === 1) return parseEmbeddedJson(reader.string());
-    reader.skip(wire);
+    const { field: number, wire } = reader.tag();
+    if (number === 1) value = parseEmbeddedJson(reader.text(field));
+    else reader.skip(wire);
   }
-  return undefined;
+  return value;
 }
 
 function parseEmbeddedJson(text: string): Json {

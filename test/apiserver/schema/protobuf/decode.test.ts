@@ -404,3 +404,46 @@ describe('zero values', () => {
     });
   });
 });
+
+describe('a string that is not UTF-8', () => {
+  const bytes = Uint8Array.of(0x6b, 0xe9, 0xff);
+  const entry = (field, key, value) => [
+    field,
+    [
+      [1, key],
+      [2, value],
+    ],
+  ];
+  function decode(kind, fields) {
+    const warnings = [];
+    const object = decodeProtobuf(body('v1', kind, fields), {
+      warn: (text) => warnings.push(text),
+    });
+    return { ...object, warnings };
+  }
+
+  it("keeps its bytes in a Secret's stringData, which overrides data", () => {
+    const fields = [
+      entry(2, 'a', 'old'),
+      entry(2, 'b', 'b'),
+      entry(4, 'a', bytes),
+      entry(4, 'c', 'c'),
+    ];
+    expect(decode('Secret', fields)).toEqual({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      data: { a: 'a+n/', b: 'Yg==', c: 'Yw==' },
+      warnings: [],
+    });
+  });
+
+  it('gets a warning elsewhere, unlike a real U+FFFD', () => {
+    expect(decode('ConfigMap', [entry(2, 'a', bytes)]).warnings).toEqual([
+      'field "data" is not valid UTF-8; its invalid bytes were replaced with U+FFFD',
+    ]);
+    expect(decode('ConfigMap', [entry(2, 'a', '\ufffd')])).toMatchObject({
+      data: { a: '\ufffd' },
+      warnings: [],
+    });
+  });
+});
