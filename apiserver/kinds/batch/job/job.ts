@@ -15,7 +15,11 @@ import {
   scalarAt,
 } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
-import { defaultLabelsFromTemplate, templateDefaults } from '../../core/pod/defaults.js';
+import {
+  defaultLabelsFromTemplate,
+  templateDefaults,
+  hasLabelsFromTemplate,
+} from '../../core/pod/defaults.js';
 import { workloadWarnings } from '../../core/pod/warnings.js';
 import {
   defaultObject,
@@ -98,7 +102,7 @@ function prepareForCreate(job: KubeObject): void {
   const template = getOrCreateObject(getOrCreateObject(spec, 'template'), 'metadata');
   // If the Job's labels were defaulted from the template, copy them again below so that they
   // include the generated labels.
-  if (decodedEqual(job.metadata.labels, template['labels'])) delete job.metadata.labels;
+  if (hasLabelsFromTemplate(job)) delete job.metadata.labels;
   // A label that the user set is not overwritten. Validation reports it if it is wrong.
   template['labels'] = { ...generatedLabels(job.metadata), ...getStringMap(template, 'labels') };
   const selector = getOrCreateObject(spec, 'selector');

@@ -88,12 +88,19 @@ export function templateLabels(template: Json | undefined): Record<string, strin
   return isEmpty(labels) ? undefined : { ...labels };
 }
 
+const defaultedLabels = new WeakSet<JsonObject>();
+
+/** Returns true if `defaultLabelsFromTemplate` has set the labels. Go then shares one map. */
+export const hasLabelsFromTemplate = (workload: JsonObject): boolean =>
+  defaultedLabels.has(getObject(workload, 'metadata', 'labels') ?? {});
+
 /** Copies the template's labels to a workload that has none. Only the oldest kinds do this. */
 export function defaultLabelsFromTemplate(workload: JsonObject): void {
   const metadata = getObject(workload, 'metadata');
   const labels = templateLabels(getObject(workload, 'spec')?.['template']);
-  if (metadata !== undefined && labels !== undefined && isEmpty(metadata['labels']))
-    metadata['labels'] = labels;
+  if (metadata === undefined || labels === undefined || !isEmpty(metadata['labels'])) return;
+  metadata['labels'] = labels;
+  defaultedLabels.add(labels);
 }
 
 const requestsFromLimits: FieldDefaulter = (requests, { limits }) =>

@@ -310,3 +310,10 @@ describe('status', () => {
     });
   });
 });
+
+it("keeps a Job's own labels if they equal its template's", () => {
+  const labeled = cloneJson(job);
+  labeled.metadata.labels = { app: 'a' };
+  labeled.spec.template.metadata = { labels: { app: 'a' } };
+  expect(created(jobs, labeled).metadata.labels).toEqual({ app: 'a' });
+});
