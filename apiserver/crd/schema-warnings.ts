@@ -1,6 +1,7 @@
 // Warnings about the schemas of a valid CRD.
+import { equalJson } from '../apimachinery/json/json.js';
 import { getObject, getObjects } from '../apimachinery/field-accessors.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { Release } from '../releases/release.js';
 import { walkSchema, type LocatedNode } from '../schema/structural/schema-path.js';
@@ -30,10 +31,26 @@ function collectWarnings(crd: KubeObject | undefined, release: Release): Set<str
         `x-kubernetes-list-type: set for items of type "${itemType}" is not supported by server-side apply or CEL validation rules`,
       );
   }
+  if (sharesSelectableFieldsButNoSchema(getObjects(crd, 'spec', 'versions')))
+    warnings.add(
+      'spec.versions: all versions have the same selectableFields but not the same schema, which kube-apiserver 1.34 rejects; give one version other selectableFields, or another order of them',
+    );
   return warnings;
 }
 
-/** Returns kube-apiserver's warnings. An update gets only those that it introduces. */
+/**
+ * kube-apiserver moves what all versions share to the top of the spec, and then finds no schema
+ * there for the selectable fields (kubernetes/kubernetes#140689). frontdesk accepts such a CRD.
+ */
+function sharesSelectableFieldsButNoSchema(versions: readonly JsonObject[]): boolean {
+  const [first] = versions;
+  const isShared = (field: string): boolean =>
+    versions.every((version) => equalJson(version[field], first?.[field]));
+  const hasFields = getObjects(first, 'selectableFields').length > 0;
+  return hasFields && isShared('selectableFields') && !isShared('schema');
+}
+
+/** Returns the warnings of a write. An update gets only those that it introduces. */
 export function schemaWarnings(
   crd: KubeObject,
   old: KubeObject | undefined,
