@@ -1,5 +1,6 @@
 // Describes a write for the console: the fields set by defaulting and admission, and the store
 // transaction.
+import { stringifyJson, toJson } from '../apiserver/apimachinery/json/json.js';
 import { decodeUtf8 } from '../runtime/utf8.js';
 import type { Txn } from '../store/index.js';
 import { changedFields } from '../apiserver/apimachinery/json/diff.js';
@@ -125,8 +126,8 @@ export function withoutManagedFields(object: JsonObject | undefined): JsonObject
 }
 
 function truncateValue(value: unknown): string {
-  const text =
-    typeof value === 'string' ? value : ((JSON.stringify(value) as string | undefined) ?? '');
+  if (value === undefined) return '';
+  const text = typeof value === 'string' ? value : stringifyJson(toJson(value));
   return text.length <= maxValueLength ? text : `${text.slice(0, maxValueLength - 1)}…`;
 }
 

@@ -1,6 +1,6 @@
 // Reads kube-apiserver's configuration files (apiserver.config.k8s.io) as strictly as it does: an
 // unknown or duplicate field is an error. The messages follow kube-apiserver's.
-import { ownValue } from './json/json.js';
+import { ownValue, stringifyJson } from './json/json.js';
 import { isJsonObject, jsonKind, type Json, type JsonObject } from './kube-object.js';
 import { parseYamlDocument } from './yaml/yaml.js';
 
@@ -79,7 +79,7 @@ function checkKind({ apiVersion, kind }: JsonObject, { kinds }: ConfigKind): voi
     ([name, kindVersions]) => `${name} of ${kindVersions.join(', ')}`,
   );
   throw new Error(
-    `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}: there is ${known.join('; ')}`,
+    `no kind ${stringifyJson(kind)} is registered for version ${stringifyJson(apiVersion)}: there is ${known.join('; ')}`,
   );
 }
 

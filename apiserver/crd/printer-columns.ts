@@ -85,10 +85,13 @@ function firstMatch(path: JsonPath, object: Json, budget?: JsonPathBudget): Json
   }
 }
 
-type CellFormatter = (value: Json, nowMs: number) => string | number | boolean | null;
+type CellFormatter = (value: Json, nowMs: number) => ReturnType<Column['cell']>;
 
 const cellFormatters: Readonly<Record<string, CellFormatter>> = {
-  integer: (value) => (isJsonNumber(value) ? Math.trunc(Number(value)) : null),
+  integer: (value) => {
+    if (typeof value === 'bigint') return value;
+    return typeof value === 'number' ? Math.trunc(value) : null;
+  },
   number: (value) => (isJsonNumber(value) ? Number(value) : null),
   boolean: (value) => (typeof value === 'boolean' ? value : null),
   string: (value) => (value === null ? '<no value>' : formatResult(value)),

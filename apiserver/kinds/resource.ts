@@ -59,7 +59,7 @@ export interface Column {
   readonly cell: (
     object: JsonObject,
     nowMs: number,
-  ) => string | number | boolean | null | undefined;
+  ) => string | number | bigint | boolean | null | undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 // The store rejects oversized objects last, after validation. An oversized object with very many
 // fields is rejected early, because every pass over it would block the event loop.
-import { stringifyJson } from '../apimachinery/json/json.js';
+import { decodeUtf8 } from '../../runtime/utf8.js';
+import { stringifyJson, isNestedTooDeeply } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { maxObjectBytes, objectTooLarge } from '../storage/index.js';
 
@@ -56,7 +57,12 @@ export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
     // Brackets count too, because nested lists may have few commas.
     const startsField =
       (byte === comma && !endsDeletion) || byte === lineEnd || byte === bracket || byte === brace;
-    if (startsField && ++fields > maxFields && size > maxObjectBytes) throw objectTooLarge();
+    if (startsField && ++fields > maxFields && size > maxObjectBytes) {
+      // The parser reports such nesting as soon as it reaches it, with kube-apiserver's 400.
+      if (!mediaType.endsWith('yaml') && isNestedTooDeeply(decodeUtf8(body.subarray(0, at))))
+        return;
+      throw objectTooLarge();
+    }
   }
 }
 

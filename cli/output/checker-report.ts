@@ -1,4 +1,5 @@
 // The text of the sections that the reports of `try` and `test-controller` share.
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   describeObject,
   describeSource,
@@ -62,6 +63,6 @@ const toJsonEscape = (character: string): string =>
  * is unsafe there: C1 controls, invisible characters, and the `##[` of a GitHub workflow command.
  */
 export const formatJson = (report: object): string =>
-  `${JSON.stringify(report, null, 2)}\n`
+  `${stringifyJson(report, 2)}\n`
     .replace(/[\u007f-\u009f]|(?<=##)\[/g, toJsonEscape)
     .replace(invisibleCharacters, toJsonEscape);

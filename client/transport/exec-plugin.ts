@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Credentials } from '../../apiserver/kubeconfig/connection.js';
 import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.js';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
@@ -39,7 +40,7 @@ export async function runExecPlugin(
   const pluginEnv = {
     ...process.env,
     ...Object.fromEntries(env.map(({ name = '', value = '' }) => [name, value])),
-    KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }),
+    KUBERNETES_EXEC_INFO: stringifyJson({ kind: 'ExecCredential', apiVersion, spec }),
   };
   const invocation = toInvocation([command, ...args], { env: pluginEnv });
   const child = spawn(invocation.file, invocation.args, {

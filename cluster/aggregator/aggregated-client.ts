@@ -1,6 +1,7 @@
 // The client with which controllers read and delete the objects of extension API servers. The
 // backend authorizes the controller's user, as it does for kube-controller-manager.
 import type { IncomingMessage } from 'node:http';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import { ApiError, serviceUnavailable } from '../../apiserver/apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
@@ -46,7 +47,7 @@ async function sendCall(
   const scope = namespace === undefined ? [] : ['namespaces', namespace];
   const segments = [resource.group, resource.version, scope, resource.plural, name ?? []].flat();
   const isList = name === undefined && query?.['watch'] === undefined;
-  const text = body === undefined ? '' : JSON.stringify(body);
+  const text = body === undefined ? '' : stringifyJson(body);
   const { code, message } = await send(endpoint, {
     method,
     path: toRequestTarget(`/apis/${segments.join('/')}`, String(new URLSearchParams(query))),

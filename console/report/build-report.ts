@@ -1,6 +1,7 @@
 // Turns recordings into a report without Secret values, and a report into one HTML file.
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { bundlePath } from '../../apiserver/paths.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
@@ -125,7 +126,7 @@ export async function renderReport(report: Report): Promise<string> {
     `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   const policy = `default-src 'none'; img-src data:; script-src ${hashOf(script)}; style-src ${hashOf(style)}`;
   // Without a `<`, the data cannot end its element.
-  const data = JSON.stringify(packReport(report)).replaceAll('<', '\\u003c');
+  const data = stringifyJson(packReport(report)).replaceAll('<', '\\u003c');
   return `<!doctype html>
 <html lang="en">
 <head>

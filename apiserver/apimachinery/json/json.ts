@@ -3,7 +3,7 @@
 //
 // The traversals use `for...in`, in which V8 reads `object[key]` by position instead of looking the
 // key up. That is twice as fast as a loop over Object.keys.
-import { setKey, JsonSyntaxError } from './util.js';
+import { endOfString, setKey, JsonSyntaxError } from './util.js';
 import { JsonParser, type WholeFloat } from './parser.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
@@ -15,6 +15,9 @@ export const maxJsonDepth = 1000;
 
 /** managedFields nest four levels deeper: metadata, managedFields, the entry and fieldsV1. */
 export const maxManagedFieldsDepth = maxJsonDepth + 4;
+
+/** Stored objects must stay readable, so their limit is higher than that of client input. */
+const maxTrustedDepth = 2 * maxManagedFieldsDepth;
 
 export interface ParseOptions {
   readonly maxDepth?: number;
@@ -29,7 +32,10 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
   const { maxDepth = maxJsonDepth, onDuplicate, wholeFloats } = options;
   const needsParser =
     (text.includes('\\u') && escapedSurrogate.test(text)) ||
-    (wholeFloats !== undefined && float.test(text));
+    (wholeFloats !== undefined && float.test(text)) ||
+    (text.length > maxUnscannedLength &&
+      maxDepth < maxTrustedDepth &&
+      isNestedTooDeeply(text, maxDepth));
   const value = needsParser ? undefined : parseNatively(text);
   if (value !== undefined) {
     const keys = countKeys(value, maxDepth);
@@ -38,6 +44,21 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
     if (isLossless && (onDuplicate === undefined || keys === maxKeysIn(text))) return value;
   }
   return new JsonParser(text, maxDepth, onDuplicate, wholeFloats).parse();
+}
+
+/** JSON.parse takes about 0.6 µs for each level of nesting, whereas JsonParser stops at the limit. */
+const maxUnscannedLength = 64 * 1024;
+
+/** Counts brackets, so the text may be invalid or incomplete. */
+export function isNestedTooDeeply(text: string, maxDepth = maxJsonDepth): boolean {
+  let depth = 0;
+  for (let at = 0; at < text.length && depth <= maxDepth; at++) {
+    const character = text[at];
+    if (character === '"') at = endOfString(text, at);
+    else if (character === '[' || character === '{') depth++;
+    else if (character === ']' || character === '}') depth--;
+  }
+  return depth > maxDepth;
 }
 
 /** JSON.parse keeps a lone surrogate, which Go replaces. */
@@ -90,23 +111,22 @@ function maxKeysIn(text: string): number {
   return count;
 }
 
-/**
- * Parses JSON that this server serialized, including managedFields. Stored objects must stay
- * readable, so the depth limit is higher than for client input.
- */
+/** Parses JSON that this server serialized, including managedFields. */
 export const parseTrustedJson = (text: string): Json =>
-  parseJson(text, { maxDepth: 2 * maxManagedFieldsDepth });
+  parseJson(text, { maxDepth: maxTrustedDepth });
 
 /**
  * Writes JSON with `indent` spaces per level, or compact JSON by default. Undefined fields are left
  * out, and a bigint is written exactly.
  */
-export function stringifyJson(value: Json, indent?: number): string {
+export function stringifyJson(value: Json | object, indent?: number): string {
   try {
     return JSON.stringify(value, undefined, indent);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    return indent ? writeExact(value, '\n', ' '.repeat(indent)) : writeExact(value, '', '');
+    // Safe because callers pass plain data, whose type may merely be an interface or read-only.
+    const json = value as Json;
+    return indent ? writeExact(json, '\n', ' '.repeat(indent)) : writeExact(json, '', '');
   }
 }
 

@@ -2,6 +2,7 @@
 // CRDs, the OpenAPI document is 20 MB and takes half a second to serialize.
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { stringifyJson } from '../../apimachinery/json/json.js';
 import { CachedDocument } from '../response/cached-document.js';
 
 /** About 2 ms of serialization, or 15 ms in a process that has just started. */
@@ -58,7 +59,7 @@ export class DocumentBuilder {
   ): Promise<void> {
     let comma = '';
     for (const [name, value] of entries) {
-      const json = typeof value === 'string' ? value : JSON.stringify(value);
+      const json = typeof value === 'string' ? value : stringifyJson(value);
       await this.add(`${comma}${JSON.stringify(name)}:${json}`);
       comma = ',';
     }

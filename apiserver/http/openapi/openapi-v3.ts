@@ -1,6 +1,7 @@
 // Serves /openapi/v3: an index with one URL per group version, and the document for each. A URL
 // contains its document's hash, so clients cache documents indefinitely and fetch only those that
 // changed.
+import { stringifyJson } from '../../apimachinery/json/json.js';
 import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
@@ -206,7 +207,7 @@ export class OpenApiV3 {
   #schemaJson(name: SchemaName, node: SchemaNode): string {
     let serialized = this.#schemaJsonCache.get(node);
     if (serialized === undefined) {
-      serialized = JSON.stringify(this.#writer.definition(name, node));
+      serialized = stringifyJson(this.#writer.definition(name, node));
       this.#schemaJsonCache.set(node, serialized);
     }
     return serialized;

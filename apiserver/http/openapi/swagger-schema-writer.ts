@@ -74,13 +74,14 @@ const stringField =
 const integerField =
   (field: number): KeywordWriter =>
   (out, value) => {
-    if (typeof value === 'number') out.writer.integer(field, value);
+    if (typeof value === 'number' || typeof value === 'bigint') out.writer.integer(field, value);
   };
 
 const doubleField =
   (field: number): KeywordWriter =>
   (out, value) => {
-    if (typeof value === 'number') out.writer.double(field, value);
+    if (typeof value === 'number' || typeof value === 'bigint')
+      out.writer.double(field, Number(value));
   };
 
 const boolField =

@@ -7,8 +7,7 @@ import type { RequestContext, Reply } from '../request-context.js';
 const newline = 0x0a;
 
 export function encodeJsonBody(value: object, pretty = false): Uint8Array {
-  // Safe because Status objects and documents are plain JSON with readonly fields.
-  const json = stringifyJson(value as Parameters<typeof stringifyJson>[0]);
+  const json = stringifyJson(value);
   return encodeUtf8(pretty ? indentJson(json) : `${json}\n`);
 }
 

@@ -214,7 +214,7 @@ function rowPrefix({ resource, columns, options }: RowContext, object: JsonObjec
   const conditions = resource.rowConditions?.(object);
   const conditionsJson =
     conditions === undefined ? '' : `,"conditions":${JSON.stringify(conditions)}`;
-  return `{"cells":${JSON.stringify(cells)}${conditionsJson}`;
+  return `{"cells":${stringifyJson(cells)}${conditionsJson}`;
 }
 
 function rowObject(

@@ -1,6 +1,6 @@
 // Converts HPAs between autoscaling/v1 and v2 (the storage version). v2-only fields are carried in
 // annotations in kube-apiserver's format, so that a v1 read-modify-write loses nothing.
-import { ownValue } from '../../apimachinery/json/json.js';
+import { ownValue, stringifyJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
@@ -190,7 +190,7 @@ export function hpaToV1(stored: KubeObject): KubeObject {
   };
   const roundTrip: Record<string, string> = {};
   for (const [key, value] of Object.entries(v2OnlyFields))
-    if (value !== undefined) roundTrip[key] = JSON.stringify(value);
+    if (value !== undefined) roundTrip[key] = stringifyJson(value);
   return {
     ...without(stored, 'spec', 'status'),
     apiVersion: 'autoscaling/v1',

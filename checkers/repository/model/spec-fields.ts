@@ -1,4 +1,5 @@
 // Compares the `spec` of a Flux or Argo CD object with the table of its kind's fields.
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -79,7 +80,7 @@ export function listInvalidFields(
     ...missing.map((name) => `spec.${name} is required`),
     ...invalid.map(
       (name) =>
-        `spec.${name} is ${JSON.stringify(spec[name])}, which is not a duration in ms, s, m or h`,
+        `spec.${name} is ${stringifyJson(spec[name] ?? null)}, which is not a duration in ms, s, m or h`,
     ),
   ];
 }

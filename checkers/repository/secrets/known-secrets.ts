@@ -1,5 +1,6 @@
 // Collects the Secrets of one run, so that their values can be removed from its output. A message
 // may quote any field of any object, and the errors of kustomize and Helm quote their input.
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -113,7 +114,7 @@ export class KnownSecrets {
     // No message quotes the Secret in which Helm stores a release, which is large and compressed.
     if (secret['type'] === 'helm.sh/release.v1') return;
     const stored = toStored(secret);
-    this.#secrets.set(JSON.stringify(stored), stored);
+    this.#secrets.set(stringifyJson(stored), stored);
     const data = getStringMap(stored, 'data');
     this.addPublicWords(Object.keys(data));
     for (const part of Object.values(data).flatMap((it) =>

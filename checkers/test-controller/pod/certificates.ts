@@ -3,6 +3,7 @@
 // (https://cert-manager.io/docs/usage/certificate), and the CA goes to the webhooks that ask for it
 // (https://cert-manager.io/docs/concepts/ca-injector).
 import { generateKeyPairSync, type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   getObject,
   getOrCreateObject,
@@ -123,7 +124,7 @@ const keyPairs = new Map<string, KeyPairKeyObjectResult>();
 
 function keyPairOf(certificate: KubeObject): KeyPairKeyObjectResult {
   const options = getObject(certificate, 'spec', 'privateKey') ?? {};
-  const id = JSON.stringify([certificate.metadata.namespace, certificate.metadata.name, options]);
+  const id = stringifyJson([certificate.metadata.namespace, certificate.metadata.name, options]);
   return getOrCompute(keyPairs, id, () => generateKeyPair(options));
 }
 

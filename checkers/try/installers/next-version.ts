@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { listSubcharts, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
 import { readChartMetadata } from '../../repository/helm/chart-files.js';
@@ -38,7 +39,7 @@ export async function raiseSubchartVersions(chart: string): Promise<void> {
     const old = await readChartMetadata(subchart);
     const versions = { version: nextVersion(old.version), appVersion: nextVersion(old.appVersion) };
     // JSON is valid YAML.
-    await writeFile(file, JSON.stringify({ ...readYamlOrEmpty(file), ...versions }));
+    await writeFile(file, stringifyJson({ ...readYamlOrEmpty(file), ...versions }));
     newVersions.set(old.name, versions.version);
     await raiseSubchartVersions(subchart);
   }
@@ -60,5 +61,5 @@ async function updateDependencyVersions(
     ...dependency,
     version: versions.get(getString(dependency, 'name')) ?? dependency['version'],
   }));
-  if (dependencies.length > 0) await writeFile(file, JSON.stringify({ ...content, dependencies }));
+  if (dependencies.length > 0) await writeFile(file, stringifyJson({ ...content, dependencies }));
 }

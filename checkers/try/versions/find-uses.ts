@@ -2,6 +2,7 @@
 // value or CEL function that not every Kubernetes release has, such as a Pod's `spec.hostUsers`.
 // apiserver/releases/features.ts lists them, and compare.ts decides what a release does with each
 // use.
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { KindRef } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -45,7 +46,7 @@ export function findUses({ apiVersion, kind }: KindRef, object: JsonObject): Use
 function toUse({ feature, path, value, description }: FoundUse): Use {
   // A feature within a field is either a certain value, or CEL with a `description` such as `the CEL
   // function isIP()`.
-  const partOfField = feature.value === undefined ? description : JSON.stringify(value);
+  const partOfField = feature.value === undefined ? description : stringifyJson(value);
   if (partOfField !== undefined)
     return { feature, path, subject: `${partOfField} in ${path}`, content: 'effective' };
   // The feature is the field itself.

@@ -3,6 +3,7 @@
 // token. The second kind of refresh is rate-limited, because any client can forge such a token.
 import { Agent } from 'node:https';
 import type { JWTVerifyGetKey } from 'jose';
+import { stringifyJson } from '../../../apimachinery/json/json.js';
 import { loadJose } from '../../../../runtime/jose.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { clientTlsOptions } from '../../../../runtime/net/tls-options.js';
@@ -107,7 +108,7 @@ export class JwksCache {
     const { issuer, jwks_uri: keysUrl } = await this.#fetch(documentUrl);
     if (issuer !== url)
       throw new Error(
-        `oidc: issuer did not match the issuer returned by provider, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer)}`,
+        `oidc: issuer did not match the issuer returned by provider, expected ${JSON.stringify(url)} got ${stringifyJson(issuer ?? '')}`,
       );
     if (typeof keysUrl !== 'string' || !URL.canParse(keysUrl))
       throw new Error('provider did not return JWKS URL');
