@@ -11,7 +11,6 @@ import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { KnownSecrets } from '../repository/secrets/known-secrets.js';
 import type { Deployed } from './deployed/deployed.js';
 import { findUnmatchedEdits } from './effects/unmatched-edits.js';
-import { asWarning, excuseIncomplete } from './excuses.js';
 import { hasWholeObjects, type FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import {
@@ -40,7 +39,6 @@ import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
 import { usesRemoteCharts, type Run } from './prepare-run.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
-import type { Diagnostic } from './types.js';
 
 export interface Inputs {
   readonly all: readonly Input[];
@@ -275,13 +273,8 @@ function inputOf(
     return skippedInput(file, role === 'chart-template' ? role : 'other');
   }
   if (role === 'other') return skippedInput(file, role);
-  // Helm keeps no copy of an object in an annotation.
   if (role === 'chart-crd')
-    return fileInput(
-      file,
-      { isOverridden: ({ code }) => code === 'too-large-to-apply' },
-      unsavedText,
-    );
+    return { ...fileInput(file, {}, unsavedText), facts: ['installed-by-helm'] };
   const patchInput = (incompleteReason: string): Input => ({
     ...fileInput(file, { completeness: 'patch' }, unsavedText),
     incompleteReason,
@@ -289,7 +282,7 @@ function inputOf(
   if (role === 'chart-data') return patchInput('a template of its chart reads this file');
   if (role === 'patch') return patchInput('this file is a patch for kubeadm');
   if (unlistedPatches.has(key))
-    return asUnlistedPatch(patchInput('no kustomization uses this patch'));
+    return { ...patchInput('no kustomization uses this patch'), facts: ['unused-patch'] };
   if (isWithoutPrograms && !leftovers.has(key)) {
     const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
     if (edits !== undefined)
@@ -300,7 +293,7 @@ function inputOf(
   }
   const input = fileInput(file, {}, unsavedText);
   if (deployed.some((it) => it.hasRendered(key))) return input;
-  if (leftovers.has(key)) return asLeftover(input);
+  if (leftovers.has(key)) return { ...input, facts: ['unlisted-flux-file'] };
   const [findExcuse] = repositories.flatMap(
     (it) => createExcuseFinder(key, it, sources, deployed) ?? [],
   );
@@ -314,28 +307,5 @@ function inputOf(
     ...fileInput(file, { completeness: 'partial', isComplete }, unsavedText),
     excusedBy,
     incompleteReason: unrenderedDeliveryReason,
-  };
-}
-
-const asLeftover = (input: Input): Input => ({
-  ...input,
-  check: (catalog, options) =>
-    excuseIncomplete(
-      input.check(catalog, options),
-      'no kustomization lists this file',
-      ({ object }) => object?.apiVersion.includes('.toolkit.fluxcd.io/') === true,
-    ),
-});
-
-/** No root applies the patch, so a mistake in it fails nothing yet. */
-function asUnlistedPatch(input: Input): Input {
-  const excuse = (it: Diagnostic): Diagnostic =>
-    asWarning(it, 'in a patch that no kustomization uses');
-  return {
-    ...input,
-    check: (catalog, options) => {
-      const result = input.check(catalog, options);
-      return { ...result, diagnostics: result.diagnostics.map(excuse), invalidObjects: 0 };
-    },
   };
 }

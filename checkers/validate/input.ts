@@ -8,9 +8,10 @@ import {
 import { checkFile, type FileOptions } from '../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import { emptyResult, type FileResult } from '../../client/diagnostics/file-result.js';
-import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
+import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
 import { isError } from '../../client/diagnostics/problem.js';
 import { maxFileBytes } from '../repository/files/source-files.js';
+import type { FoundDiagnostic, WithFacts } from './findings/facts.js';
 
 export const stdinName = '<stdin>';
 
@@ -19,7 +20,8 @@ export type RunOptions = Pick<FileOptions, 'skipsKind' | 'cache' | 'checkWithout
 
 export type ObjectName = NonNullable<Diagnostic['object']>;
 
-export interface Input {
+/** Its `facts` hold for all its findings. */
+export interface Input extends WithFacts {
   /** The file, as the report names it. */
   readonly name: string;
   /**
@@ -56,6 +58,8 @@ export interface Input {
   /** Checks a built object as its own file has it. */
   readonly checkOrigin?: Input['check'];
 }
+
+export const qualifiedKindOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
 
 export type Results = ReadonlyMap<Input, FileResult>;
 
@@ -109,9 +113,9 @@ export async function stdinInput(): Promise<Input> {
   };
 }
 
-/** If the diagnostics have an error, what they are about counts as one invalid object. */
-export function resultOf(diagnostics: Diagnostic[]): FileResult {
-  const count = Number(diagnostics.some(isError));
+/** The subject of the diagnostics counts as one invalid object if it has an error without facts. */
+export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
+  const count = Number(diagnostics.some((it) => isError(it) && it.facts === undefined));
   return { ...emptyResult(), diagnostics, objects: count, invalidObjects: count };
 }
 

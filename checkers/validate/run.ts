@@ -7,41 +7,26 @@ import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalo
 import { describeFailure } from '../../client/describe-failure.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { inParallel } from '../../runtime/in-parallel.js';
-import { listAliases } from '../ignore-pattern.js';
 import { parseOptions, type OptionNamer } from '../option-table.js';
-import { causesFailure } from '../report.js';
 import { expandPathPattern } from '../repository/files/path-pattern.js';
-import { isInside } from '../repository/files/root.js';
 import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
 import { hideSecrets, hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
+import { createReport, type Checked } from './create-report.js';
 import { findMisspellings } from './deployed/misspellings.js';
-import { excuseUndeployed, listExcusedFiles } from './excuses.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
-import type { IgnoreContext, IgnorePattern } from './ignore.js';
-import type { Input, Results, RunOptions } from './input.js';
+import { qualifiedKindOf, type Input, type Results, type RunOptions } from './input.js';
 import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
 import { prepareRun, type Run } from './prepare-run.js';
 import { searchPaths } from './search-paths.js';
 import { mergeReports, planBySettings } from './settings-parts.js';
 import { applySettings, applySettingsOf } from './settings.js';
-import {
-  countResults,
-  dropExplainedBuilds,
-  hasObjects,
-  keepDiagnostics,
-  listDiagnostics,
-  selectResults,
-  withUncheckedAsErrors,
-} from './summarize.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
 
 /** The event loop runs after this many files, so that a signal can abort the check. */
 const filesPerStep = 200;
-
-export const qualifiedKindOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
 
 export interface LoadResult extends LoadProblems {
   /** Why a schema may be missing only for now. Then `ignoreMissingSchemas` does not hide its kind. */
@@ -50,10 +35,6 @@ export interface LoadResult extends LoadProblems {
 
 /** Adds the kinds that the inputs have left unknown to the catalog. */
 type SchemaLoader = (unknown: readonly KindName[]) => Promise<LoadResult>;
-
-interface Checked extends LoadResult {
-  readonly results: Results;
-}
 
 export interface RunObserver extends Pick<Run, 'onProgress'> {
   readonly onInputsFound?: (count: number) => Promise<void>;
@@ -132,72 +113,12 @@ export async function reportOn(
   loadSchemas: SchemaLoader,
   signal: AbortSignal | undefined,
 ): Promise<ValidateReport> {
-  const { options, directories, warnings, settings, catalog } = run;
   const checked = await checkInputs(inputs, run, loadSchemas, signal)
     .catch((error: unknown) => {
       throw hideSecretsInError(error, inputs.secrets);
     })
     .finally(inputs.close);
-  const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
-  const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
-  const selected = excuseUndeployed(
-    selectResults(checked.results, inputs, catalog),
-    inputs.deployed,
-  );
-  const { kept, ignoredCount, unused } = applyIgnore(
-    options.failOnUnchecked === true ? withUncheckedAsErrors(selected, notRendered) : selected,
-    inputs,
-    settings.ignore,
-    {
-      directory: directories.ignore ?? '.',
-      aliasesOf: (kind) => listAliases(kind, catalog.resources),
-    },
-  );
-  const results = dropExplainedBuilds(kept);
-  const diagnostics = dropRepeatedSchemaWarnings(
-    explainMissingSchemas(listDiagnostics(results, inputs), checked),
-    options,
-  );
-  // A run on a few files, as in a hook, needs only a few of the patterns.
-  const isWholeRun = settings.paths.some((path) => isInside(path, directories.ignore ?? '.'));
-  const allWarnings = [
-    ...warnings,
-    ...inputs.warnings,
-    ...checked.warnings,
-    ...(isWholeRun || run.bounds?.eachValues === undefined ? findUnusedGlobs(inputs, run) : []),
-    ...(isWholeRun ? unused : []).map(({ text }) => `the ignore pattern ${text} matches nothing`),
-  ];
-  const report = {
-    ok:
-      errors.length === 0 && !diagnostics.some(({ severity }) => causesFailure(severity, options)),
-    kubernetesVersion: catalog.release.name,
-    diagnostics,
-    errors,
-    ...(allWarnings.length > 0 && { warnings: allWarnings }),
-    files: listFiles(results, diagnostics),
-    counts: { ...countResults(results, inputs), ignoredDiagnostics: ignoredCount },
-    ...(notRendered.length > 0 && { notRendered }),
-    ...listUncheckedFiles(results, inputs),
-  };
-  return hideSecrets(report, inputs.secrets);
-}
-
-/** Returns the lists of the report that name files with a gap in their check. */
-function listUncheckedFiles(results: Results, inputs: Inputs): Partial<ValidateReport> {
-  const { unusedValuesFiles } = inputs;
-  const unrenderedTemplates = inputs.deployed
-    .flatMap((it) => it.listUnrenderedTemplates())
-    .filter((it) => !inputs.isExcluded(it));
-  const excusedFiles = listExcusedFiles(results);
-  const unlistedFiles = inputs.unlisted
-    .filter((input) => hasObjects(results.get(input)))
-    .map(({ name }) => name);
-  return {
-    ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
-    ...(excusedFiles.length > 0 && { excusedFiles }),
-    ...(unlistedFiles.length > 0 && { unlistedFiles }),
-    ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
-  };
+  return hideSecrets(createReport(checked, inputs, run), inputs.secrets);
 }
 
 async function checkInputs(
@@ -246,39 +167,21 @@ async function checkInputs(
     maxParallelRenderers,
   );
   signal?.throwIfAborted();
-  return { ...problems, results, errors };
-}
-
-function applyIgnore(
-  results: Results,
-  inputs: Inputs,
-  patterns: readonly IgnorePattern[],
-  context: IgnoreContext,
-): { kept: Results; ignoredCount: number; unused: readonly IgnorePattern[] } {
-  if (patterns.length === 0) return { kept: results, ignoredCount: 0, unused: [] };
-  const isMatched = (diagnostic: Diagnostic): boolean =>
-    patterns.some((pattern) => pattern.matches(diagnostic, context));
-  const isIgnored = (diagnostic: Diagnostic, { listBuiltNames }: Input): boolean => {
-    if (isMatched(diagnostic)) return true;
-    // A pattern names the built object, and must also apply while an editor cannot build it.
-    const names = (diagnostic.object && listBuiltNames?.(diagnostic.object)) ?? [];
-    return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
-  };
-  const ignored = keepDiagnostics(results, isIgnored);
-  const all = [...ignored.values()].flatMap(({ diagnostics }) => diagnostics);
+  const { warnings, missingSchemaHint: hint } = problems;
   return {
-    kept: keepDiagnostics(results, (diagnostic, input) => !isIgnored(diagnostic, input)),
-    ignoredCount: listDiagnostics(ignored, inputs).length,
-    unused: patterns.filter((pattern) => !all.some((it) => pattern.matches(it, context))),
+    results: hint === undefined ? results : withSchemaHint(results, hint),
+    errors,
+    warnings,
   };
 }
 
-const findUnusedGlobs = ({ deployed }: Inputs, { settings }: Run): string[] =>
-  settings.eachValues
-    .filter((glob) => !deployed.some(({ usedPatterns }) => usedPatterns.has(glob)))
-    .map(
-      (glob) => `the values ${glob} match no file; the glob is relative to each chart's directory`,
-    );
+function withSchemaHint(results: Results, hint: string): Results {
+  const explain = (it: Diagnostic): Diagnostic =>
+    it.code === 'missing-schema' ? { ...it, hint: it.hint ?? hint } : it;
+  return new Map(
+    [...results].map(([input, it]) => [input, { ...it, diagnostics: it.diagnostics.map(explain) }]),
+  );
+}
 
 /** Returns the inputs that were checked before the catalog had the right CRD or schema for them. */
 function findOutdated(results: Results, catalog: KindCatalog): Input[] {
@@ -288,46 +191,4 @@ function findOutdated(results: Results, catalog: KindCatalog): Input[] {
   const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
     unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
   return [...results].filter(([, result]) => isOutdated(result)).map(([input]) => input);
-}
-
-function listFiles(results: Results, diagnostics: readonly Diagnostic[]): string[] {
-  const withObjects = [...results]
-    .filter(([, { objects }]) => objects > 0)
-    .map(([{ name }]) => name);
-  return [...new Set([...withObjects, ...diagnostics.map(({ file }) => file)])];
-}
-
-/** A wrong directory or a failed `helm template` must not pass. */
-function findEmptyGroups({ groups }: Inputs, results: Results): string[] {
-  // A root that was not built may have all its objects in a remote base or a chart.
-  const hasContent = (result: FileResult | undefined): boolean =>
-    hasObjects(result) || result?.diagnostics.some(({ code }) => code === 'not-built') === true;
-  return [...groups]
-    .filter(([, members]) => !members.some((input) => hasContent(results.get(input))))
-    .map(([name]) => `no Kubernetes objects in ${name}`);
-}
-
-const explainMissingSchemas = (
-  diagnostics: readonly Diagnostic[],
-  { missingSchemaHint: hint }: LoadResult,
-): readonly Diagnostic[] =>
-  hint === undefined
-    ? diagnostics
-    : diagnostics.map((it) =>
-        it.code === 'missing-schema' ? { ...it, hint: it.hint ?? hint } : it,
-      );
-
-/** Keeps one warning for each kind without a schema. */
-function dropRepeatedSchemaWarnings(
-  diagnostics: readonly Diagnostic[],
-  { ignoreMissingSchemas = false }: ValidateOptions,
-): Diagnostic[] {
-  const reported = new Set<string>();
-  return diagnostics.filter(({ code, object, hint }) => {
-    if (code !== 'missing-schema' || object === undefined) return true;
-    const isFirst = !reported.has(qualifiedKindOf(object));
-    reported.add(qualifiedKindOf(object));
-    // A hint names a known kind that is spelled almost the same, or a source that is unavailable.
-    return isFirst && (!ignoreMissingSchemas || hint !== undefined);
-  });
 }

@@ -1,5 +1,4 @@
-// Renders one chart with generated values. No user may ever give those, so each finding is a warning,
-// and only mistakes that a sample value cannot cause are reported.
+// Renders one chart with generated values. It looks only for mistakes that a sample value cannot cause.
 import { join } from 'node:path';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -16,6 +15,7 @@ import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
 import { TemplateFiles } from '../../repository/helm/template-files.js';
 import type { Capabilities } from '../../repository/model/chart.js';
 import type { Position } from '../../repository/model/rendering.js';
+import { hasFact, withFact } from '../findings/facts.js';
 import { resultOf, type Input } from '../input.js';
 import type { ChartCase } from './chart-case.js';
 import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
@@ -56,6 +56,13 @@ const isReportable = ({ code, fixes }: Diagnostic): boolean =>
 /** Whether the chart itself has the faulty value, in its values or as the literal text of a template. */
 const isWrittenOut = ({ excerpt = [] }: Diagnostic): boolean =>
   excerpt.some(({ mark, text }) => mark !== undefined && !text.includes('{{'));
+
+const mayComeFromSample = (placed: Diagnostic): boolean =>
+  hasFact(placed, 'from-missing-value') ||
+  (placed.code === 'invalid-value' && !isWrittenOut(placed));
+
+const asGenerated = (diagnostic: Diagnostic, command: string): Diagnostic =>
+  withFact({ ...diagnostic, command }, 'from-generated-values');
 
 export class AllTemplates {
   readonly #start: RenderedCase;
@@ -197,7 +204,7 @@ export class AllTemplates {
         explanation.type === 'bad-output'
           ? await checks.findUnreadable(chartCase, explanation.file, catalog)
           : undefined;
-      return resultOf((found ?? [failure]).map((it) => ({ ...it, severity: 'warning', command })));
+      return resultOf((found ?? [failure]).map((it) => asGenerated(it, command)));
     });
   }
 
@@ -216,8 +223,7 @@ export class AllTemplates {
             const [placed] =
               (await input.place?.({ ...result, diagnostics: [found] }, catalog))?.diagnostics ??
               [];
-            if (placed === undefined || (found.code === 'invalid-value' && !isWrittenOut(placed)))
-              continue;
+            if (placed === undefined || mayComeFromSample(placed)) continue;
             const hasMistake = ({ file, document }: SourceField): boolean =>
               file === written.file &&
               checkDocument(input.name, document, catalog, { isListed: true }).diagnostics.some(
@@ -228,9 +234,9 @@ export class AllTemplates {
             const command = await this.#findCommand(guesses, edits, (it) =>
               it.documents.some(hasMistake),
             );
-            diagnostics.push({ ...placed, severity: 'warning', command });
+            diagnostics.push(asGenerated(placed, command));
           }
-          return { ...result, diagnostics, invalidObjects: 0 };
+          return { ...result, diagnostics };
         };
         return { ...input, place };
       },

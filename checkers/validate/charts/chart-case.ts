@@ -1,6 +1,5 @@
 // A case is one chart with one set of values.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
@@ -36,11 +35,4 @@ export class NeedsValues extends NotRendered {
   constructor() {
     super('it needs values');
   }
-}
-
-export function appliesTo({ isRequested }: ChartCase, { code }: Diagnostic): boolean {
-  // Helm keeps no copy of an object in an annotation.
-  if (code === 'too-large-to-apply') return false;
-  // A run that has passed with --fail-on-warning before charts were rendered must still pass.
-  return code !== 'missing-schema' || isRequested;
 }

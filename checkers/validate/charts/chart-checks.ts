@@ -35,6 +35,7 @@ import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
+import { withFact } from '../findings/facts.js';
 import type { Input } from '../input.js';
 import { listPatchEdits } from '../kustomize/edits.js';
 import { placeAtLine, Placement } from '../kustomize/placement.js';
@@ -45,18 +46,17 @@ import { findingInput } from '../kustomize/tree-inputs.js';
 import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
 import { findRefusedDependencies } from './case-warnings.js';
-import { appliesTo, NeedsValues, type ChartCase } from './chart-case.js';
+import { NeedsValues, type ChartCase } from './chart-case.js';
 import {
   atTemplate,
   atValue,
   findLiteralLine,
   findTrimmedIndent,
   mistakeKeyOf,
-  withDiagnostics,
 } from './chart-diagnostics.js';
 import { ChartPlacement } from './chart-placement.js';
-import { awaitsSubstitution, awaitsValue, dependsOnReleaseName } from './excuses.js';
-import { judgeOverLowerLayers } from './lower-layers.js';
+import { awaitsSubstitution, awaitsValue, dependsOnReleaseName } from './missing-values.js';
+import { tryLowerLayers } from './lower-layers.js';
 import { MarkedChart } from './marked-chart.js';
 import { declaringFileOf, placeInRepository } from './pulled-chart.js';
 
@@ -194,6 +194,9 @@ export class ChartChecks {
       const input: Input = {
         name,
         role: 'complete',
+        facts: chartCase.isRequested
+          ? ['installed-by-helm']
+          : ['installed-by-helm', 'unrequested-chart'],
         chartCase: chartCase.name,
         objectId: `${key}\n${counts.get(key) ?? 0}`,
         check: (catalog, options) => {
@@ -206,17 +209,10 @@ export class ChartChecks {
           const result = (await this.#needsServerSideCheck(chartCase, checked))
             ? this.#check(name, document, catalog, { isServerSide: true }, problems)
             : checked;
-          const wanted = result.diagnostics.filter(
-            (it) =>
-              appliesTo(chartCase, it) && !dependsOnReleaseName(it, chartCase, document, catalog),
-          );
           const placed = await Promise.all(
-            wanted.map((it) => this.#place(it, problems.get(it), each, catalog)),
+            result.diagnostics.map((it) => this.#place(it, problems.get(it), each, catalog)),
           );
-          return withDiagnostics(
-            result,
-            placed.flatMap((it) => it ?? []),
-          );
+          return { ...result, diagnostics: placed.flat() };
         },
       };
       const adapted = adapt === undefined ? input : adapt(input, written);
@@ -266,21 +262,23 @@ export class ChartChecks {
     return result;
   }
 
-  /** Resolves to undefined if the mistake may not exist with the values that the user would give. */
+  /** Resolves to the mistake with its place and its facts, followed by any gap that it reveals. */
   async #place(
     found: Diagnostic,
     given: Problem | undefined,
     object: ChartObject,
     catalog: KindCatalog,
-  ): Promise<Diagnostic | undefined> {
+  ): Promise<Diagnostic[]> {
     const { chartCase, written, document } = object;
     const { nameOf } = this.#deps.selected;
+    if (dependsOnReleaseName(found, chartCase, document, catalog))
+      return [withFact(found, 'from-release-name')];
     // Helm keeps the last value of a repeated key, and sends the object without the first.
     const diagnostic: Diagnostic =
       found.code === 'repeated-key' ? { ...found, severity: 'warning' } : found;
     const trace = given && object.trace?.(given.path);
     if (given !== undefined && trace !== undefined && trace.at.document !== written.document)
-      return atValue(diagnostic, given, trace.at, document, nameOf);
+      return [atValue(diagnostic, given, trace.at, document, nameOf)];
     const problem =
       given && trace
         ? { ...given, path: [...trace.at.path, ...given.path.slice(trace.depth)] }
@@ -293,7 +291,7 @@ export class ChartChecks {
     const output = text.split('\n')[line - firstLine] ?? '';
     // Only a failing case pays for further renderings.
     if (!isError(diagnostic))
-      return atTemplate(diagnostic, file, findLiteralLine(file, output), nameOf);
+      return [atTemplate(diagnostic, file, findLiteralLine(file, output), nameOf)];
 
     const placement = this.placementOf(chartCase);
     const cause = await placement.findCause({
@@ -301,22 +299,25 @@ export class ChartChecks {
       line,
       problem,
     });
-    if (cause.input === 'unknown') return undefined;
+    if (cause.input === 'unknown') return [withFact(found, 'from-missing-value')];
     if (
       awaitsValue(cause, chartCase) ||
       awaitsSubstitution(found, output, chartCase, placement.values)
     )
-      return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
+      return [
+        withFact(found, 'from-missing-value'),
+        ...this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase),
+      ];
     const trimmed = cause.line && findTrimmedIndent(cause.line);
     if (found.code === 'syntax' && trimmed !== undefined)
-      return atTemplate({ ...diagnostic, hint: 'did you mean nindent?' }, file, trimmed, nameOf);
+      return [atTemplate({ ...diagnostic, hint: 'did you mean nindent?' }, file, trimmed, nameOf)];
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
-    if (at === undefined) return atTemplate(diagnostic, file, cause.line, nameOf);
+    if (at === undefined) return [atTemplate(diagnostic, file, cause.line, nameOf)];
     const placed = { ...atValue(diagnostic, problem, at, document, nameOf), through };
-    if (problem === undefined || cause.value?.isDefault === true) return placed;
+    if (problem === undefined || cause.value?.isDefault === true) return [placed];
     const mistake = { diagnostic: placed, written, path: problem.path };
-    return judgeOverLowerLayers(mistake, chartCase, catalog, this.#deps.context);
+    return [await tryLowerLayers(mistake, chartCase, catalog, this.#deps.context)];
   }
 
   /** Resolves to the first mistake that keeps Helm from reading the output of a template. */
@@ -342,13 +343,7 @@ export class ChartChecks {
         syntax[0] ??
         found[0];
       if (first === undefined) continue;
-      const placed = await this.#place(
-        first,
-        problems.get(first),
-        { chartCase, written, document },
-        catalog,
-      );
-      return placed === undefined ? [] : [placed];
+      return this.#place(first, problems.get(first), { chartCase, written, document }, catalog);
     }
     return undefined;
   }
@@ -413,32 +408,30 @@ export class ChartChecks {
       this.#deps.results.addInput(findingInput(error, undefined), [chart]);
       return;
     }
-    const warning = this.#recordGap(chart, reason, request);
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
-    if (warning !== undefined)
+    for (const warning of this.#recordGap(chart, reason, request))
       this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
   }
 
-  /** Returns a warning only for a chart that the user has asked for. */
-  #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic | undefined {
+  /** Lists a chart as not rendered, and returns the warning for a local one. */
+  #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
     if (request.isPulled === true) {
       const file = declaringFileOf(request, this.#deps);
       this.#deps.results.addNotRendered('delivery', request.name ?? '', file, reason);
-      return undefined;
+      return [];
     }
     const needsValues = reason instanceof NeedsValues;
-    if (needsValues && request.isOptional === true) return undefined;
+    if (needsValues && request.isOptional === true) return [];
     const values = needsValues && request.name !== undefined ? ` with ${request.name}` : '';
     const name = (portableNameOf(chart) || '.') + values;
     const extent = reason instanceof LacksDependency ? 'not fully' : 'not';
     const file = join(chart, 'Chart.yaml');
     this.#deps.results.addNotRendered('chart', name, file, reason);
-    if (!request.isRequested) return undefined;
     const hint =
       request.name === undefined
         ? 'add ci/test-values.yaml, or use --each-values'
         : `--each-values ${relative(chart, request.name)} shows what is missing`;
-    return {
+    const warning: Diagnostic = {
       file: this.#deps.selected.nameOf(file),
       range: { line: 1, column: 1, endColumn: 2 },
       severity: 'warning',
@@ -446,5 +439,6 @@ export class ChartChecks {
       message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
       hint: needsValues ? hint : undefined,
     };
+    return [request.isRequested ? warning : withFact(warning, 'unrequested-chart')];
   }
 }

@@ -2,21 +2,21 @@
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
-import { isError, memberAt, type Problem } from '../../../client/diagnostics/problem.js';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
 import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
+import type { FoundDiagnostic } from '../findings/facts.js';
 import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
 export type Namer = (file: string) => string;
 
 /** Returns the parts of a diagnostic that do not depend on its place. */
-function withoutPlace({ severity, code, message, hint, object, field }: Diagnostic) {
-  return { severity, code, message, hint, object, field };
+function withoutPlace({ severity, code, message, hint, object, field, facts }: FoundDiagnostic) {
+  return { severity, code, message, hint, object, field, facts };
 }
 
 /** Without a line, the diagnostic names only the template. */
@@ -104,11 +104,3 @@ export const findTrimmedIndent = ({ template, line }: TemplateLine): TemplateLin
   [template.at(line), template.at(line + 1)].find((it) =>
     /^\s*\{\{-.*\| *indent\b/.test(textOf(it)),
   );
-
-export function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {
-  return {
-    ...result,
-    diagnostics,
-    invalidObjects: Math.min(result.invalidObjects, diagnostics.filter(isError).length),
-  };
-}

@@ -33,7 +33,7 @@ import type { ChartCase } from './chart-case.js';
 import type { ChartChecks } from './chart-checks.js';
 import type { ChartFailures } from './chart-failures.js';
 import { findCapabilities } from './cluster-apis.js';
-import { findMissingDependency } from './excuses.js';
+import { findMissingDependency } from './missing-values.js';
 import { findUnreadValues } from './unread-values.js';
 import { findValuesFiles } from './values-files.js';
 

@@ -8,6 +8,7 @@ import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import { parseFields, readText, type SourceField } from '../../repository/files/source-files.js';
 import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.js';
+import { withFact } from '../findings/facts.js';
 import type { ChartCase } from './chart-case.js';
 
 interface LayerMistake {
@@ -22,16 +23,15 @@ const maxLayers = 4;
 const sharedName = /[-.](?:common|base|shared|global|defaults?)\.ya?ml$/;
 
 /**
- * Resolves to the error if no other layer cures it, and to undefined if a file does whose name makes
- * it a base, as `values-prod.yaml` is for `values-prod-eu.yaml`. Any other file may belong to another
- * environment, so the result is then a warning.
+ * Adds a fact to an error that another layer cures. A layer is a base if its name says so, as that of
+ * `values-prod.yaml` does for `values-prod-eu.yaml`.
  */
-export async function judgeOverLowerLayers(
+export async function tryLowerLayers(
   { diagnostic, written, path }: LayerMistake,
   { run, name = '', otherLayers = [] }: ChartCase,
   catalog: KindCatalog,
   context: HelmContext,
-): Promise<Diagnostic | undefined> {
+): Promise<Diagnostic> {
   if (diagnostic.code === 'unknown-field' || diagnostic.code === 'wrong-type') return diagnostic;
   const isBase = (file: string): boolean =>
     sharedName.test(file) ||
@@ -49,7 +49,10 @@ export async function judgeOverLowerLayers(
     const objects = parseFields('', stdout).filter(hasSameField);
     if (objects.length === 0 || objects.some(hasMistake)) continue;
     const hint = `it is valid only together with ${basename(file)}`;
-    return isBase(file) ? undefined : { ...diagnostic, severity: 'warning', hint };
+    return withFact(
+      { ...diagnostic, hint },
+      isBase(file) ? 'cured-by-base-values' : 'cured-by-other-values',
+    );
   }
   return diagnostic;
 }

@@ -1,11 +1,12 @@
 // The user cannot edit a pulled chart, so a mistake that no value of the repository explains is
 // placed where the chart is named.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { findPaths, isError } from '../../../client/diagnostics/problem.js';
+import { findPaths } from '../../../client/diagnostics/problem.js';
 import { isInside } from '../../repository/files/root.js';
 import { isFile } from '../../repository/model/project-format.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
+import { withFact, type FoundDiagnostic } from '../findings/facts.js';
 import type { Input } from '../input.js';
 import type { ChartCase } from './chart-case.js';
 
@@ -22,25 +23,28 @@ export const declaringFileOf = (
 export function placeInRepository(input: Input, chartCase: ChartCase, deps: PlacementDeps): Input {
   const { run, owner, tree } = chartCase;
   const name = deps.selected.nameOf(declaringFileOf(chartCase, deps));
-  const move = (diagnostic: Diagnostic): Diagnostic[] => {
-    const { file, code, message, hint, object, field } = diagnostic;
-    if (!isInside(run.chart, file) && isFile(file)) return [{ ...diagnostic, through: undefined }];
-    // A warning about the chart's own text is for its authors.
-    if (!isError(diagnostic)) return [];
-    const mistake = { code, message, hint };
+  const move = (diagnostic: Diagnostic): FoundDiagnostic => {
+    const { file, severity, code, message, hint, object, field } = diagnostic;
+    if (!isInside(run.chart, file) && isFile(file)) return { ...diagnostic, through: undefined };
+    const { facts } = withFact(diagnostic, 'in-pulled-chart');
+    const mistake = { code, message, hint, facts };
     if (owner === undefined || tree !== undefined)
-      return [{ ...mistake, file: name, severity: 'error', object, field }];
+      return { ...mistake, file: name, severity, object, field };
     const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (_, it) =>
       chartField.test(it.join('.')),
     );
-    return [{ ...deps.provenance.place(owner, path, mistake), ...(object && { object, field }) }];
+    return {
+      ...deps.provenance.place(owner, path, mistake),
+      severity,
+      ...(object && { object, field }),
+    };
   };
   return {
     ...input,
     name,
     place: async (found, catalog) => {
       const result = (await input.place?.(found, catalog)) ?? found;
-      return { ...result, diagnostics: result.diagnostics.flatMap(move) };
+      return { ...result, diagnostics: result.diagnostics.map(move) };
     },
   };
 }

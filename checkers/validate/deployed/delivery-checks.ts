@@ -28,7 +28,7 @@ import {
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
 import type { ChartFailures } from '../charts/chart-failures.js';
-import { asWarning, undeployedReason } from '../excuses.js';
+import { withFact, type WithFacts } from '../findings/facts.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
 import { toBuiltObject } from '../kustomize/built-object.js';
 import { placeAtLine, placeFinding, withPatchesOf } from '../kustomize/placement.js';
@@ -76,7 +76,8 @@ export class DeliveryChecks {
         ...problems.map((it) => provenance.place(owner, it.path, it)),
         ...checkValues(delivery, cluster.context, this.#deps),
       ];
-      for (const diagnostic of found) results.addFinding(weigh(diagnostic, cluster), undefined);
+      for (const diagnostic of found)
+        results.addFinding(withClusterFacts(diagnostic, cluster), undefined);
     }
   }
 
@@ -94,13 +95,17 @@ export class DeliveryChecks {
       const problem = this.#explainOmission(reason, owner, cluster);
       if (problem !== undefined)
         results.addFinding(
-          weigh(provenance.place(owner, problem.path, problem), cluster),
+          withClusterFacts(provenance.place(owner, problem.path, problem), cluster),
           undefined,
         );
     }
   }
 
-  #explainOmission(reason: NotRendered, owner: KubeObject, { type }: Cluster): Problem | undefined {
+  #explainOmission(
+    reason: NotRendered,
+    owner: KubeObject,
+    { type }: Cluster,
+  ): (Problem & WithFacts) | undefined {
     const { mistake, message } = reason;
     if (hasPlaceholder(message)) return undefined;
     const findFields = (pattern: RegExp): FieldPath[] =>
@@ -313,8 +318,8 @@ const pathField =
   /^spec\.(?:path|chart\.spec\.chart|sources?\.(?:\d+\.)?(?:path|helm\.valueFiles\.\d+))$/;
 const versionField = /^spec\.(?:chart\.spec\.version|sources?\.(?:\d+\.)?targetRevision)$/;
 
-const weigh = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
-  type === 'parked' ? asWarning(diagnostic, undeployedReason) : diagnostic;
+const withClusterFacts = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
+  type === 'parked' ? withFact(diagnostic, 'undeployed-delivery') : diagnostic;
 
 /** With `directory`, Argo CD runs no kustomize, and applies a kustomization.yaml as an object. */
 function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): Problem[] {

@@ -33,6 +33,7 @@ import {
   readText,
   type SourceField,
 } from '../../repository/files/source-files.js';
+import type { FoundDiagnostic, WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
@@ -153,7 +154,15 @@ export class Provenance {
   }
 
   /** Places a mistake at a field of a Flux or Argo CD object. */
-  place(owner: KubeObject, path: FieldPath, mistake: Omit<Finding, 'at'>): Diagnostic {
+  place(
+    owner: KubeObject,
+    path: FieldPath,
+    { facts, ...mistake }: Omit<Finding, 'at'> & WithFacts,
+  ): FoundDiagnostic {
+    return { ...this.#locateMistake(owner, path, mistake), facts };
+  }
+
+  #locateMistake(owner: KubeObject, path: FieldPath, mistake: Omit<Finding, 'at'>): Diagnostic {
     const { nameOf } = this.#selected;
     const at = this.find(owner, path);
     const { code, message, hint, severity = 'error' } = mistake;

@@ -1,6 +1,4 @@
-// Checks the references of a delivery against its cluster. A missing object is an error if that is
-// certain, and a warning if something unrendered could supply it.
-
+// Checks the references of a delivery against its cluster.
 import { posix } from 'node:path';
 import {
   getBool,
@@ -26,6 +24,7 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import { correctTypo } from '../../suggest-name.js';
+import type { WithFacts } from '../findings/facts.js';
 import { isUnrendered, type Cluster } from './cluster.js';
 import type { Provenance } from './provenance.js';
 
@@ -174,7 +173,7 @@ function judgeMissing(
   reference: Reference,
   delivery: Delivery,
   cluster: Cluster,
-): Problem | undefined {
+): (Problem & WithFacts) | undefined {
   const { path, target, isOptional } = reference;
   // `generated-name-not-used` reports a missing hash within one build.
   const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
@@ -195,7 +194,7 @@ function judgeMissing(
   const field = [...path, correction?.field ?? 'name'];
   return {
     code: 'missing-reference',
-    ...(!isCertain && { severity: 'warning' }),
+    ...(!isCertain && { facts: ['may-be-supplied'] }),
     path: memberAt(delivery.manifest, field) === undefined ? [...path, 'name'] : field,
     message: `${delivery.key} needs ${describeObject(target)}, which ${cluster.name} does not deliver`,
     hint:

@@ -32,6 +32,7 @@ import {
 } from '../../repository/model/not-rendered.js';
 import { suggest } from '../../suggest-name.js';
 import type { ChartChecksDeps } from '../charts/chart-checks.js';
+import type { WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
 import { findText } from './provenance.js';
 
@@ -92,7 +93,7 @@ function checkValuesFrom(
         {
           ...mistake,
           // An unknown overlay or variable may change the data.
-          ...(!provenance.isDelivered(release) && { severity: 'warning' }),
+          ...(!provenance.isDelivered(release) && { facts: ['may-be-supplied'] }),
         },
       );
     try {
@@ -181,8 +182,8 @@ export const describeMissingPath = ({
   message,
   advice = '',
   isCertain = false,
-}: LikelyMistake): Omit<Problem, 'path'> => ({
-  ...(!isCertain && { severity: 'warning' }),
+}: LikelyMistake): Omit<Problem, 'path'> & WithFacts => ({
+  ...(!isCertain && { facts: ['may-be-supplied'] }),
   code: 'missing-file',
   message,
   hint: advice.replace(/^; /, '') || undefined,

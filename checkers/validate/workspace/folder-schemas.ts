@@ -4,9 +4,10 @@ import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
 import type { Download } from '../download-cache.js';
 import { FolderCrds } from '../folder-crds.js';
 import type { Host } from '../host.js';
+import { qualifiedKindOf } from '../input.js';
 import type { LoadProblems } from '../load-schemas.js';
 import type { Run } from '../prepare-run.js';
-import { loadNamedSchemas, qualifiedKindOf, type LoadResult } from '../run.js';
+import { loadNamedSchemas, type LoadResult } from '../run.js';
 
 /** This only chooses the CRDs to load, so a match in a comment or a description does no harm. */
 const usedGroup = /\bapiVersion["']?\s*:\s*["']?([\w.-]+)\//g;

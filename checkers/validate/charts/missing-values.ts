@@ -1,4 +1,5 @@
-// Recognizes a mistake in Helm's output that a real installation of the chart would not have.
+// Finds out whether a mistake in Helm's output comes from something that only a real installation
+// has: a value, a dependency or the release's name.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';

@@ -1,0 +1,73 @@
+// A finding is a diagnostic with the input whose check has found it, and the facts about its source.
+import { compareAscending } from '../../../runtime/compare.js';
+import { getOrCompute, groupBy } from '../../../runtime/collections.js';
+import type { Input, Results } from '../input.js';
+import type { Diagnostic } from '../types.js';
+import type { Fact, FoundDiagnostic } from './facts.js';
+
+export interface Finding {
+  readonly diagnostic: Diagnostic;
+  readonly input: Input;
+  /** Those of the diagnostic and those of the input. */
+  readonly facts: readonly Fact[];
+}
+
+export const listFindings = (results: Results): Finding[] =>
+  [...results].flatMap(([input, { diagnostics }]) =>
+    diagnostics.map(({ facts = [], ...diagnostic }: FoundDiagnostic) => ({
+      diagnostic,
+      input,
+      facts: [...facts, ...(input.facts ?? [])],
+    })),
+  );
+
+/** Groups the findings that show the same mistake, as those of several roots with one base do. */
+function groupByMistake(findings: readonly Finding[]): Finding[][] {
+  const counts = new Map<Input, Map<string, number>>();
+  // Two rules may fail at one place, so the second mistake of an input joins only another second.
+  const identify = ({ diagnostic, input }: Finding): string => {
+    const key = deduplicationKeyOf(diagnostic);
+    const countsOfInput = getOrCompute(counts, input, () => new Map());
+    const count = (countsOfInput.get(key) ?? 0) + 1;
+    countsOfInput.set(key, count);
+    return [count, key, input.isExternal === true ? input.objectId : ''].join('\n');
+  };
+  return [...groupBy(findings, identify).values()];
+}
+
+/** The message cannot be the key, because each overlay may give the object another name. */
+function deduplicationKeyOf({ file, range, severity, code, field, message }: Diagnostic): string {
+  // One warning is enough for all the roots that lack a program. An obstacle is at its own field.
+  if (code === 'not-built' && !field) return message;
+  if (range === undefined) return [file, code, field, message].join('\n');
+  const missingKey = code === 'missing-field' ? field?.replace(/.*\./, '') : '';
+  return [file, range.line, range.column, severity, code, missingKey].join('\n');
+}
+
+/**
+ * Returns each mistake once, with the roots and cases that have it, by file and then by position.
+ * @param selectedNames The files that come first, in their order.
+ */
+export function listDiagnostics(
+  findings: readonly Finding[],
+  selectedNames: readonly string[],
+): Diagnostic[] {
+  const ranks = new Map([...new Set(selectedNames)].map((name, index) => [name, index]));
+  const rankOf = ({ file }: Diagnostic): number => ranks.get(file) ?? ranks.size;
+  const sorted = findings.toSorted(
+    ({ diagnostic: a }, { diagnostic: b }) =>
+      rankOf(a) - rankOf(b) ||
+      compareAscending(a.file, b.file) ||
+      (a.range?.line ?? 0) - (b.range?.line ?? 0) ||
+      (a.range?.column ?? 0) - (b.range?.column ?? 0),
+  );
+  return groupByMistake(sorted).flatMap((same) => {
+    const roots = [...new Set(same.flatMap(({ input }) => input.root ?? []))].sort();
+    const cases = [...new Set(same.flatMap(({ input }) => input.chartCase ?? []))].sort();
+    return same.slice(0, 1).map(({ diagnostic }) => ({
+      ...diagnostic,
+      ...(roots.length > 0 && { roots }),
+      ...(cases.length > 0 && { cases }),
+    }));
+  });
+}

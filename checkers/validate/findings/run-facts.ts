@@ -1,0 +1,84 @@
+// Answers the questions of the rules that depend on the whole run, and not on one check.
+import { isError } from '../../../client/diagnostics/problem.js';
+import { listAliases } from '../../ignore-pattern.js';
+import type { Inputs } from '../collect-inputs.js';
+import type { IgnoreContext, IgnorePattern } from '../ignore.js';
+import type { Results } from '../input.js';
+import type { Run } from '../prepare-run.js';
+import type { Diagnostic, ValidateOptions } from '../types.js';
+import type { Finding } from './finding.js';
+
+export class RunFacts {
+  readonly options: ValidateOptions;
+  readonly #run: Run;
+  readonly #inputs: Inputs;
+  readonly #results: Results;
+  readonly #selectedNames: ReadonlySet<string>;
+  readonly #ignoreContext: IgnoreContext;
+
+  constructor(run: Run, inputs: Inputs, results: Results) {
+    this.options = run.options;
+    this.#run = run;
+    this.#inputs = inputs;
+    this.#results = results;
+    this.#selectedNames = new Set(inputs.selectedNames);
+    this.#ignoreContext = {
+      directory: run.directories.ignore ?? '.',
+      aliasesOf: (kind) => listAliases(kind, run.catalog.resources),
+    };
+  }
+
+  isSelected({ diagnostic }: Finding): boolean {
+    return this.#selectedNames.has(diagnostic.file);
+  }
+
+  isExcluded({ diagnostic }: Finding): boolean {
+    return this.#inputs.isExcluded(diagnostic.file);
+  }
+
+  /** Whether a built object has an error that it does not have in its own file. */
+  isErrorOfOverlay({ diagnostic, input: { checkOrigin } }: Finding): boolean {
+    if (!isError(diagnostic) || checkOrigin === undefined) return false;
+    return !checkOrigin(this.#run.catalog, {}).diagnostics.some(
+      ({ code, range }) => code === diagnostic.code && range?.line === diagnostic.range?.line,
+    );
+  }
+
+  /** Whether the finding is an error that an overlay could cure by adding something. */
+  isOmission({ diagnostic, input }: Finding): boolean {
+    const { code, object, range } = diagnostic;
+    if (!isError(diagnostic)) return false;
+    if (code !== 'cel-rule')
+      return ['missing-field', 'missing-file', 'build-failed'].includes(code);
+    // A CEL rule often requires one of two fields.
+    return (this.#results.get(input)?.diagnostics ?? []).some(
+      (it) =>
+        it.code === 'missing-field' &&
+        it.object?.name === object?.name &&
+        it.range?.line === range?.line,
+    );
+  }
+
+  isUndeployed({ input: { deployedAs = [] } }: Finding): boolean {
+    const isUndeployed = (path: string): boolean =>
+      this.#inputs.deployed.some(({ coverage }) => coverage.isUndeployed(path));
+    return deployedAs.length > 0 && deployedAs.every(isUndeployed);
+  }
+
+  isIgnored({ diagnostic, input: { listBuiltNames } }: Finding): boolean {
+    const patterns = this.#run.settings.ignore;
+    if (patterns.length === 0) return false;
+    const isMatched = (it: Diagnostic): boolean =>
+      patterns.some((pattern) => pattern.matches(it, this.#ignoreContext));
+    if (isMatched(diagnostic)) return true;
+    // A pattern names the built object, and must also apply while an editor cannot build it.
+    const names = (diagnostic.object && listBuiltNames?.(diagnostic.object)) ?? [];
+    return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
+  }
+
+  listUnusedPatterns(ignored: readonly Finding[]): IgnorePattern[] {
+    return this.#run.settings.ignore.filter(
+      (pattern) => !ignored.some((it) => pattern.matches(it.diagnostic, this.#ignoreContext)),
+    );
+  }
+}
