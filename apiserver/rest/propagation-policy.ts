@@ -3,14 +3,10 @@
 // their own there.
 import { isNamespaces } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
+import { isPolicyFinalizer, policyFinalizers } from '../apimachinery/policy-finalizers.js';
 import type { Resource } from '../kinds/resource.js';
 import type { DeleteOptions } from './delete-options.js';
 import { namespaceFinalizers } from './update-pipeline.js';
-
-const policyFinalizers = { Orphan: 'orphan', Foreground: 'foregroundDeletion' } as const;
-
-const isPolicyFinalizer = (name: string): boolean =>
-  name === policyFinalizers.Orphan || name === policyFinalizers.Foreground;
 
 /** Returns the finalizers that the stored object has after a DELETE with these options. */
 export function propagationFinalizers(
@@ -44,7 +40,7 @@ function ignoresPolicy(resource: Resource, stored: KubeObject, policy: Policy): 
   return isCrd(resource) && !isRepeated && policy !== 'Orphan';
 }
 
-const isCrd = ({ group, plural }: Resource): boolean =>
+export const isCrd = ({ group, plural }: Resource): boolean =>
   group === 'apiextensions.k8s.io' && plural === 'customresourcedefinitions';
 
 /** Events have no dependents, so propagation policies add no finalizer to them. */

@@ -13,6 +13,7 @@ import type {
   LocalClient,
 } from '../../apiserver/apimachinery/local-client-types.js';
 import { keyFor } from '../../apiserver/apimachinery/object-key.js';
+import { isPolicyFinalizer } from '../../apiserver/apimachinery/policy-finalizers.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import { mapStoreErrors } from '../../apiserver/storage/store-errors.js';
@@ -36,7 +37,7 @@ export interface RemainingObject {
 interface BulkDeleteOptions {
   readonly namespace?: string;
   /** Without a policy, each object's `orphan` or `foregroundDeletion` finalizer applies. */
-  readonly propagationPolicy?: DeleteOptions['propagationPolicy'];
+  readonly propagationPolicy?: 'Background';
 }
 
 const pageSize = 5_000;
@@ -59,7 +60,10 @@ export async function bulkDelete(
     await yieldBeforeItem(entry?.sizeBytes);
     const { resource } = ref;
     const finalizers = terminatingFinalizers(entry);
-    if (finalizers !== undefined) {
+    // A policy also replaces that of an earlier deletion.
+    const changesPolicy =
+      propagationPolicy !== undefined && finalizers?.some(isPolicyFinalizer) === true;
+    if (finalizers !== undefined && !changesPolicy) {
       remaining.push({ resource, finalizers });
       return;
     }

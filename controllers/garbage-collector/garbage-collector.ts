@@ -16,7 +16,7 @@ import { InterruptedDeletions } from './interrupted-deletions.js';
 import { ItemClient } from './item-client.js';
 import { resolveOwner, type Item } from './item.js';
 import { OwnerFinalizers } from './owner-finalizers.js';
-import { propagationPolicyOf, removeOwnerReferences } from './owner-references.js';
+import { propagationPolicyOf, removeOwnerReferences, unblockOwners } from './owner-references.js';
 import { createWarn, type Warn } from './warnings.js';
 import { StoreError } from '../../store/index.js';
 
@@ -140,7 +140,7 @@ class GarbageCollector {
    * Both writes are conditional on its resourceVersion; a concurrent change queues it again.
    */
   async #attemptToDelete(item: Item, object: KubeObject): Promise<void> {
-    const { uid = '', resourceVersion, ownerReferences = [] } = object.metadata;
+    const { uid = '', ownerReferences = [] } = object.metadata;
     const { absentUids, waitingUids, hasLiveOwner } = await classifyOwners(
       ownerReferences,
       (reference) => this.#lookUpOwner(item, reference),
@@ -158,6 +158,12 @@ class GarbageCollector {
       await this.#client.changeIfUnchanged(item, object, removeStale);
       return;
     }
+    let { resourceVersion } = object.metadata;
+    // Like attemptToDeleteItem in kube-controller-manager, this takes an object between two
+    // foreground deletions for part of a cycle, and lets its owners stop waiting for it.
+    if (waitingUids.length > 0 && this.#builder.hasDependentInForegroundDeletion(item, uid))
+      resourceVersion =
+        (await this.#client.changeIfUnchanged(item, object, unblockOwners)) ?? resourceVersion;
     // An owner in foreground deletion must also wait for the dependents of this object.
     const propagationPolicy =
       waitingUids.length > 0 && this.#mayHaveDependents(item, uid)

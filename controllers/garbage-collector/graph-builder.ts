@@ -19,7 +19,12 @@ import { collectorServiceAccount, type ItemClient } from './item-client.js';
 import { isAggregated, itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
 import { LocalInformers } from './local-informers.js';
 import { OwnerGraph } from './owner-graph.js';
-import { mayHaveGcMetadata, propagationPolicyOf, tryReadMetadata } from './owner-references.js';
+import {
+  isInForegroundDeletion,
+  mayHaveGcMetadata,
+  propagationPolicyOf,
+  tryReadMetadata,
+} from './owner-references.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 
@@ -43,6 +48,8 @@ export class GraphBuilder {
   readonly #rechecks: WorkQueue<Item>;
   /** The UIDs of cached owners. The value is undefined if the owner is being deleted. */
   readonly #liveUids = new WeakMap<StoredEntry, string | undefined>();
+  /** The IDs of the dependents that are in foreground deletion. */
+  readonly #inForeground = new Set<string>();
 
   constructor(context: ControllerContext, client: ItemClient, handlers: GraphHandlers) {
     const { aggregatedApis: apis } = context;
@@ -76,6 +83,12 @@ export class GraphBuilder {
   start(): void {
     this.local.start();
     this.#aggregated?.start();
+  }
+
+  hasDependentInForegroundDeletion(owner: Item, uid: string): boolean {
+    return this.graph
+      .dependentsOf(uid, owner.namespace)
+      .some(({ id }) => this.#inForeground.has(id));
   }
 
   /** Looks for served objects that may depend on an owner, and that the graph lacks. */
@@ -141,12 +154,16 @@ export class GraphBuilder {
 
   #onUpsert(item: Item, metadata: ObjectMeta): void {
     this.#setOwners(item, metadata.ownerReferences ?? []);
+    if (this.graph.has(item) && isInForegroundDeletion({ metadata }))
+      this.#inForeground.add(item.id);
+    else this.#inForeground.delete(item.id);
     if (metadata.deletionTimestamp !== undefined) this.#handlers.onTerminating(item, metadata);
     if (this.#needsDecision(metadata)) this.#handlers.enqueue(item);
   }
 
   #onDelete(item: Item, { uid = '' }: ObjectMeta): void {
     this.#setOwners(item, []);
+    this.#inForeground.delete(item.id);
     this.#handlers.onDelete(item, uid);
     for (const dependent of this.graph.dependentsOf(uid, item.namespace))
       this.#handlers.enqueue(dependent);

@@ -119,15 +119,19 @@ export class ItemClient {
       throw new Error(`the update of ${item.id} failed with 404 or 409`);
   }
 
-  /** `seen` is the state on which the change was decided. */
-  async changeIfUnchanged(item: Item, seen: KubeObject, change: Change): Promise<void> {
+  /**
+   * `seen` is the state on which the change was decided.
+   * @returns the resulting resourceVersion, if this server stores the object and it was unchanged.
+   */
+  changeIfUnchanged(item: Item, seen: KubeObject, change: Change): Promise<string | undefined> {
     const { namespace, name } = item;
-    await this.#send(item, async (resource) => {
+    return this.#send(item, async (resource) => {
       if (!isAggregated(resource)) {
         const ref = this.#refForWrite(resource, item);
-        await updateIfUnchanged(this.#local, ref, seen.metadata.resourceVersion, change);
-      } else if (change(seen))
-        await this.#remote.updateMetadata({ resource, namespace, name }, seen);
+        return updateIfUnchanged(this.#local, ref, seen.metadata.resourceVersion, change);
+      }
+      if (change(seen)) await this.#remote.updateMetadata({ resource, namespace, name }, seen);
+      return undefined;
     });
   }
 

@@ -2,6 +2,7 @@
 // `foregroundDeletion`, which waits for those that block it. Either is removed only when the list of
 // dependents is complete, except that a foreground deletion stops waiting for an extension server.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { throwIfUnknown, UnknownStateError } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
@@ -11,9 +12,7 @@ import type { GraphBuilder } from './graph-builder.js';
 import type { ItemClient } from './item-client.js';
 import { resolveOwner, type Item } from './item.js';
 import {
-  foregroundFinalizer,
   isInForegroundDeletion,
-  orphanFinalizer,
   propagationPolicyOf,
   removeOwnerReferences,
 } from './owner-references.js';
@@ -87,7 +86,7 @@ export class OwnerFinalizers {
       await this.#deleteDependents(item, uid);
     }
 
-    const finalizer = policy === 'Orphan' ? orphanFinalizer : foregroundFinalizer;
+    const finalizer = policyFinalizers[policy];
     await client.changeIfUnchanged(item, owner, ({ metadata }) => {
       metadata.finalizers = (metadata.finalizers ?? []).filter((other) => other !== finalizer);
       if (metadata.finalizers.length === 0) delete metadata.finalizers;
@@ -176,31 +175,33 @@ export class OwnerFinalizers {
     if (found.state === 'absent') return false;
     const { uid, deletionTimestamp } = found.value.metadata;
     // Breaks ownership cycles: a dependent that is itself waiting for this owner does not block it.
-    if (isInForegroundDeletion(found.value)) return !(await this.#dependsOn(owner, uid));
+    if (isInForegroundDeletion(found.value)) return !(await this.#isAwaitedBy(owner, uid));
     // Queues it again, because a cluster reset may have restored the owner since it was last queued.
     if (deletionTimestamp === undefined) this.#deps.enqueue(dependent);
     return true;
   }
 
   /**
-   * Returns true if `object` depends on `uid`, directly or transitively. Searches upward, because
-   * an object has few owners but may have 100,000 dependents.
+   * Returns true if the foreground deletion of `uid` waits for `object`, directly or transitively.
+   * Searches upward, because an object has few owners but may have 100,000 dependents.
    */
-  async #dependsOn(object: KubeObject, uid: string | undefined): Promise<boolean> {
+  async #isAwaitedBy(object: KubeObject, uid: string | undefined): Promise<boolean> {
     const { context, client, builder } = this.#deps;
     const visited = new Set<string>();
     const pending = [object];
     for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+      if (!isInForegroundDeletion(current)) continue;
       const { ownerReferences = [], namespace } = current.metadata;
       for (const reference of ownerReferences) {
-        if (reference.uid === uid) return true;
+        if (reference.blockOwnerDeletion !== true) continue;
         if (visited.has(reference.uid)) continue;
         visited.add(reference.uid);
         const item = resolveOwner(context, reference, namespace);
         if (item === undefined || builder.isUnlisted(item)) continue;
         const owner = await client.get(item);
-        if (owner.state === 'present' && owner.value.metadata.uid === reference.uid)
-          pending.push(owner.value);
+        if (owner.state !== 'present' || owner.value.metadata.uid !== reference.uid) continue;
+        if (reference.uid === uid) return true;
+        pending.push(owner.value);
       }
     }
     return false;

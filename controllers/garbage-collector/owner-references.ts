@@ -1,13 +1,10 @@
 // Helpers for ownerReferences and the garbage collector's finalizers.
 import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
+import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
 import { deletionMarker } from '../framework/bulk-delete.js';
-
-/** The finalizers for the Orphan and Foreground propagation policies. */
-export const orphanFinalizer = 'orphan';
-export const foregroundFinalizer = 'foregroundDeletion';
 
 const ownersMarker = Buffer.from('"ownerReferences"');
 
@@ -24,15 +21,15 @@ export function mayHaveGcMetadata({ text: bytes, decoded }: StoredEntry): boolea
   return text.includes(ownersMarker) || text.includes(deletionMarker);
 }
 
-export const isInForegroundDeletion = ({ metadata }: KubeObject): boolean =>
+export const isInForegroundDeletion = ({ metadata }: Pick<KubeObject, 'metadata'>): boolean =>
   metadata.deletionTimestamp !== undefined &&
-  (metadata.finalizers ?? []).includes(foregroundFinalizer);
+  (metadata.finalizers ?? []).includes(policyFinalizers.Foreground);
 
 export function propagationPolicyOf({
   finalizers = [],
 }: ObjectMeta): NonNullable<DeleteOptions['propagationPolicy']> {
-  if (finalizers.includes(orphanFinalizer)) return 'Orphan';
-  return finalizers.includes(foregroundFinalizer) ? 'Foreground' : 'Background';
+  if (finalizers.includes(policyFinalizers.Orphan)) return 'Orphan';
+  return finalizers.includes(policyFinalizers.Foreground) ? 'Foreground' : 'Background';
 }
 
 export function removeOwnerReferences({ metadata }: KubeObject, uids: readonly string[]): boolean {
@@ -42,6 +39,15 @@ export function removeOwnerReferences({ metadata }: KubeObject, uids: readonly s
   if (remaining.length === ownerReferences.length) return false;
   if (remaining.length === 0) delete metadata.ownerReferences;
   else metadata.ownerReferences = remaining;
+  return true;
+}
+
+export function unblockOwners({ metadata }: KubeObject): boolean {
+  const { ownerReferences = [] } = metadata;
+  if (!ownerReferences.some(({ blockOwnerDeletion }) => blockOwnerDeletion === true)) return false;
+  metadata.ownerReferences = ownerReferences.map((reference) =>
+    reference.blockOwnerDeletion === true ? { ...reference, blockOwnerDeletion: false } : reference,
+  );
   return true;
 }
 

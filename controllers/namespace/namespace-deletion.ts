@@ -180,8 +180,10 @@ class NamespaceDeletionController {
   ): Promise<string | undefined> {
     const updateConditions = (object: KubeObject): boolean => {
       const old = getObjects(object, 'status', 'conditions');
-      // No conditions are needed if everything was deleted in the first pass.
-      if (remaining.length + unavailable.length + old.length === 0) return false;
+      const finalizers = [...(object.metadata.finalizers ?? []), ...namespaceFinalizers(object)];
+      const isDone = remaining.length + unavailable.length === 0 && finalizers.length === 1;
+      // No conditions are needed if the first pass removes the namespace.
+      if (isDone && old.length === 0) return false;
       const now = formatTime(this.#api.clock.now());
       const merged = mergeConditions(old, deletionConditions(remaining, unavailable, now));
       if (merged === undefined) return false;

@@ -22,12 +22,12 @@ import {
 import { admissionRequestOf } from '../admission-request.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
-import { propagationFinalizers } from '../propagation-policy.js';
+import { isCrd, propagationFinalizers } from '../propagation-policy.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
 import { objectTimeMs, type RestDeps } from '../rest-deps.js';
 import { writeOptions } from '../write-context.js';
 import { WriteYielder } from '../write-yielder.js';
-import { isReadyForRemoval } from '../update-pipeline.js';
+import { isReadyForRemoval, namespaceFinalizers } from '../update-pipeline.js';
 
 export async function remove(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, name = '' } = request;
@@ -137,7 +137,8 @@ function decideRemoval(
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
   if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));
-  if (isNamespaces(resource)) markTerminating(object);
+  if (isNamespaces(resource) && (!wasMarked || namespaceFinalizers(old).length > 0))
+    markTerminating(object);
   if (isReadyForRemoval(object)) {
     if (wasMarked) return { type: 'delete', object };
     if (resource.strategy.graceSeconds === undefined) return { type: 'delete', object: old };
@@ -166,6 +167,8 @@ function markForDeletion(
   const { metadata } = object;
   const grace = resource.strategy.graceSeconds?.(object, options.gracePeriodSeconds) ?? 0;
   metadata.deletionTimestamp = formatTime(nowMs + grace * 1000);
+  // kube-apiserver's first deletion of a CRD sets no other metadata.
+  if (isCrd(resource)) return;
   metadata.deletionGracePeriodSeconds = grace;
   if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
 }
@@ -175,7 +178,8 @@ function markForDeletion(
  * ignored. With no grace period left it proceeds, because it may still change the finalizers.
  */
 function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): boolean {
-  const left = metadata.deletionGracePeriodSeconds ?? 0;
+  metadata.deletionGracePeriodSeconds ??= 0;
+  const left = metadata.deletionGracePeriodSeconds;
   if (left === 0) return true;
   const requested = options.gracePeriodSeconds;
   if (requested === undefined || requested >= left) return false;

@@ -705,3 +705,56 @@ it("collects a dependent that names its owner's kind in lower case, once that is
   await fixture.settle(0);
   expect(await fixture.names('secrets')).toEqual([]);
 });
+
+describe('overlapping deletions in a chain whose last object has a finalizer', () => {
+  async function open() {
+    const fixture = await openFixture();
+    const { client } = fixture;
+    const a = await client.create(secret('a'));
+    const b = await client.create(secret('b', dependentOf(a)));
+    const c = await client.create(secret('c', dependentOf(b)));
+    await client.create(secret('d', { ...dependentOf(c), ...held }));
+    async function deleteInForeground(...objects) {
+      for (const object of objects) {
+        await client.delete(object, { propagationPolicy: 'Foreground' });
+        await fixture.settle(0);
+      }
+      return fixture.names('secrets');
+    }
+    return { fixture, client, a, b, c, deleteInForeground };
+  }
+
+  it('do not wait for an object whose dependent was already in foreground deletion', async () => {
+    const { a, c, deleteInForeground } = await open();
+    expect(await deleteInForeground(c, a)).toEqual(['b', 'c', 'd']);
+  });
+
+  it('wait in a cycle in which one reference does not block', async () => {
+    const { client, a, b, c, deleteInForeground } = await open();
+    await deleteInForeground(c, b, a);
+    const ownerReferences = [{ ...dependentOf(c).ownerReferences[0], blockOwnerDeletion: false }];
+    await setMetadata(client, a, { ownerReferences });
+    expect(await deleteInForeground(a)).toEqual(['a', 'b', 'c', 'd']);
+  });
+
+  it('end in a cycle whose objects all wait for each other', async () => {
+    const { fixture, client, a, b, deleteInForeground } = await open();
+    fixture.stop();
+    await setMetadata(client, a, dependentOf(b));
+    await deleteInForeground(a, b);
+    await fixture.restart();
+    expect(await fixture.names('secrets')).toEqual(['b', 'c', 'd']);
+  });
+});
+
+it('the deletion of a namespace ends the foreground deletions in it', async () => {
+  const fixture = await openFixture();
+  const { client } = fixture;
+  await client.create(namespace('shop'));
+  const owner = await client.create(secret('owner', { namespace: 'shop' }));
+  await client.create(secret('child', { namespace: 'shop', ...dependentOf(owner), ...held }));
+  await client.delete(owner, { propagationPolicy: 'Foreground' });
+  await client.delete(namespace('shop'));
+  await fixture.settle(0);
+  await expect(client.get(owner)).rejects.toMatchObject({ code: 404 });
+});
