@@ -1,7 +1,7 @@
 // Manages the server's CA, serving certificate and admin certificate. They are generated on first
 // start and stored in <data-dir>/pki with mode 0600. A certificate is reissued when it nears expiry
 // or lacks a required SAN. It keeps its key, because the clock that calls for the renewal may be wrong.
-import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
+import { createPrivateKey, randomUUID, sign, verify, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isRecord } from '../../runtime/fields.js';
@@ -201,7 +201,7 @@ export async function readPair(
   ]);
   if (key === undefined) return undefined;
   try {
-    createPrivateKey(key);
+    checkPrivateKey(key);
   } catch (cause) {
     throw new Error(
       `${certificatePath} and ${keyPath} are not a valid certificate and key: the key is damaged. ` +
@@ -211,7 +211,7 @@ export async function readPair(
   }
   if (certificate === undefined) return undefined;
   try {
-    new X509Certificate(certificate);
+    checkCertificate(certificate);
   } catch (cause) {
     throw new Error(
       `${certificatePath} and ${keyPath} are not a valid certificate and key: the certificate is damaged. ` +
@@ -220,6 +220,28 @@ export async function readPair(
     );
   }
   return { certificate, key };
+}
+
+/** Throws if the key is damaged. It can still parse then, but its two halves no longer match. */
+export function checkPrivateKey(pem: string): void {
+  const key = createPrivateKey(pem);
+  const data = Buffer.from('test');
+  if (!verify(null, data, key, sign(null, data, key))) throw new Error('the key cannot sign');
+}
+
+/** In DER. Only a self-signed certificate may lack this extension (RFC 5280, section 4.2.1.1). */
+const authorityKeyIdentifierOid = '0603551d23';
+
+/** Throws if the certificate does not parse, or is a generated CA's and has a wrong signature. */
+function checkCertificate(pem: string): void {
+  const certificate = new X509Certificate(pem);
+  const { subject, issuer, publicKey } = certificate;
+  // Damage can change either name, so they are not compared with each other.
+  const isGenerated =
+    certificate.ca &&
+    !certificate.raw.includes(authorityKeyIdentifierOid, 0, 'hex') &&
+    [caCommonName, frontProxyCaName].some((name) => [subject, issuer].includes(`CN=${name}`));
+  if (isGenerated && !certificate.verify(publicKey)) throw new Error('the signature is wrong');
 }
 
 /** Returns undefined if the file does not exist. */

@@ -12,7 +12,7 @@ import {
 import { createEntryGetter } from '../../../apiserver/admission/listers.js';
 import type { Config } from '../../flags/config.js';
 import { apiServer } from '../../../apiserver/apimachinery/user-info.js';
-import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
+import { checkPrivateKey, readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import { ensureDirectory } from '../../../store/index.js';
@@ -152,7 +152,8 @@ async function openSigningKey({
   const directory = dataDir && join(dataDir, 'pki');
   const path = directory && join(directory, 'service-account.key');
   const storedPem = path && (await readFileIfExists(path));
-  if (storedPem) return { signing: parseSigningKey(storedPem), pem: storedPem, path };
+  if (path && storedPem !== undefined)
+    return { signing: parseStoredKey(path, storedPem), pem: storedPem, path };
   const { generatePrivateKey } = await import('../../../apiserver/pki/certificates.js');
   const pem = generatePrivateKey();
   const isPersisted = directory !== undefined && path !== undefined && !inMemory;
@@ -161,4 +162,17 @@ async function openSigningKey({
     await writePrivate(path, pem, { flush: true });
   }
   return { signing: parseSigningKey(pem), pem, path: isPersisted ? path : undefined };
+}
+
+function parseStoredKey(path: string, pem: string): SigningKey {
+  try {
+    checkPrivateKey(pem);
+    return parseSigningKey(pem);
+  } catch (cause) {
+    throw new Error(
+      `${path} is damaged: it is not a valid signing key. ` +
+        'Restore it from a backup, or remove it to generate a new one, which invalidates the ServiceAccount tokens that it signed',
+      { cause },
+    );
+  }
 }

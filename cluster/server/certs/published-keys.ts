@@ -47,5 +47,7 @@ async function readRecord(record: PublishedKeyRecord): Promise<readonly string[]
 
 async function writeRecord(record: PublishedKeyRecord, keys: readonly string[]): Promise<void> {
   ensureDirectory(recordDirectory(record));
-  await writePrivate(join(recordDirectory(record), record.keyType), `${keys.join('\n')}\n`);
+  await writePrivate(join(recordDirectory(record), record.keyType), `${keys.join('\n')}\n`, {
+    flush: true,
+  });
 }

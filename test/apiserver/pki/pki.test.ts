@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -23,6 +23,23 @@ describe('the certificates of a data dir', () => {
     const first = await openPki({ directory, persists: true, hosts, nowMs });
     const second = await openPki({ directory, persists: true, hosts, nowMs: nowMs + dayMs });
     expect(second).toEqual(first);
+  });
+
+  it.each([
+    ['apiserver.key', 'secret', () => 50],
+    ['ca.key', 'secret', () => 50],
+    ['ca.crt', 'issuer', (der) => der.indexOf('frontdesk-ca')],
+    ['ca.crt', 'subject', (der) => der.lastIndexOf('frontdesk-ca')],
+    ['ca.crt', 'signature', (der) => der.length - 1],
+  ])('are rejected if %s has a changed bit in its %s', async (name, _part, locate) => {
+    const options = { directory, persists: true, hosts, nowMs };
+    await openPki(options);
+    const path = join(directory, name);
+    const lines = (await readFile(path, 'utf8')).trim().split('\n');
+    const der = Buffer.from(lines.slice(1, -1).join(''), 'base64');
+    der[locate(der)] ^= 1;
+    await writeFile(path, [lines[0], der.toString('base64'), lines.at(-1)].join('\n'));
+    await expect(openPki(options)).rejects.toThrow(new RegExp(`${name} .* is damaged`));
   });
 
   it('are not issued by a CA whose certificate and key come from different servers', async () => {

@@ -45,6 +45,14 @@ describe('the ServiceAccount signing key', () => {
     expect(await reviewToken(await start(options), token)).toMatchObject({ authenticated: true });
   });
 
+  it.each([0, 100])('is not signed with a new key if the key is cut to %d bytes', async (bytes) => {
+    const dataDir = join(tempDir, `cut-${bytes}`);
+    await (await start({ dataDir })).stop();
+    const path = join(dataDir, 'pki', 'service-account.key');
+    await writeFile(path, generatePrivateKey().slice(0, bytes));
+    await expect(start({ dataDir })).rejects.toThrow(`${path} is damaged`);
+  });
+
   it('stays valid after rotation, until the server starts with a different key', async () => {
     const clock = new DeferredTimerClock(5_000);
     const options = { dataDir: join(tempDir, 'robbed'), clock };
