@@ -1,5 +1,6 @@
 // Makes files and directories durable on every platform.
 import fs from 'node:fs';
+import { join } from 'node:path';
 
 /**
  * Flushes a file's contents, or a directory's entries, to the disk.
@@ -10,8 +11,10 @@ import fs from 'node:fs';
  * error. Every other error is thrown.
  */
 export function syncPath(path: string): void {
-  const isDirectory = fs.statSync(path).isDirectory();
-  const fd = fs.openSync(path, isDirectory ? 'r' : 'r+');
+  const stats = fs.statSync(path);
+  const isDirectory = stats.isDirectory();
+  const isReadOnly = (stats.mode & 0o200) === 0;
+  const fd = fs.openSync(path, isDirectory || isReadOnly ? 'r' : 'r+');
   try {
     fs.fsyncSync(fd);
   } catch (error) {
@@ -20,4 +23,42 @@ export function syncPath(path: string): void {
   } finally {
     fs.closeSync(fd);
   }
+}
+
+/** The path is missing, or its permissions or its file system do not allow a flush. */
+const cannotSyncCodes: readonly unknown[] = [
+  'ENOENT',
+  'ENOTDIR',
+  'EACCES',
+  'EPERM',
+  'EROFS',
+  'EINVAL',
+  'ENOTSUP',
+];
+
+function ignoreCannotSync(operation: () => void): void {
+  try {
+    operation();
+  } catch (error) {
+    // Safe because file operations throw only system errors.
+    if (!cannotSyncCodes.includes((error as NodeJS.ErrnoException).code)) throw error;
+  }
+}
+
+/** Like `syncPath`, for a path that the operator provides. I/O errors are still thrown. */
+export function syncIfPossible(path: string): void {
+  ignoreCannotSync(() => {
+    syncPath(path);
+  });
+}
+
+/** Applies `syncIfPossible` to a directory and to its files and directories, children first. */
+export function syncTree(dir: string): void {
+  ignoreCannotSync(() => {
+    for (const entry of fs.readdirSync(dir, { withFileTypes: true })) {
+      if (entry.isDirectory()) syncTree(join(dir, entry.name));
+      else if (entry.isFile()) syncIfPossible(join(dir, entry.name));
+    }
+    syncPath(dir);
+  });
 }

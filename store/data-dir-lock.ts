@@ -54,10 +54,11 @@ const lockingFlags: Partial<Record<NodeJS.Platform, number>> = {
   netbsd: bsdFlags,
   win32: 0x10000000,
 };
+const lockFileName = 'lock.file';
 const lockHeldCodes: readonly unknown[] = ['EAGAIN', 'EWOULDBLOCK', 'EBUSY'];
 
 function lockByFile(dir: string, flag: number): DirectoryLock | LockConflict {
-  const path = join(dir, 'lock.file');
+  const path = join(dir, lockFileName);
   const open = (): number | undefined => {
     try {
       return fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT | flag, 0o600);
@@ -80,6 +81,10 @@ function lockByFile(dir: string, flag: number): DirectoryLock | LockConflict {
 
 const namePattern = /^lock-[0-9a-f]{16}$/;
 const newPattern = /^lock-[0-9a-f]{16}\.new$/;
+
+export const isLockFile = (name: string): boolean =>
+  name === lockFileName || namePattern.test(name) || newPattern.test(name);
+
 /**
  * Bounds the wait for a suspended (SIGSTOP) process, which accepts connections but never replies.
  */

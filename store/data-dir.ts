@@ -1,7 +1,10 @@
 // Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { syncIfPossible, syncTree } from '../runtime/sync-path.js';
 import { lockDirectory } from './data-dir-lock.js';
+
+export { isLockFile } from './data-dir-lock.js';
 
 export class DataDirError extends Error {
   constructor(message: string, cause?: unknown) {
@@ -30,10 +33,32 @@ export async function lockDataDir(dir: string): Promise<() => void> {
   throw new DataDirError(`data directory ${dir} is in use by ${owner ?? 'another process'}`);
 }
 
+/** The directory that a restore fills, and then renames to `member`. */
+export const unfinishedRestoreName = 'member.restore';
+
+/** @throws DataDirError if a member would start empty because a restore was interrupted. */
+export function rejectUnfinishedRestore(dir: string): void {
+  const path = join(dir, unfinishedRestoreName);
+  if (fs.existsSync(path) && !fs.existsSync(join(dir, 'member')))
+    throw new DataDirError(
+      `${path} is from a restore that did not finish: run frontdesk snapshot restore again`,
+    );
+}
+
 /**
- * Works like `mkdir -p`, with owner-only access by default. Node's recursive mkdir loops forever
- * when a parent exists but returns ENOENT for new entries (/proc). This version throws on the
- * second ENOENT.
+ * Makes a subdirectory and the path to it durable. An operator may have just copied or moved it,
+ * and neither cp nor mv syncs.
+ */
+export function syncDataSubdirectory(dataDir: string, name: string): void {
+  syncTree(join(dataDir, name));
+  syncIfPossible(dataDir);
+  syncIfPossible(dirname(resolve(dataDir)));
+}
+
+/**
+ * Works like a durable `mkdir -p`, with owner-only access by default. Node's recursive mkdir loops
+ * forever when a parent exists but returns ENOENT for new entries (/proc). This version throws on
+ * the second ENOENT.
  */
 export function ensureDirectory(path: string, mode = 0o700): void {
   try {
@@ -48,6 +73,7 @@ export function ensureDirectory(path: string, mode = 0o700): void {
 function makeLeafDirectory(path: string, mode: number): void {
   try {
     fs.mkdirSync(path, { mode });
+    syncIfPossible(dirname(path));
   } catch (error) {
     if (!isCode(error, 'EEXIST')) throw error;
     requireDirectory(path);

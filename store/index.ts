@@ -5,7 +5,7 @@ export type * from './member-api.js';
 export * from './fault-injection.js';
 export type { RaftReport } from './raft-observer.js';
 export * from './trace.js';
-export { DataDirError, ensureDirectory } from './data-dir.js';
+export { DataDirError, ensureDirectory, syncDataSubdirectory } from './data-dir.js';
 export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';
 export type { RestoreResult, RestoreOptions } from './backup/restore.js';
 export { saveSnapshot, saveStream } from './backup/save.js';

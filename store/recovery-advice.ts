@@ -1,4 +1,4 @@
-// The procedures that the errors for a damaged data directory name.
+// The error for a damaged database, and the procedures that such errors name.
 
 const guide = 'See "Recover from a damaged file" in docs/guides/back-up-and-restore.md';
 const replaceMember = 'If the other members have a quorum, replace this member';
@@ -8,3 +8,10 @@ export const damagedDatabaseAdvice = `${replaceMember}. Otherwise, restore a sna
 export const damagedWalAdvice =
   `${replaceMember}. Otherwise, restore a snapshot, or the database with ` +
   `frontdesk snapshot restore DATA_DIR/member/snap/db --skip-hash-check. ${guide}`;
+
+export class BackendDamagedError extends Error {
+  constructor(path: string, reason: string) {
+    super(`${path} is damaged: ${reason}. ${damagedDatabaseAdvice}`);
+    this.name = 'BackendDamagedError';
+  }
+}

@@ -79,6 +79,7 @@ async function restore(argv: readonly string[]): Promise<void> {
   const { revision, members, unknownBuckets } = result;
   for (const bucket of unknownBuckets)
     process.stderr.write(`skipped bucket ${bucket}, which etcd 3.6 does not have\n`);
+  for (const warning of result.warnings) process.stderr.write(`warning: ${warning}\n`);
   if (result.isDatabaseFile)
     process.stderr.write(
       `${file} is a database at revision ${revision - bumpRevision}: any later writes, which only its write-ahead log had, are lost\n`,

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { Listener } from '../../apiserver/http/transport/listener.js';
 import { servingSans } from '../../apiserver/pki/serving-sans.js';
-import type { MemberStorage } from '../../store/index.js';
+import { syncDataSubdirectory, type MemberStorage } from '../../store/index.js';
 import type { Config } from '../flags/config.js';
 import { openServiceAccountTokens } from './auth/service-account-keys.js';
 import { openCaBundle } from './certs/ca-bundle.js';
@@ -30,8 +30,10 @@ export const nodeHost: ServerHost = {
   listen: (...args) => Listener.listen(...args),
   openTransport,
   readCredentials,
-  openPki: (config) =>
-    RenewablePki.open({
+  openPki: (config) => {
+    if (config.dataDir !== undefined && !config.inMemory)
+      syncDataSubdirectory(config.dataDir, 'pki');
+    return RenewablePki.open({
       directory: config.dataDir && join(config.dataDir, 'pki'),
       persists: !config.inMemory,
       hosts: [
@@ -40,7 +42,8 @@ export const nodeHost: ServerHost = {
           ...(config.advertiseAddress === undefined ? [] : [config.advertiseAddress]),
         ]),
       ],
-    }),
+    });
+  },
   openCaBundle,
   openServiceAccountTokens,
   startCertificateRotation,

@@ -152,7 +152,7 @@ export const mayImport = {
     'store/etcd-server',
   ],
   'store/data-dir-lock': [],
-  'store/data-dir': ['store/data-dir-lock'],
+  'store/data-dir': ['store/data-dir-lock', 'runtime/sync-path'],
   'store/member': ['store', 'runtime'],
   'store/etcd-api': [...storeBase, 'store/member-api', 'store/etcd-server'],
   'store/lazy-imports': ['store', 'runtime'],

@@ -40,12 +40,19 @@ export interface BackendView {
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined;
   /** Iterates over the entries with key >= start, in ascending order. */
   scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
+  /**
+   * Reads every entry incrementally and compares the checksums, if the backend has any.
+   * @throws BackendDamagedError
+   */
+  verify?(): Promise<void>;
   close(): void;
 }
 
 export interface Backend {
   /** True if nothing is persisted, so commits are cheap and may run immediately. */
   readonly volatile: boolean;
+  /** The error of the first view that has failed `verify`. */
+  readonly damage?: Error | undefined;
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined;
   /**
    * Iterates over the entries with key >= start. The bucket must not change during the iteration.

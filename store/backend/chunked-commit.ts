@@ -85,6 +85,7 @@ export function committedEntries(backend: BackendReader): BackendReader {
 export function committedView(view: BackendView): BackendView {
   const committed = committedEntries(view);
   return {
+    ...view,
     get: (bucket, key) => committed.get(bucket, key),
     scan: (bucket, start) => committed.scan(bucket, start),
     close: () => {

@@ -1,70 +1,86 @@
 // Checks the database file before LMDB maps it. LMDB trusts the file, so a truncated or damaged one
-// kills the process with a signal and no message. A rejected file is certainly damaged. The offsets
-// are those of the LMDB in version 3 of the `lmdb` npm package.
-import { Buffer } from 'node:buffer';
-import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
-import { damagedDatabaseAdvice } from '../recovery-advice.js';
-import { PageCheck, treeRecord } from './page-check.js';
+// kills the process with a signal and no message. A rejected file is certainly damaged.
+import fs from 'node:fs';
+import { BackendDamagedError } from '../recovery-advice.js';
+import { Checksums } from './checksums.js';
+import { buildOtherMetaPage, pageSizes, readMetaPages } from './meta-pages.js';
+import { PageCheck } from './page-check.js';
 
-export class BackendDamagedError extends Error {
-  constructor(path: string, reason: string) {
-    super(`${path} is damaged: ${reason}. ${damagedDatabaseAdvice}`);
-    this.name = 'BackendDamagedError';
-  }
-}
-
-/** Pages 0 and 1 are meta pages that are written alternately. The later transaction wins. */
-const metaPageBytes = 160;
-const offset = {
-  magic: 24,
-  version: 28,
-  pageBytes: 48,
-  freeList: 48,
-  buckets: 96,
-  transaction: 152,
-} as const;
-const magic = 0xbeefc0de;
-const version = 2;
-/** The offsets are valid only on these 64-bit little-endian architectures. */
+/** The layout of the file is known only for these 64-bit little-endian architectures. */
 const knownArchitectures: readonly string[] = ['x64', 'arm64'];
 
 /**
  * Reads every page of the trees, which blocks for about as long as loading the keys takes.
+ * @param onReadableDamage is called instead of throwing if the entries can still be read.
+ * @returns the checksums of the content, if it was read.
  * @throws BackendDamagedError. A missing or empty file is a new database.
  */
-export function checkBackendFile(path: string): void {
-  if (!knownArchitectures.includes(process.arch) || !existsSync(path)) return;
-  const fd = openSync(path, 'r');
+export function checkBackendFile(
+  path: string,
+  onReadableDamage = (reason: string): void => {
+    throw new BackendDamagedError(path, reason);
+  },
+): Checksums | undefined {
+  return withFile(path, 'r', (fd, sizeBytes) => {
+    const damaged = (reason: string): Error => new BackendDamagedError(path, reason);
+    const [meta] = readMetaPages(fd);
+    if (meta === undefined || (meta.transaction === 0 && !isUnfinished(fd, sizeBytes)))
+      throw damaged('it has no valid LMDB meta pages');
+    const check = new PageCheck({ ...meta, fd, sizeBytes, damaged });
+    const { checksums, checksumsRecord } = check.checkMainTree(meta.mainTree);
+    check.checkFreeList(meta.freeList);
+    const stored = Checksums.decode(checksumsRecord, meta.transaction);
+    const reason = stored?.findMismatch(checksums) ?? check.writeHazard;
+    if (reason !== undefined) onReadableDamage(reason);
+    return checksums;
+  });
+}
+
+/** Empties a file whose creation a power cut has interrupted, so that LMDB creates it again. */
+export function clearUnfinishedFile(path: string): void {
+  withFile(path, 'r+', (fd, sizeBytes) => {
+    if (isUnfinished(fd, sizeBytes)) fs.ftruncateSync(fd, 0);
+  });
+}
+
+/**
+ * Replaces an invalid meta page of a checked file, and returns true if there was one. That may undo
+ * the last commit, which the WAL then repeats. A member whose WAL cannot do so does not start.
+ */
+export function repairMetaPage(path: string): boolean {
+  const isRepaired = withFile(path, 'r+', (fd) => {
+    const [valid, other] = readMetaPages(fd);
+    if (valid === undefined || other !== undefined) return false;
+    const { bytes, position } = buildOtherMetaPage(valid);
+    fs.writeSync(fd, bytes, 0, bytes.length, position);
+    return true;
+  });
+  return isRepaired === true;
+}
+
+/** Before its first sync, LMDB writes the two meta pages and one more. None of them has data. */
+function isUnfinished(fd: number, sizeBytes: number): boolean {
+  const pageBytes = pageSizes.find((bytes) => sizeBytes <= 3 * bytes && sizeBytes % bytes === 0);
+  if (pageBytes === undefined) return false;
+  const [meta] = readMetaPages(fd);
+  if (meta) return meta.transaction === 0 && sizeBytes <= 3 * meta.pageBytes;
+  const start = new Uint8Array(2 * pageBytes);
+  fs.readSync(fd, start, 0, start.length, 0);
+  return start.every((byte) => byte === 0);
+}
+
+/** Calls `use` unless the file is missing, is empty or has an unknown layout. */
+function withFile<T>(
+  path: string,
+  flags: string,
+  use: (fd: number, sizeBytes: number) => T,
+): T | undefined {
+  if (!knownArchitectures.includes(process.arch) || !fs.existsSync(path)) return undefined;
+  const fd = fs.openSync(path, flags);
   try {
-    const { size } = fstatSync(fd);
-    if (size > 0) checkPages(path, fd, size);
+    const { size } = fs.fstatSync(fd);
+    return size > 0 ? use(fd, size) : undefined;
   } finally {
-    closeSync(fd);
+    fs.closeSync(fd);
   }
-}
-
-/** Returns true if the file starts like an LMDB file. */
-export const hasLmdbHeader = (header: Buffer): boolean =>
-  header.length >= offset.version && header.readUInt32LE(offset.magic) === magic;
-
-function checkPages(path: string, fd: number, sizeBytes: number): void {
-  const damaged = (reason: string): Error => new BackendDamagedError(path, reason);
-  const first = readMetaPage(fd, 0);
-  const pageBytes = first?.readUInt32LE(offset.pageBytes) ?? 0;
-  const second = pageBytes === 0 ? undefined : readMetaPage(fd, pageBytes);
-  if (first === undefined || second?.readUInt32LE(offset.pageBytes) !== pageBytes)
-    throw damaged('it has no valid LMDB meta pages');
-  const transactionOf = (page: Buffer): bigint => page.readBigUInt64LE(offset.transaction);
-  const meta = transactionOf(first) < transactionOf(second) ? second : first;
-  const recordAt = (start: number): Buffer => meta.subarray(start, start + treeRecord.bytes);
-  const check = new PageCheck({ fd, pageBytes, sizeBytes, damaged });
-  check.checkTree(recordAt(offset.freeList), false);
-  check.checkTree(recordAt(offset.buckets));
-}
-
-/** Returns undefined if there is no valid meta page at `position`. */
-function readMetaPage(fd: number, position: number): Buffer | undefined {
-  const page = Buffer.alloc(metaPageBytes);
-  if (readSync(fd, page, 0, metaPageBytes, position) < metaPageBytes) return undefined;
-  return hasLmdbHeader(page) && page.readUInt32LE(offset.version) === version ? page : undefined;
 }

@@ -2,13 +2,14 @@
 // because LMDB cannot compact in place. Reads continue and views stay valid during it, while
 // commits wait. After a crash at any step, the database is either the old file or the copy, and
 // both hold the same data.
-import fs from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
 import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
-import { checkBackendFile } from './file-check.js';
+import { syncPath } from '../../runtime/sync-path.js';
+import { ensureDirectory } from '../data-dir.js';
+import { checkBackendFile, clearUnfinishedFile, repairMetaPage } from './file-check.js';
 import {
-  bucketNames,
+  commitFailure,
   type BucketName,
   type BucketEntry,
   type Backend,
@@ -19,10 +20,12 @@ import {
 export interface LmdbOptions {
   /** Whether a commit waits for fsync. Defaults to true. */
   readonly waitsForDisk?: boolean;
-  /** Whether the files may be deleted while they are open. Defaults to false. */
+  /** Whether this is a copy for reading, which may be deleted while open. Defaults to false. */
   readonly isTemporary?: boolean;
   /** Skips the check for damage, which blocks the event loop. Defaults to false. */
   readonly skipsCheck?: boolean;
+  /** Called after a damaged meta page was replaced. */
+  readonly onRepair?: (path: string) => void;
   readonly files?: FileSteps;
 }
 
@@ -32,16 +35,25 @@ export async function openLmdbBackend(
   options: LmdbOptions = {},
 ): Promise<LmdbBackend> {
   const files = options.files ?? nodeFileSteps;
-  if (!fs.existsSync(dir)) fs.mkdirSync(dir, { recursive: true, mode: 0o700 });
+  ensureDirectory(dir);
   // An interrupted defragmentation leaves its copy behind.
   files.remove(join(dir, copyName));
   files.remove(join(dir, `${copyName}-lock`));
   const path = new DatabaseFiles(dir, files).prepare();
-  if (options.skipsCheck !== true) checkBackendFile(path);
+  clearUnfinishedFile(path);
+  const checksums = options.skipsCheck === true ? undefined : checkBackendFile(path);
+  if (repairMetaPage(path)) options.onRepair?.(path);
   const { waitsForDisk = true, isTemporary = false } = options;
-  const open = await lmdbOpener(bucketNames, { waitsForDisk, isTemporary });
+  const open = await lmdbOpener({ waitsForDisk, isTemporary });
   const file = open(path);
-  await file.created();
+  try {
+    await file.created();
+    if (!isTemporary) await file.ensureChecksums(checksums);
+    if (waitsForDisk) syncPath(dir);
+  } catch (error) {
+    await file.close();
+    throw commitFailure(error);
+  }
   return new LmdbBackend(dir, file, open, files);
 }
 
@@ -49,6 +61,7 @@ const copyName = 'db.defrag';
 
 export class LmdbBackend implements Backend {
   readonly volatile = false;
+  damage: Error | undefined;
   readonly #dir: string;
   readonly #open: (path: string) => LmdbFile;
   readonly #files: FileSteps;
@@ -81,7 +94,9 @@ export class LmdbBackend implements Backend {
   }
 
   view(): BackendView {
-    return this.#file.view();
+    return this.#file.view((error) => {
+      this.damage ??= error;
+    });
   }
 
   fileBytes(): number {

@@ -5,26 +5,28 @@ import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSyn
 import { setImmediate } from 'node:timers';
 import type { Database, RootDatabase, Transaction } from 'lmdb';
 import { requireAddressSpace } from './address-space.js';
+import {
+  bucketNames,
+  type BackendView,
+  type BackendWrite,
+  type BucketEntry,
+  type BucketName,
+} from './backend.js';
+import { Checksums, checksumsKey, entryChecksum } from './checksums.js';
+import { keyToString } from './sorted-map.js';
 import { storedKey } from './stored-key.js';
 import { DataDirError, describeError } from '../data-dir.js';
+import { BackendDamagedError } from '../recovery-advice.js';
 
 type Bucket = Database<Uint8Array, Uint8Array>;
 
-export interface FileEntry {
+/** A write with its stored key. */
+interface PlannedWrite {
+  readonly bucket: BucketName;
   readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-export interface FileWrite {
-  readonly bucket: string;
-  readonly key: Uint8Array;
-  readonly value?: Uint8Array;
-}
-
-export interface FileView {
-  get(bucket: string, key: Uint8Array): Uint8Array | undefined;
-  scan(bucket: string, start?: Uint8Array): Iterable<FileEntry>;
-  close(): void;
+  readonly value: Uint8Array | undefined;
+  /** Whether the key sorts after all others of its bucket, and is therefore new. */
+  readonly isAppend: boolean;
 }
 
 export interface LmdbFileOptions {
@@ -41,10 +43,10 @@ export interface LmdbFileOptions {
 const mapHeadroomBytes = 128 * 2 ** 20;
 
 /** Loads LMDB and returns a function that opens or creates a file synchronously. */
-export async function lmdbOpener(
-  bucketNames: readonly string[],
-  { waitsForDisk, isTemporary }: LmdbFileOptions,
-): Promise<(path: string) => LmdbFile> {
+export async function lmdbOpener({
+  waitsForDisk,
+  isTemporary,
+}: LmdbFileOptions): Promise<(path: string) => LmdbFile> {
   const { open } = await import('lmdb').catch((cause: unknown) => {
     throw new Error(
       `cannot load the native package lmdb, which must be installed, and external to any bundle: ${describeError(cause)}`,
@@ -85,6 +87,9 @@ const lockFileBytes = 12_288;
 
 /** Covers the empty buckets and the first commits. */
 const newDatabaseBytes = 512 * 1024;
+
+/** A commit yields to the event loop after it has computed the checksums of this much data. */
+const checksumSliceBytes = 8 << 20;
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 
@@ -141,24 +146,67 @@ export class LmdbFile {
     this.#sizeBytes = statSync(this.#path).size;
   }
 
+  /**
+   * Stores checksums if the file is new, or if a release without them has written to it.
+   * @param computed the checksums of the content, if they are known.
+   */
+  async ensureChecksums(computed?: Checksums): Promise<void> {
+    if (!this.#storedChecksums())
+      await this.#commit([], computed ?? (await Checksums.compute(this)));
+  }
+
+  #storedChecksums(): Checksums | undefined {
+    return Checksums.decode(this.#root.getBinary(checksumsKey), readStats(this.#root).lastTxnId);
+  }
+
   get(bucket: string, key: Uint8Array): Uint8Array | undefined {
     return this.#bucket(bucket).getBinary(storedKey(key));
   }
 
-  scan(bucket: string, start?: Uint8Array): Iterable<FileEntry> {
+  scan(bucket: string, start?: Uint8Array): Iterable<BucketEntry> {
     return this.#bucket(bucket).getRange(start ? { start } : {});
   }
 
-  async commit(writes: readonly FileWrite[]): Promise<void> {
+  /** Calls must not overlap. */
+  async commit(writes: readonly BackendWrite[]): Promise<void> {
     this.#checkMapCanGrow(writes);
+    const planned = writes.map(({ bucket, key: fullKey, value }): PlannedWrite => {
+      const key = storedKey(fullKey);
+      return { bucket, key, value, isAppend: value !== undefined && this.#isLast(bucket, key) };
+    });
+    const checksums = this.#storedChecksums() ?? (await Checksums.compute(this));
+    await this.#updateChecksums(checksums, planned);
+    if (await this.#commit(planned, checksums)) return;
     // An append fails only if another process wrote to the file. The writes must not be lost.
-    if (!(await this.#commit(writes, true))) await this.#commit(writes, false);
-    // Reads in this same event-loop iteration must see the commit.
-    this.#root.resetReadTxn();
-    if (!this.#isTemporary) this.#sizeBytes = statSync(this.#path).size;
+    await this.#commit(
+      planned.map((write) => ({ ...write, isAppend: false })),
+      undefined,
+    );
+    await this.ensureChecksums();
   }
 
-  #checkMapCanGrow(writes: readonly FileWrite[]): void {
+  /** Adds the last write of each key, and subtracts the stored entry that it replaces. */
+  async #updateChecksums(checksums: Checksums, writes: readonly PlannedWrite[]): Promise<void> {
+    // An append is the first put of its key, and a deletion before it changes nothing. Appends are
+    // therefore not recorded here, which keeps the common commit cheap.
+    const laterKeys = new Map<BucketName, Set<string>>();
+    let bytes = 0;
+    for (const { bucket, key, value, isAppend } of writes.toReversed()) {
+      const later = laterKeys.get(bucket);
+      if (later?.has(keyToString(key)) === true) continue;
+      if (!isAppend) laterKeys.set(bucket, (later ?? new Set<string>()).add(keyToString(key)));
+      // This buffer is reused, and only its `length` property has the size of the value.
+      const old = isAppend ? undefined : this.#bucket(bucket).getBinaryFast(key);
+      if (old) checksums.add(bucket, -entryChecksum(key, old.subarray(0, old.length)));
+      if (value) checksums.add(bucket, entryChecksum(key, value));
+      bytes += (old?.length ?? 0) + (value?.length ?? 0);
+      if (bytes < checksumSliceBytes) continue;
+      bytes = 0;
+      await new Promise(setImmediate);
+    }
+  }
+
+  #checkMapCanGrow(writes: readonly BackendWrite[]): void {
     // The estimate allows for half-empty pages and for the pages that the commit copies.
     let endBytes = this.#sizeBytes + 2 ** 20;
     for (const { key, value } of writes) endBytes += 2 * (key.length + (value?.length ?? 0));
@@ -171,23 +219,28 @@ export class LmdbFile {
    * Appends keys that sort after all others of their bucket, which fills pages completely where an
    * insert leaves them half empty. Returns false if LMDB rejected an append.
    */
-  async #commit(writes: readonly FileWrite[], mayAppend: boolean): Promise<boolean> {
+  async #commit(
+    writes: readonly PlannedWrite[],
+    checksums: Checksums | undefined,
+  ): Promise<boolean> {
+    const record = checksums?.encode(readStats(this.#root).lastTxnId + 1);
     const appends: Promise<boolean>[] = [];
     // A batch is one LMDB transaction, whose promise covers all unconditional writes. The B-tree
     // work and the fsync run on LMDB's own thread.
     const committed = this.#root.batch(() => {
-      for (const write of writes) {
-        const { bucket, value } = write;
-        const key = storedKey(write.key);
+      if (record) void this.#root.put(checksumsKey, record);
+      for (const { bucket, key, value, isAppend } of writes) {
         const database = this.#bucket(bucket);
         if (value === undefined) void database.remove(key);
-        else if (mayAppend && this.#isLast(bucket, key))
-          appends.push(database.put(key, value, append));
+        else if (isAppend) appends.push(database.put(key, value, append));
         else void database.put(key, value);
       }
     });
     // Every promise needs a handler, because an unhandled rejection would end the process.
     const [, ...results] = await Promise.all([committed, ...appends]).catch(throwCommitError);
+    // Reads in this same event-loop iteration must see the commit.
+    this.#root.resetReadTxn();
+    if (!this.#isTemporary) this.#sizeBytes = statSync(this.#path).size;
     return results.every(Boolean);
   }
 
@@ -204,24 +257,38 @@ export class LmdbFile {
     return last;
   }
 
-  view(): FileView {
+  view(onDamage: (error: Error) => void): BackendView {
     this.#root.resetReadTxn();
     const transaction = this.#root.useReadTransaction();
     this.#views.add(transaction);
-    return {
+    const closing = new AbortController();
+    const view: BackendView = {
       get: (bucket, key) => this.#bucket(bucket).get(storedKey(key), { transaction }),
       scan: (bucket, start) =>
         this.#bucket(bucket).getRange(start ? { start, transaction } : { transaction }),
+      verify: async () => {
+        closing.signal.throwIfAborted();
+        const stored = Checksums.decode(this.#root.get(checksumsKey, { transaction }));
+        const mismatch = stored?.findMismatch(await Checksums.compute(view, closing.signal));
+        if (mismatch === undefined) return;
+        const error = new BackendDamagedError(this.#path, mismatch);
+        onDamage(error);
+        throw error;
+      },
       close: () => {
         if (!this.#views.delete(transaction)) return;
+        closing.abort();
         transaction.done();
         if (this.#views.size === 0) this.#whenViewsClosed?.();
       },
     };
+    return view;
   }
 
   /** Copies the committed data to a new file without the free pages. Does not fsync it. */
   async copyTo(path: string): Promise<void> {
+    // LMDB rounds the copy's transaction ID up to an odd one, which would outdate the checksums.
+    if (readStats(this.#root).lastTxnId % 2 === 0) await this.commit([]);
     await this.#root.backup(path, true);
     chmodSync(path, 0o600);
   }
@@ -265,6 +332,7 @@ const metaPages = 2;
 interface TreeStats {
   readonly pageSize: number;
   readonly mapSize: number;
+  readonly lastTxnId: number;
   readonly treeBranchPageCount: number;
   readonly treeLeafPageCount: number;
   readonly overflowPages: number;

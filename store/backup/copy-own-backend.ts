@@ -10,6 +10,12 @@ import { checkBackendFile } from '../backend/file-check.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import type { Backend } from '../backend/backend.js';
 
+interface CopyWarnings {
+  /** Called if the file is damaged but can still be read. */
+  readonly onDamage: (message: string) => void;
+  readonly onUncleanStop?: (message: string) => void;
+}
+
 /**
  * The copy is removed when the process exits, and at once where open files can be removed.
  * @param member the `member` directory, or undefined if the file was copied out of it
@@ -18,11 +24,13 @@ import type { Backend } from '../backend/backend.js';
 export async function copyOwnBackend(
   member: string | undefined,
   database: string,
-  warn: (message: string) => void,
+  { onDamage, onUncleanStop = () => undefined }: CopyWarnings,
 ): Promise<Backend> {
-  if (member !== undefined) await requireStopped(resolve(member, '..'), warn);
+  if (member !== undefined) await requireStopped(resolve(member, '..'), onUncleanStop);
   // An error must name the original.
-  checkBackendFile(database);
+  checkBackendFile(database, (reason) => {
+    onDamage(`${database} is damaged: ${reason}. Some of its data may be wrong`);
+  });
   const copy = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
   const remove = (): void => {
     try {
@@ -38,6 +46,9 @@ export async function copyOwnBackend(
       waitsForDisk: false,
       isTemporary: true,
       skipsCheck: true,
+      onRepair: () => {
+        onDamage(`${database} has a damaged meta page: its last commit may be lost`);
+      },
     });
   } finally {
     remove();

@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import { bucketNames, type BucketName } from '../backend/backend.js';
 import { committedEntries } from '../backend/chunked-commit.js';
-import { hasLmdbHeader } from '../backend/file-check.js';
+import { hasLmdbHeader } from '../backend/meta-pages.js';
 import { copyOwnBackend } from './copy-own-backend.js';
 import type { ByteSource } from './byte-source.js';
 import type { Buckets } from './import-buckets.js';
@@ -13,12 +13,13 @@ export const isOwnDatabase = (source: ByteSource): boolean =>
 /** @throws BackupRejectedError if the member is running, or BackendDamagedError. */
 export async function withOwnDatabase<T>(
   path: string,
+  onDamage: (message: string) => void,
   use: (buckets: Buckets) => Promise<T>,
 ): Promise<T> {
   const member = resolve(path, '..', '..');
   const isInDataDir = resolve(path) === join(member, 'snap', 'db');
   // The caller reports that later writes are lost, whether or not the member stopped cleanly.
-  const backend = await copyOwnBackend(isInDataDir ? member : undefined, path, () => undefined);
+  const backend = await copyOwnBackend(isInDataDir ? member : undefined, path, { onDamage });
   try {
     const committed = committedEntries(backend);
     return await use({ bucketNames, entries: (bucket: BucketName) => committed.scan(bucket) });

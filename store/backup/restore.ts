@@ -23,7 +23,7 @@ import {
 } from './import-buckets.js';
 import { membershipOf } from './buckets.js';
 import { isOwnDatabase, withOwnDatabase } from './own-database.js';
-import { createDirectoryAtomically } from './atomic-directory.js';
+import { createMemberDir } from './create-member-dir.js';
 
 export interface RestoreOptions {
   readonly file: string;
@@ -46,6 +46,8 @@ export interface RestoreResult extends ImportBucketsResult, LogIdentity {
   readonly members: readonly MemberInfo[];
   /** True if the file is a member's database, which lacks the writes that are only in its WAL. */
   readonly isDatabaseFile: boolean;
+  /** Describes damage that `skipHashCheck` has let through. */
+  readonly warnings: readonly string[];
 }
 
 /** The log position of a newly bootstrapped member. */
@@ -60,16 +62,16 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   const plan = planRestore(options);
   const source = openFile(file);
   try {
+    const warnings: string[] = [];
+    const onDamage = (message: string): void => void warnings.push(message);
     if (!skipHashCheck) await checkDigest(source);
     const restore = (buckets: Buckets): Promise<ImportBucketsResult> =>
-      createDirectoryAtomically(dataDir, (dir) =>
-        populate(directoryTarget(join(dir, 'member')), buckets, file, plan),
-      );
+      createMemberDir(dataDir, (dir) => populate(directoryTarget(dir), buckets, file, plan));
     const imported = await (isOwnDatabase(source)
-      ? withOwnDatabase(file, restore)
+      ? withOwnDatabase(file, onDamage, restore)
       : restore(openBbolt(withoutDigest(source))));
     const { members } = plan.importOptions;
-    return { ...imported, ...plan.identity, members, isDatabaseFile: !hasDigest(source) };
+    return { ...imported, ...plan.identity, members, isDatabaseFile: !hasDigest(source), warnings };
   } finally {
     source.close();
   }

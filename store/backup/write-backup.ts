@@ -27,9 +27,11 @@ import {
 /**
  * Takes ownership of `view` and closes it when the stream ends, is canceled or fails. The backup
  * holds the state as of the log entry that `consistent_index` names.
+ * @throws BackendDamagedError
  */
 export async function writeBackup(view: BackendView): Promise<NodeSnapshot> {
   try {
+    await view.verify?.();
     const seen = { revision: 1 };
     const buckets = collectBuckets(view);
     const plan = await planFile(buckets.map((bucket) => trackRevision(bucket, seen)));

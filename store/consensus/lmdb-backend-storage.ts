@@ -15,6 +15,7 @@ const sealedPattern = /^db\.snapshot-([0-9a-f]{16})$/;
 export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): BackendStorage {
   let current: LmdbBackend | undefined;
   let staged: LmdbBackend | undefined;
+  let hasSealed = false;
   const staging = join(dir, stagingName);
   const findSealed = (): string | undefined =>
     listDir(dir).find((name) => sealedPattern.test(name));
@@ -42,6 +43,7 @@ export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): Back
       const name = `db.snapshot-${index.toString(16).padStart(16, '0')}`;
       fs.renameSync(join(staging, fileName), join(dir, name));
       syncPath(dir);
+      hasSealed = true;
       fs.rmSync(staging, { recursive: true, force: true });
     },
     sealedIndex() {
@@ -55,7 +57,7 @@ export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): Back
       const files = new DatabaseFiles(dir, options.files);
       files.finishReplace(files.replace(join(dir, name)));
       // A running member adopts the file that it has just written.
-      current = await openLmdbBackend(dir, { ...options, skipsCheck: current !== undefined });
+      current = await openLmdbBackend(dir, { ...options, skipsCheck: hasSealed });
       return current;
     },
     discard,

@@ -22,7 +22,11 @@ export async function openReplica(
   options: ReplicaOptions,
   start: ReplicaStart,
 ): Promise<Replica> {
-  const log = new Wal(deps.disk, { identity: start.identity, start: initialSnapshot(start) });
+  const log = new Wal(deps.disk, {
+    identity: start.identity,
+    start: initialSnapshot(start),
+    onTornFrame: deps.onTornFrame,
+  });
   try {
     const backend = await openBackend(deps.backendStorage, log.snapshot());
     try {
@@ -35,6 +39,7 @@ export async function openReplica(
         scheduler,
       }).catch(explainLoadError);
       const raft = startRaft(log, machine.appliedIndex, options, random);
+      if (machine.appliedIndex < log.snapshot().index) deps.onRebuild?.();
       return new Replica(deps, options, { log, machine, raft });
     } catch (error) {
       await backend.close();
@@ -46,7 +51,7 @@ export async function openReplica(
   }
 }
 
-/** LMDB has no checksums, so damage within a record shows only when the record is decoded. */
+/** In a file from a release without checksums, damage shows only when a record is decoded. */
 function explainLoadError(error: unknown): never {
   const decodingErrors = ['AssertionError', 'WireError', 'RangeError', 'SyntaxError'];
   if (!(error instanceof Error) || !decodingErrors.includes(error.name)) throw error;

@@ -27,6 +27,10 @@ export interface ReplicaDeps {
   readonly scheduler: Scheduler;
   /** Called on a disk failure or an invariant violation. The process must then exit. */
   readonly fatal: (error: unknown) => void;
+  /** Called at startup if the WAL's last frame is discarded. */
+  readonly onTornFrame?: (path: string, offset: number) => void;
+  /** Called at startup if the backend is empty, and the WAL has every write. */
+  readonly onRebuild?: () => void;
   readonly trace?: Tracer;
   readonly faultInjector?: FaultInjector;
 }

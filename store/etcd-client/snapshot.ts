@@ -1,6 +1,6 @@
 // Streams a snapshot (the database followed by its SHA-256) from etcd. Only the first endpoint is
 // used, because the files of two members need not be byte-identical.
-import { Metadata } from '@grpc/grpc-js';
+import { Metadata, status } from '@grpc/grpc-js';
 import { systemClock } from '../../runtime/clock.js';
 import { EtcdUnreachableError } from '../errors.js';
 import { methodType } from '../etcd-server/codec.js';
@@ -41,6 +41,9 @@ export async function* fetchSnapshot(options: EtcdClientOptions): AsyncGenerator
     }
   } catch (error) {
     if (!isCallStatus(error)) throw error;
+    // The details name the member's damaged file, and the remedy.
+    if (error.code === status.DATA_LOSS)
+      throw new Error(`${url}: ${error.details}`, { cause: error });
     const { error: storeError, mayHaveRun } = classifyFailure(error);
     throw storeError.code === 'stopped' && !mayHaveRun
       ? new EtcdUnreachableError(url, storeError)

@@ -17,6 +17,7 @@ export const statusCode = {
   unimplemented: 12,
   internal: 13,
   unavailable: 14,
+  dataLoss: 15,
 } as const;
 
 /** An error with an explicit gRPC status, for failures that have no StoreError code. */

@@ -9,8 +9,7 @@ import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupRejectedError } from '../backup/errors.js';
 import type { EtcdMember } from './etcd-member.js';
 import type { ImportBucketsResult } from '../backup/import-buckets.js';
-import { syncTree } from '../backup/atomic-directory.js';
-import { syncPath } from '../../runtime/sync-path.js';
+import { syncPath, syncTree } from '../../runtime/sync-path.js';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
@@ -57,6 +56,7 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   const originalDir = freeName(join(dataDir, 'member.etcd'));
   syncPath(dataDir);
   fs.renameSync(member, originalDir);
+  syncPath(dataDir);
   fs.renameSync(next, member);
   syncPath(dataDir);
   return { ...imported, ...etcd.identity, originalDir };

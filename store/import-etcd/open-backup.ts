@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.js';
 import { DatabaseFiles } from '../backend/database-files.js';
-import { hasLmdbHeader } from '../backend/file-check.js';
+import { hasLmdbHeader } from '../backend/meta-pages.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { checkDigest, hasDigest } from '../backup/digest.js';
@@ -24,7 +24,7 @@ export interface OpenBackupOptions {
    * A snapshot (plain, gzip or zip), a data directory, its `member` directory, or its `db` file.
    */
   readonly path: string;
-  /** Accepts a snapshot whose SHA-256 does not match. */
+  /** Accepts a snapshot whose SHA-256 does not match, or a database with a wrong checksum. */
   readonly skipHashCheck: boolean;
   /** Receives the fraction of the work that is done, from 0 to 1. */
   readonly onProgress: (fraction: number) => void;
@@ -77,7 +77,14 @@ async function loadOwnState(
   path: string,
   options: OpenBackupOptions,
 ): Promise<StateMachine> {
-  const backend = await copyOwnBackend(member, path, options.onWarning);
+  const backend = await copyOwnBackend(member, path, {
+    onDamage: (message) => {
+      if (!options.skipHashCheck)
+        throw new BackupRejectedError(`${message}. To open it anyway, use --skip-hash-check`);
+      options.onWarning(message);
+    },
+    onUncleanStop: options.onWarning,
+  });
   try {
     return await StateMachine.load(backend, { clock: systemClock, quotaBytes: Infinity });
   } catch (error) {

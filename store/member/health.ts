@@ -125,7 +125,8 @@ export class MemberHealth {
   #update(): void {
     const cause = this.#findCause();
     if (cause === this.#problem?.cause) return;
-    this.#problem = cause && { cause, reason: reasons[cause] };
+    const damage = cause === 'corruption' ? this.#replica.machine.damage : undefined;
+    this.#problem = cause && { cause, reason: damage?.message ?? reasons[cause] };
     const { onNotice } = this.#options;
     if (this.#problem) onNotice?.('this member cannot serve', { ...this.#problem });
     else onNotice?.('this member can serve again', {});
@@ -148,7 +149,7 @@ export class MemberHealth {
     const hasOwnAlarm = machine.memberAlarms.some(
       ({ alarm, member }) => alarm === 'corrupt' && member === identity.memberId,
     );
-    if (this.hasDifferentData || hasOwnAlarm) return 'corruption';
+    if (this.hasDifferentData || hasOwnAlarm || machine.damage) return 'corruption';
     return areReadsStalled ? 'read' : undefined;
   }
 }

@@ -2,6 +2,8 @@
 // another place.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LmdbOptions } from '../backend/lmdb-backend.js';
+import { ensureDirectory } from '../data-dir.js';
 import type { BackendStorage } from '../consensus/backend-storage.js';
 import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
 import { nodeDisk, type SyncWrapper, type WalDisk } from '../consensus/wal/disk.js';
@@ -14,11 +16,14 @@ export interface MemberStorage {
   readonly backendStorage: BackendStorage;
 }
 
-export function dataDirStorage(dataDir: string, waitsForDisk: boolean): MemberStorage {
+export function dataDirStorage(dataDir: string, options: LmdbOptions): MemberStorage {
   const walDir = join(dataDir, 'member', 'wal');
   return {
     listWalFiles: () => (existsSync(walDir) ? readdirSync(walDir) : []),
-    openWalDisk: (wrapSync) => nodeDisk(walDir, wrapSync),
-    backendStorage: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),
+    openWalDisk: (wrapSync) => {
+      ensureDirectory(walDir);
+      return nodeDisk(walDir, wrapSync);
+    },
+    backendStorage: lmdbBackendStorage(join(dataDir, 'member', 'snap'), options),
   };
 }

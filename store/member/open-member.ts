@@ -8,7 +8,7 @@ import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/rep
 import { memoryBackend } from '../backend/backend.js';
 import { memoryBackendStorage } from '../consensus/backend-storage.js';
 import { noTransport, type Transport } from '../consensus/transport.js';
-import { lockDataDir } from '../data-dir.js';
+import { lockDataDir, rejectUnfinishedRestore, syncDataSubdirectory } from '../data-dir.js';
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import {
@@ -43,9 +43,13 @@ export async function openMember(options: MemberOptions): Promise<Member> {
   const unlock = dataDir === undefined ? () => undefined : await lockDataDir(dataDir);
   try {
     freeSnapshotSpace(options);
-    if (dataDir !== undefined)
+    const settings = resolveMemberSettings(options);
+    if (dataDir !== undefined) {
+      rejectUnfinishedRestore(dataDir);
       await (await import('../import-etcd/migrate-data-dir.js')).migrateEtcdDataDir(dataDir);
-    const member = await buildMember(resolveMemberSettings(options), unlock);
+      if (settings.waitsForDisk) syncDataSubdirectory(dataDir, 'member');
+    }
+    const member = await buildMember(settings, unlock);
     const stop = (): void => {
       void member.close();
     };
@@ -158,12 +162,14 @@ function toBootstrapPlan({
 }
 
 /** Returns undefined if nothing is stored. */
-const selectStorage = ({
-  dataDir,
-  storage,
-  waitsForDisk,
-}: MemberSettings): MemberStorage | undefined =>
-  dataDir === undefined ? storage : dataDirStorage(dataDir, waitsForDisk);
+function selectStorage(settings: MemberSettings): MemberStorage | undefined {
+  const { dataDir, storage, waitsForDisk, onNotice } = settings;
+  if (dataDir === undefined) return storage;
+  return dataDirStorage(dataDir, {
+    waitsForDisk,
+    onRepair: (path) => onNotice?.('repaired a damaged meta page of the database', { path }),
+  });
+}
 
 async function determineStart(
   { initialClusterState, forceNewCluster, dataDir = '', onNotice }: MemberSettings,
@@ -185,7 +191,7 @@ async function openStorage(
   storage: MemberStorage | undefined,
   counters: MemberCounters,
   clock: Clock,
-): Promise<Pick<ReplicaDeps, 'disk' | 'backendStorage'>> {
+): Promise<Pick<ReplicaDeps, 'disk' | 'backendStorage' | 'onTornFrame' | 'onRebuild'>> {
   if (storage === undefined) {
     const backend = memoryBackend();
     if (initialRevision !== undefined) {
@@ -203,6 +209,12 @@ async function openStorage(
       await counters.sync(waitsForDisk ? () => slowSyncs.measure(sync) : () => Promise.resolve());
     }),
     backendStorage: storage.backendStorage,
+    onTornFrame: (path, offset) =>
+      onNotice?.('discarded a torn or damaged last frame of the write-ahead log', {
+        path,
+        offset: String(offset),
+      }),
+    onRebuild: () => onNotice?.('rebuilding the database from the write-ahead log', {}),
   };
 }
 

@@ -159,6 +159,11 @@ export class StateMachine {
     return this.#defragmentations > 0 ? undefined : this.#state.buffer.runningCommit;
   }
 
+  /** The damage that a backup, or a snapshot for another member, has found in the backend. */
+  get damage(): Error | undefined {
+    return this.#state.backend.damage;
+  }
+
   bytesInUse(): number {
     return this.#state.backend.bytesInUse();
   }

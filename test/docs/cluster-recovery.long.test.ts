@@ -147,6 +147,8 @@ describeWithEtcd(
     kubectl --kubeconfig=c/kubeconfig get configmaps
     stop_server name=c
     LC_ALL=C sed -i s/original-value/modified-value/g c/member/snap/db
+    # Without its checksums, as in a file from 0.8.0, only the other members can show the damage.
+    LC_ALL=C sed -i s/checksums/checksumz/g c/member/snap/db
     ${serveC}
     eventually has_logged 'the data of c (http://127.0.0.1:2383) differs'
     eventually fails_with 'corrupt cluster' etcdctl put probe again
@@ -217,6 +219,20 @@ describeWithEtcd(
     fails_with 'is damaged' node "$PROGRAM" serve
     ${backupGuide('Restore a single server')[0]}
     check_client $saved`,
+    );
+
+    itRecovers(
+      'a young server with a changed value rebuilds its database from the WAL',
+      `start_server
+    kubectl create configmap limits --from-literal=max=amount-1000
+    stop_servers
+    LC_ALL=C sed -i s/amount-1000/amount-9000/g frontdesk-data/member/snap/db
+    fails_with 'member/snap/db is damaged: the checksum' node "$PROGRAM" serve
+    fails_with 'use --skip-hash-check' node "$PROGRAM" open frontdesk-data
+    mv frontdesk-data/member/snap/db damaged.db
+    start_server
+    has_logged 'rebuilding the database'
+    kubectl get configmap limits -o yaml | grep amount-1000`,
     );
 
     itRecovers(

@@ -37,6 +37,30 @@ describeWithEtcd('encryption at rest', () => {
   );
 });
 
+describeAsRoot('a restore into a volume', () => {
+  const asServiceUser = `mkdir -p lib/data && mount -t tmpfs -o mode=700 none lib/data &&
+    mkdir -m 0 lib/data/lost+found && exec unshare --map-user=1000 --map-group=1000 bash "$@"`;
+
+  itRuns(
+    "works on a mount point whose parent the service's user cannot write to",
+    `
+    data=$PWD/lib/data
+    chmod 555 lib
+    fails_with 'Permission denied' mkdir lib/other
+    frontdesk serve --data-dir=$data --listen-client-urls=http://127.0.0.1:2379
+    cp $data/kubeconfig user
+    kubectl --kubeconfig=user create configmap saved
+    frontdesk snapshot save backup.db --endpoints=http://127.0.0.1:2379
+    kubectl --kubeconfig=user delete configmap saved
+    stop_server '' KILL
+    ${sectionCommands('docs/guides/back-up-and-restore.md', 'Restore into a volume')[0]}
+    frontdesk serve --data-dir=$data
+    kubectl --kubeconfig=user get configmap saved
+    chmod 755 lib`,
+    [...asRoot, '-c', asServiceUser, 'bash'],
+  );
+});
+
 describeAsRoot('a full disk', () => {
   const smallDisk = 'mkdir frontdesk-data; mount -t tmpfs -o size=60m,mode=700 none frontdesk-data';
   const fillDisk = (file: string) =>

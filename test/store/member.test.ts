@@ -94,6 +94,43 @@ describe('a durable member', () => {
     expect(await (await start()).store.range({ key: bytes('a') })).toEqual(before);
   });
 
+  it.each([0, 1])('repairs the zeroed meta page %d, and reports it once', async (page) => {
+    const first = await start();
+    await put(first, 'a');
+    await first.close();
+    const path = join(dataDir, 'member/snap/db');
+    const file = fs.readFileSync(path);
+    const pageBytes = file.readUInt32LE(48);
+    fs.writeFileSync(path, file.fill(0, page * pageBytes, (page + 1) * pageBytes));
+    const notices = [];
+    for (let round = 0; round < 2; round++) {
+      const member = await start({ onNotice: (...notice) => notices.push(notice) });
+      expect(await member.store.range({ key: bytes('a') })).toMatchObject({
+        count: 1,
+        revision: 2,
+      });
+      await member.close();
+    }
+    expect(notices.filter(([message]) => message.includes('meta page'))).toEqual([
+      ['repaired a damaged meta page of the database', { path }],
+    ]);
+  });
+
+  it.each([1, 2, 3])('starts if its first start left only %d pages of zeros', async (pages) => {
+    fs.mkdirSync(join(dataDir, 'member/snap'), { recursive: true });
+    fs.writeFileSync(join(dataDir, 'member/snap/db'), Buffer.alloc(pages * 4096));
+    expect((await put(await start(), 'a')).revision).toBe(2);
+  });
+
+  it('reports a torn frame at the end of its WAL', async () => {
+    await (await start()).close();
+    const path = join(dataDir, 'member/wal', fs.readdirSync(join(dataDir, 'member/wal'))[0]);
+    fs.writeFileSync(path, fs.readFileSync(path).fill('x', 8192, 8704));
+    const notices = [];
+    await start({ onNotice: (message, fields) => notices.push([message, fields.path]) });
+    expect(notices).toContainEqual([expect.stringContaining('discarded a torn'), path]);
+  });
+
   it('assigns each concurrent write its own revision', async () => {
     const member = await start();
     const results = await Promise.all(Array.from({ length: 200 }, (_, i) => put(member, `k${i}`)));

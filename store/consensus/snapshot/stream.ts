@@ -17,7 +17,6 @@ const trailerBytes = 13;
 const trailerTag = 255;
 
 /** Reads each chunk on demand. The caller must close the view afterwards. */
-// oxlint-disable-next-line typescript/require-await -- transports need an async iterator
 export async function* snapshotChunks(
   view: BackendView,
   chunkBytes: number,
@@ -35,6 +34,8 @@ export async function* snapshotChunks(
       yield page.bytes;
     }
   }
+  // The receiver installs nothing without the trailer, so damage never spreads to it.
+  if (view.verify) await view.verify();
   const end = Buffer.alloc(trailerBytes);
   end[0] = trailerTag;
   end.writeDoubleLE(entryCount, 1);

@@ -162,13 +162,18 @@ function checkTail(file: WalFile, path: string, next: NextFrame): boolean {
   }
   if (header?.sequence === sequence >>> 0) {
     const bytes = file.read(end, frameBytes(header.length));
-    if (bytes.length === frameBytes(header.length) && !hasZeroSector(bytes, end)) {
+    // A segment has its full size before it is used, so later frames may have been cut off too.
+    if (bytes.length < frameBytes(header.length))
+      throw new WalCorruptionError(path, end, 'the file ends within a frame');
+    if (!hasZeroSector(bytes, end)) {
       throw new WalCorruptionError(
         path,
         end,
         'the last frame is complete but its checksum is wrong',
       );
     }
+    if (!scanTail(file, { ...next, offset: end + bytes.length }).isZero)
+      throw new WalCorruptionError(path, end, 'the frame is damaged, but data follows it');
     return true;
   }
   if (file.read(end, headerBytes).some((byte) => byte !== 0)) {

@@ -25,6 +25,7 @@ interface Segment {
 export class Segments {
   readonly #disk: WalDisk;
   readonly #segmentBytes: number;
+  readonly #onTornFrame: ((path: string, offset: number) => void) | undefined;
   readonly #segments: Segment[] = [];
   #file: WalFile | undefined;
   #offset = 0;
@@ -32,7 +33,12 @@ export class Segments {
   /** The checksum seed of the open segment. */
   #seed = defaultSeed;
 
-  constructor(disk: WalDisk, segmentBytes: number) {
+  constructor(
+    disk: WalDisk,
+    segmentBytes: number,
+    onTornFrame?: (path: string, offset: number) => void,
+  ) {
+    this.#onTornFrame = onTornFrame;
     this.#disk = disk;
     this.#segmentBytes = segmentBytes;
   }
@@ -89,7 +95,10 @@ export class Segments {
             'only the last segment may have a torn write',
           );
         file.close();
-      } else this.#resume(file, end);
+      } else {
+        if (end.torn) this.#onTornFrame?.(path, end.offset);
+        this.#resume(file, end);
+      }
     });
   }
 
@@ -122,6 +131,8 @@ export class Segments {
     while (this.#segments.length > 1 && (this.#segments[0]?.lastIndex ?? 0) <= index) {
       const segment = this.#segments.shift();
       if (segment) this.#disk.remove(segment.name);
+      // If only a later deletion survived a power cut, the log would have a gap.
+      this.#disk.syncDir();
     }
   }
 

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import type { Entry, HardState, SnapshotMetadata, StableLog } from '../raft/message.js';
 import type { WalDisk } from './disk.js';
+import { WalCorruptionError } from './frame.js';
 import type { LogIdentity, WalRecord } from './record.js';
 import { Segments } from './segments.js';
 
@@ -16,6 +17,8 @@ export interface WalOptions {
    */
   readonly start: SnapshotMetadata;
   readonly segmentBytes?: number;
+  /** Called before an incomplete last frame is discarded. Damage can look like a torn write. */
+  readonly onTornFrame?: ((path: string, offset: number) => void) | undefined;
 }
 
 export interface SaveBatch {
@@ -56,7 +59,11 @@ export class Wal implements StableLog {
     this.#identity = options.identity;
     this.#snapshot = options.start;
     if (!disk) return;
-    this.#segments = new Segments(disk, options.segmentBytes ?? defaultSegmentBytes);
+    this.#segments = new Segments(
+      disk,
+      options.segmentBytes ?? defaultSegmentBytes,
+      options.onTornFrame,
+    );
     for (const name of disk.list().filter((file) => file.endsWith('.wal.tmp'))) disk.remove(name);
     this.#replay(this.#segments);
   }
@@ -234,6 +241,12 @@ export class Wal implements StableLog {
         // No header has a later snapshot than the newest, from which the replay started.
         return;
       case 'entry':
+        if (record.entry.index > this.lastIndex + 1)
+          throw new WalCorruptionError(
+            path,
+            0,
+            `the earlier file with entry ${this.lastIndex + 1} is missing`,
+          );
         if (record.entry.index > this.#snapshot.index)
           this.#updateMemory({ entries: [record.entry] });
         // The backend already has this entry, but it still overwrites those after it (Raft §5.3).

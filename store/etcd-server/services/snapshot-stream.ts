@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import type { NodeSnapshot, MemberApi } from '../../member-api.js';
 import type { PartialMessage } from '../codec.js';
-import type { Call } from '../handler-types.js';
+import { BackendDamagedError } from '../../recovery-advice.js';
+import { CallError, statusCode, type Call } from '../handler-types.js';
 import type { SnapshotResponse } from '../messages.js';
 import { storageVersion } from '../version.js';
 import type { ResponseMemoryBudget } from './response-memory-budget.js';
@@ -25,7 +26,11 @@ export async function* snapshotStream(
   const snapshot = await budget.run(call, async (reservation): Promise<NodeSnapshot> => {
     const caller = await call.caller();
     reservation.addBytes(snapshotBytes);
-    return node.maintenance.snapshot(caller);
+    return node.maintenance.snapshot(caller).catch((error: unknown) => {
+      throw error instanceof BackendDamagedError
+        ? new CallError(statusCode.dataLoss, error.message)
+        : error;
+    });
   });
   const hash = createHash('sha256');
   let remaining = snapshot.sizeBytes;

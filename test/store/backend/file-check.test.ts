@@ -2,8 +2,9 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { checkBackendFile, BackendDamagedError } from '../../../store/backend/file-check.js';
+import { checkBackendFile } from '../../../store/backend/file-check.js';
 import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import { BackendDamagedError } from '../../../store/recovery-advice.js';
 import { Random } from '../../store-simulation/random.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

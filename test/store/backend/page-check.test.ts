@@ -34,7 +34,9 @@ function locateParts(file: Buffer) {
   const leaf = pageNamedAt(valueAfter(keyIn(pageNamedAt(meta + 136), 'key')) + 40);
   const [first, second, third] = ['key-1', 'key-2', 'key-3'].map((key) => keyIn(leaf, key));
   const largeValue = valueAfter(third);
-  return { meta, leaf, first, second, largeValue, overflow: pageNamedAt(largeValue) };
+  const freeList = pageNamedAt(meta + 88);
+  const freePages = valueAfter(freeList + 24 + file.readUInt16LE(freeList + 24) + 8);
+  return { meta, freePages, leaf, first, second, largeValue, overflow: pageNamedAt(largeValue) };
 }
 
 it.each([
@@ -48,6 +50,17 @@ it.each([
   ['too few overflow pages for a value', (file, at) => file[at.largeValue + 16]--],
   ['an overflow page of another type', (file, at) => (file[at.overflow + 18] = 2)],
   ['a free list with a wrong count', (file, at) => file[at.meta + 80]++],
+  ['a last page far beyond the file', (file, at) => (file[at.meta + 149] = 1)],
+  ['a last page below one that is in use', (file, at) => file.writeUInt32LE(2, at.meta + 144)],
+  ['a tree with another order of keys', (file, at) => (file[at.meta + 100] = 2)],
+  ['a page of a future transaction', (file, at) => (file[at.leaf + 12] = 1)],
+  ['a page that a commit would skip', (file, at) => (file[at.leaf + 19] = 0x80)],
+  ['an overflow page with a wrong length', (file, at) => file[at.overflow + 20]++],
+  [
+    'a free page that is in use',
+    (file, at) => file.copy(file, at.freePages + 8, at.leaf, at.leaf + 8),
+  ],
+  ['a list of free pages with a wrong length', (file, at) => (file[at.freePages + 2] = 1)],
 ])('checkBackendFile rejects %s', (_case, damage) => {
   const file = readFileSync(join(dir, 'db'));
   damage(file, locateParts(file));

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile, type BucketSource } from '../../../store/backup/bbolt-writer.js';
+import { changeText } from '../backend/change-file.js';
 import { bufferSource } from './buffer-source.js';
 import { restoreBackup, type RestoreResult } from '../../../store/backup/restore.js';
 import { saveSnapshot } from '../../../store/backup/save.js';
@@ -100,6 +101,35 @@ describe('restoreBackup', () => {
     // The first attempt leaves a new database behind, which the second must not accept.
     for (let attempt = 0; attempt < 2; attempt++)
       await expect(openAt(dataDir)).rejects.toThrow('older than the log. Check member/snap/db');
+  });
+
+  it('fills the existing directory of a new volume', async () => {
+    const dataDir = join(dir, 'volume');
+    fs.mkdirSync(join(dataDir, 'lost+found'), { recursive: true });
+    const { ino } = fs.statSync(dataDir);
+    await restoreTo(dataDir);
+    expect(fs.statSync(dataDir).ino).toBe(ino);
+    expect(fs.readdirSync(dataDir)).toEqual(expect.arrayContaining(['lost+found', 'member']));
+  });
+
+  it('must be repeated after an interruption before a member starts', async () => {
+    const dataDir = join(dir, 'interrupted');
+    fs.mkdirSync(join(dataDir, 'member.restore/snap'), { recursive: true });
+    fs.writeFileSync(join(dataDir, 'member.restore/snap/db'), 'partial');
+    await expect(openAt(dataDir)).rejects.toThrow('is from a restore that did not finish');
+    expect(await restoreTo(dataDir)).toMatchObject({ revision: 301 });
+    await (await openAt(dataDir)).close();
+  });
+
+  it('salvages a database with a wrong checksum, and warns', async () => {
+    const [damaged, dataDir] = [join(dir, 'changed.db'), join(dir, 'salvaged')];
+    fs.copyFileSync(join(dir, 'source/member/snap/db'), damaged);
+    changeText(damaged, 'key-199', 'key-999');
+    expect(await restoreTo(dataDir, { file: damaged, skipHashCheck: true })).toMatchObject({
+      revision: 301,
+      warnings: [expect.stringContaining(`${damaged} is damaged: the checksum of bucket "key"`)],
+    });
+    await (await openAt(dataDir)).close();
   });
 
   it('with a revision bump continues at the higher revision and compacts earlier ones', async () => {

@@ -80,7 +80,6 @@ describe('scanFrames', () => {
     ['first sector', () => frameOf(2, 1200).fill(0, 0, 512 - 48)],
     ['middle sector', () => frameOf(2, 1200).fill(0, 512 - 48, 1024 - 48)],
     ['last sector', () => frameOf(2, 1200).fill(0, 1024 - 48)],
-    ['end, where the file ends,', () => frameOf(2, 1200).subarray(0, 600)],
   ])('reports a last frame without its %s as torn', (_name, tear) => {
     expect(scan([first(), tear()])).toMatchObject({ lengths: [32], offset: 48, torn: true });
   });
@@ -99,6 +98,8 @@ describe('scanFrames', () => {
     ['the last frame is complete', () => [frameOf(2, 1200).fill(0, 512, 1024)]],
     ['the frame header is damaged', () => [frameOf(2, 10).fill(9, 0, 1)]],
     ['the frame header is damaged', () => [first()]],
+    ['the file ends within a frame', () => [frameOf(2, 1200).subarray(0, 600)]],
+    ['data follows it', () => [frameOf(2, 1200).fill(0, 16), frameOf(3, 100).fill(0, 0, 16)]],
     ['intact at 48', () => [frameOf(3, 10)]],
     ['intact at 64', () => [Buffer.alloc(16), frameOf(3, 0)]],
     ['intact at 1264', () => [frameOf(2, 1200).fill(0, 16), frameOf(3, 1)]],

@@ -102,6 +102,14 @@ describe('WAL segments', () => {
     expect(truncate.mock.calls.map(([, size]) => size)).toEqual([fs.statSync(pathOf(0)).size]);
   });
 
+  it('are rejected, with a path, if the first one is missing', async () => {
+    await withWal(fillThreeSegments);
+    fs.rmSync(pathOf(0));
+    await expect(withWal()).rejects.toThrow(
+      `${pathOf(0)} is corrupt at offset 0: the earlier file with entry 1 is missing`,
+    );
+  });
+
   it('are told from other files, of which only an unfinished segment is deleted', async () => {
     await withWal(fillThreeSegments);
     const name = listFiles()[0]!;
