@@ -10,7 +10,7 @@ gate_stages=(lint tests gate-tests first-start browser-sample release-sample exa
 # each sample is replaced by the whole.
 full_stages=(
   lint all-tests first-start browser editors node-versions release installed examples
-  mutants stress soak chaos
+  mutants stress soak chaos disk-faults
 )
 
 # These stages leave time for `lint`, which runs beside them. The others wait for it, because they
@@ -164,3 +164,7 @@ stage_mutants() { npm run --silent mutants; }
 stage_stress() { npm run --silent stress; }
 stage_soak() { npm run --silent soak -- --seconds=120; }
 stage_chaos() { npm run --silent chaos -- --seconds=95; }
+stage_disk-faults() {
+  need_packages strace
+  npm run --silent disk-faults -- --cuts=120 --damages=250
+}
