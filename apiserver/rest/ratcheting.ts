@@ -35,6 +35,9 @@ export class Ratcheting {
   /** Returns the errors that are not ratcheted. */
   *filter(errors: readonly FieldError[]): Incremental<readonly FieldError[]> {
     const { resource, request } = this.#write;
+    // The content is unchanged, and a schema that has become stricter must not block a deletion.
+    if (request.keepsStoredFields === true)
+      return errors.filter(({ field }) => field.startsWith('metadata.'));
     if (errors.length === 0 || resource.isCustom === true) return errors;
     // The list was truncated, so further errors may be unreported.
     if (errors.length >= maxFieldErrors) return errors;

@@ -16,7 +16,7 @@ const storage = { storage: true };
 const disks = [{ backup: 'daily', size: 'small' }];
 
 /** The collector first sees the Widget in v1. It gains a field in v2, and then the CRD changes. */
-async function open(spec) {
+async function open(spec, firstVersion = narrow) {
   const fixture = await openFixture();
   const { client } = fixture;
   async function changeCrd(changes) {
@@ -25,12 +25,12 @@ async function open(spec) {
   }
   await client.create(widgetCrd);
   await client.create(namespace('shop'));
-  await changeCrd({ versions: [narrow('v1', storage)] });
+  await changeCrd({ versions: [firstVersion('v1', storage)] });
   const owner = await client.create(configMap('owner', {}, { namespace: 'shop' }));
   const child = await client.create(
     widget('a', { namespace: 'shop', ...dependentOf(owner), ...held }),
   );
-  await changeCrd({ versions: [narrow('v1'), wide('v2', storage)] });
+  await changeCrd({ versions: [firstVersion('v1'), wide('v2', storage)] });
   await client.patch({ ...child, apiVersion: 'example.com/v2' }, { disks }, { type: 'merge' });
   await changeCrd(spec);
   const readStored = async () => (await fixture.storedObjects()).get('example.com/widgets/shop/a');
@@ -99,3 +99,29 @@ it('migrates an object that a controller has left in its version since the migra
   await fixture.restart();
   expect((await readStored()).apiVersion).toBe('example.com/v3');
 });
+
+it.each([
+  ['a default', { properties: { tier: { type: 'string', default: 'gold' } } }],
+  ['a required field', { required: ['tier'], properties: { tier: { type: 'string' } } }],
+  ['another type', { properties: { disks: { type: 'string' } } }],
+  ['a rule', { 'x-kubernetes-validations': [{ rule: 'size(self.disks) > 1' }] }],
+])(
+  'orphaning keeps the fields and their managers if the new storage version has %s',
+  async (_, schema) => {
+    const v3 = wide('v3', storage);
+    const { openAPIV3Schema: root } = v3.schema;
+    Object.assign(root, schema, { properties: { ...root.properties, ...schema.properties } });
+    const { fixture, client, owner, readStored } = await open(
+      { versions: [wide('v1'), wide('v2'), v3] },
+      wide,
+    );
+    await client.delete(owner, { propagationPolicy: 'Orphan' });
+    await fixture.settle(0);
+    const stored = await readStored();
+    expect([stored.disks, stored.tier]).toEqual([disks, undefined]);
+    expect(stored.metadata).not.toHaveProperty('ownerReferences');
+    expect(stored.metadata.managedFields).toContainEqual(
+      expect.objectContaining({ fieldsV1: { 'f:disks': {} } }),
+    );
+  },
+);

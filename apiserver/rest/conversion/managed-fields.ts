@@ -35,6 +35,8 @@ export async function updateOtherVersionManagers(
   ownership: 'record' | 'applied',
 ): Promise<void> {
   const { resource, request, yielder } = write;
+  // A controller's change of metadata must not clear managedFields, or wait for a webhook.
+  if (request.keepsStoredFields === true) return;
   const mayChangeOwners = resource.converter !== undefined && !hasSameContent(old, next);
   // An apply has been checked before its merge, and a write to /scale is tracked as a Scale.
   const checksSchemas = ownership === 'record' && request.subresource !== 'scale';

@@ -1,5 +1,6 @@
 // Handles PUT, which replaces an object. Only some kinds allow it to create one.
 import { conflict, StaleObjectError } from '../../apimachinery/api-error.js';
+import { copyField } from '../../apimachinery/field-accessors.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ObjectLocation, WriteResult } from '../../storage/index.js';
@@ -11,11 +12,20 @@ import { mainRules, prepareUpdate, uidMismatch, type UpdateRules } from '../upda
 import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
 import { createMissing } from './create.js';
 
+/** Neither a new default nor a webhook changes the content in a controller's update of metadata. */
+const metadataRules: UpdateRules = {
+  ...mainRules,
+  isolate: (next, old) => {
+    for (const field of Object.keys({ ...old, ...next }))
+      if (field !== 'metadata') copyField(next, old, field);
+  },
+};
+
 /** A subresource such as /status passes its own `rules`. */
 export async function update(
   deps: RestDeps,
   request: RestRequest,
-  rules: UpdateRules = mainRules,
+  rules: UpdateRules = request.keepsStoredFields === true ? metadataRules : mainRules,
 ): Promise<RestReply> {
   const { resource, namespace, name = '' } = request;
   const parameters = writeParameters(request.query, 'UpdateOptions');
