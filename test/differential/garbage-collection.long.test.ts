@@ -1,226 +1,159 @@
 // Builds the same seeded graphs of owners in frontdesk and in kube-apiserver with
-// kube-controller-manager. Each round deletes objects or changes a CRD, kills frontdesk or the
-// controller manager, and compares what remains.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+// kube-controller-manager, and compares the objects after each round of changes. See README.md.
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from '@jest/globals';
-import { connect } from '../../client/index.js';
 import { Random } from '../store-simulation/random.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { configMap, crd, namespace } from '../support/objects/objects.js';
-import { dependentOf, held, serving, widgetCrd } from '../support/objects/owners.js';
-import { ServerProcess } from '../support/servers/server-process.js';
-import { until } from '../support/until.js';
 import { realBinary, withRealServer } from './fields/servers.js';
+import { generateGraphs, isClusterScoped } from './garbage-collection/graphs.js';
+import { isReachable, isSettled, setNode, toNode } from './garbage-collection/model.js';
+import { createObjects, generateRounds } from './garbage-collection/rounds.js';
+import { listObjects, openOurs, openReference } from './garbage-collection/sides.js';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
-const graphCount = 25;
-const graphSize = 12;
 const itWithServer = existsSync(realBinary) || process.env['CI'] === 'true' ? it : it.skip;
+const maxPolls = 60;
+const pollsBeforeRestart = 20;
 
-/** Widgets lose a version, the CRD of Gadgets is deleted, and that of Gizmos is created late. */
-const gadgetCrd = crd('gadgets', 'Gadget');
-const gizmoCrd = crd('gizmos', 'Gizmo');
-const missingGizmo = { apiVersion: 'example.com/v1', kind: 'Gizmo', name: 'none', uid: 'none' };
-const apiVersions = {
-  ConfigMap: 'v1',
-  Secret: 'v1',
-  Widget: 'example.com/v2',
-  Gadget: 'example.com/v1',
-};
-
-/**
- * With several paths between two objects, the state of a blocked foreground deletion depends on the
- * order of the collector's work. So a graph has either finalizers or objects with two owners.
- */
-function generateGraph(random, graph) {
-  const isForest = random.chance(0.5);
-  const nodes = [];
-  for (let index = 0; index < graphSize; index++) {
-    const ownerCount = index === 0 || random.chance(0.15) ? 0 : isForest ? 1 : 2;
-    const owners = new Set(Array.from({ length: ownerCount }, () => random.pick(nodes)));
-    const kind = random.pick(Object.keys(apiVersions));
-    nodes.push({
-      ref: { apiVersion: apiVersions[kind], kind, namespace: `graph-${graph}`, name: `n${index}` },
-      owners: [...owners].map((node) => ({ node, blockOwnerDeletion: random.chance(0.7) })),
-      isHeld: isForest && random.chance(0.2),
-      hasMissingOwner: owners.size === 0 && random.chance(0.3),
-    });
-  }
-  return nodes;
+function stateOf(graph, objects) {
+  const existing = graph.objects.flatMap(({ metadata }) => objects.get(metadata.name) ?? []);
+  return new Map(existing.map((object) => [object.metadata.name, toNode(object)]));
 }
 
-async function createGraph(client, nodes) {
-  await client.create(namespace(nodes[0].ref.namespace));
-  const created = new Map();
-  for (const node of nodes) {
-    const { apiVersion, kind, ...names } = node.ref;
-    const ownerReferences = node.owners.map(({ node: owner, blockOwnerDeletion }) => ({
-      ...dependentOf(created.get(owner)).ownerReferences[0],
-      blockOwnerDeletion,
-    }));
-    if (node.hasMissingOwner) ownerReferences.push(missingGizmo);
-    const metadata = {
-      ...names,
-      labels: { graph: 'true' },
-      ownerReferences,
-      ...(node.isHeld && held),
-    };
-    created.set(node, await client.create({ apiVersion, kind, metadata }));
-  }
-}
+/** A kind whose CRD is deleted in a round stays resolvable until the end of that round. */
+const rulesOf = ({ isReference, served }, objects) => ({
+  isReference,
+  isResolvable({ apiVersion, kind }, dependent) {
+    if (dependent.namespace === undefined && !isClusterScoped(kind)) return false;
+    if (!apiVersion.startsWith('example.com/')) return true;
+    const singular = kind.toLowerCase();
+    return served.has(`${apiVersion}/${singular}`) || objects.has(`${singular}s.example.com`);
+  },
+});
 
-function ignoreNotFound(error) {
-  if (error.code !== 404) throw error;
-}
-
-async function listObjects(client) {
-  const objects = [];
-  for (const [kind, apiVersion] of Object.entries(apiVersions)) {
-    const list = await client
-      .list({ apiVersion, kind }, { labelSelector: 'graph' })
-      .catch(ignoreNotFound);
-    objects.push(...(list?.items ?? []).map((item) => ({ ...item, apiVersion, kind })));
+/** Returns the objects once they are unchanged and the model has no step left, or at a timeout. */
+async function settle(side, graphs, rules) {
+  let objects;
+  for (let poll = 0; poll < maxPolls; poll++) {
+    const previous = objects;
+    objects = await listObjects(side, graphs);
+    if (
+      isDeepStrictEqual(objects, previous) &&
+      graphs.every((graph) => isSettled(stateOf(graph, objects), rules))
+    )
+      break;
+    // kube-controller-manager overlooks a new dependent of a foreground deletion until it restarts.
+    if (side.isReference && poll === pollsBeforeRestart) await side.restart();
+    await sleep(1_000);
   }
   return objects;
 }
 
-function summarize({ kind, metadata }) {
-  const { ownerReferences = [], finalizers = [], deletionTimestamp } = metadata;
-  const owners = ownerReferences.map(({ name }) => name);
-  const state = deletionTimestamp ? 'terminating' : 'live';
-  return `${metadata.namespace}/${metadata.name} ${kind} ${state} [${owners}] [${finalizers.toSorted()}]`;
+async function runRound(side, graphs, { changeCrd, actions }, isKilled) {
+  const before = await listObjects(side, graphs);
+  await changeCrd?.(side);
+  // Otherwise kube-controller-manager would notice a changed CRD up to 30 seconds later.
+  if (side.isReference) await side.restart();
+  const rules = rulesOf(side, before);
+  const starts = await Promise.all(
+    graphs.map(async (graph) => {
+      const state = stateOf(graph, before);
+      const { name, send, apply } = actions[graph.id] ?? {};
+      if (!state.has(name)) return state;
+      await send(side, before.get(name));
+      setNode(state, name, apply(state.get(name), rules));
+      return state;
+    }),
+  );
+  if (isKilled && !side.isReference) await side.restart();
+  const objects = await settle(side, graphs, rules);
+  return { rules, starts, ends: graphs.map((graph) => stateOf(graph, objects)) };
 }
 
-/** Returns both sides' objects once they have been equal and unchanged for a second, or at a timeout. */
-async function converge(sides) {
-  const snapshot = async ({ client }) => (await listObjects(client)).map(summarize).sort();
-  let previous;
-  for (let attempt = 0; attempt < 45; attempt++) {
-    const current = await Promise.all(sides.map(snapshot));
-    if (isDeepStrictEqual(...current) && isDeepStrictEqual(current, previous)) break;
-    previous = current;
+function describeNode({ kind, namespace = '', name, isTerminating, finalizers, owners }) {
+  const references = owners.map(
+    (owner) => `${owner.kind} ${owner.name}${owner.blockOwnerDeletion ? ' (blocked)' : ''}`,
+  );
+  return `${kind} ${namespace}/${name} ${isTerminating ? 'terminating' : 'live'} [${finalizers}] [${references}]`;
+}
+
+/** Describes the graphs whose result no order of the controllers' steps explains. */
+const findUnexplained = ({ rules, starts, ends }, graphs) =>
+  graphs
+    .filter(({ id }) => !isSettled(ends[id], rules) || !isReachable(starts[id], ends[id], rules))
+    .map(({ id }) => ({
+      server: rules.isReference ? 'Kubernetes' : 'frontdesk',
+      before: [...starts[id].values()].map(describeNode),
+      after: [...ends[id].values()].map(describeNode),
+    }));
+
+const generatedFields =
+  /^(uid|resourceVersion|time|lastTransitionTime|(creation|deletion)Timestamp)$/;
+
+/** Replaces the values that each server generates. The controllers have other field managers. */
+function normalize(object, { uids }) {
+  const managedFields = object.metadata.managedFields?.filter(
+    ({ subresource }) => subresource !== 'status',
+  );
+  let text = JSON.stringify({
+    ...object,
+    metadata: { ...object.metadata, managedFields },
+  }).replaceAll('generic-garbage-collector', 'kube-controller-manager');
+  for (const { name } of object.metadata.ownerReferences ?? [])
+    text = text.replaceAll(uids.get(name) ?? name, name);
+  return JSON.parse(text, (key, value) => (generatedFields.test(key) ? key : value));
+}
+
+/** Returns an object that stays unequal. A namespace's conditions can lag by several seconds. */
+async function findUnequal(sides, graphs, differing) {
+  const differingIds = differing.map(({ id }) => `${id}`);
+  function isComparable(object, other) {
+    if (other === undefined || !isDeepStrictEqual(toNode(object), toNode(other))) return false;
+    // The status of a terminating namespace describes the rest of its graph.
+    return (
+      object.status?.phase !== 'Terminating' || !differingIds.includes(object.metadata.labels.graph)
+    );
+  }
+  for (let poll = 0; ; poll++) {
+    const [ours, reference] = await Promise.all(sides.map((side) => listObjects(side, graphs)));
+    const unequal = [...ours.keys()]
+      .filter((name) => isComparable(ours.get(name), reference.get(name)))
+      .map((name) => ({
+        ours: normalize(ours.get(name), sides[0]),
+        reference: normalize(reference.get(name), sides[1]),
+      }))
+      .find((pair) => !isDeepStrictEqual(pair.ours, pair.reference));
+    if (unequal === undefined || poll === maxPolls) return unequal;
     await sleep(1_000);
   }
-  return previous;
-}
-
-/** The deletion of an object whose owner never existed shows that the collector runs. */
-async function untilCollecting(client) {
-  const probe = await client.create(
-    configMap('probe', {}, dependentOf(configMap('none', {}, { uid: '1' }))),
-  );
-  await until(async () => !(await client.get(probe).catch(ignoreNotFound)), 120_000);
-}
-
-async function openOurs() {
-  const dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-collection-'));
-  let server;
-  onTestFinished(async () => {
-    await server?.kill();
-    await rm(dataDir, { recursive: true });
-  });
-  const side = {
-    async restart() {
-      await server?.kill();
-      server = await ServerProcess.start([], dataDir);
-      side.client = await connect({ kubeconfigPath: server.kubeconfigPath });
-    },
-  };
-  await side.restart();
-  return side;
-}
-
-async function openReference(kubeconfigPath) {
-  const client = await connect({ kubeconfigPath });
-  const flags = [
-    `--kubeconfig=${kubeconfigPath}`,
-    '--controllers=garbage-collector-controller',
-    '--kube-api-qps=500',
-    '--kube-api-burst=500',
-    '--leader-elect=false',
-    '--secure-port=0',
-  ];
-  let manager, exited;
-  async function kill() {
-    manager?.kill('SIGKILL');
-    await exited;
-  }
-  onTestFinished(kill);
-  async function restart() {
-    await kill();
-    manager = spawn(join(dirname(realBinary), 'kube-controller-manager'), flags, {
-      stdio: 'ignore',
-    });
-    exited = once(manager, 'exit');
-    await untilCollecting(client);
-  }
-  return { client, restart, isReference: true };
-}
-
-async function createCrd(client, definition) {
-  await client.create(definition);
-  const isEstablished = ({ type, status }) => type === 'Established' && status === 'True';
-  await until(async () => (await client.get(definition)).status.conditions?.some(isEstablished));
-}
-
-function generateRounds(random) {
-  const graphs = Array.from({ length: graphCount }, (_, graph) => generateGraph(random, graph));
-  async function createObjects({ client }) {
-    await createCrd(client, {
-      ...widgetCrd,
-      spec: { ...widgetCrd.spec, ...serving('v1', 'v2').spec },
-    });
-    await createCrd(client, gadgetCrd);
-    await Promise.all(graphs.map((nodes) => createGraph(client, nodes)));
-  }
-  function randomDeletions() {
-    const deletions = graphs.map((nodes) => [
-      random.pick(nodes).ref,
-      { propagationPolicy: random.pick(['Background', 'Foreground', 'Orphan']) },
-    ]);
-    const deleteObjects = ({ client }) =>
-      Promise.all(deletions.map((deletion) => client.delete(...deletion).catch(ignoreNotFound)));
-    return deleteObjects;
-  }
-  const retireVersion = ({ client }) => client.patch(widgetCrd, serving('v2'), { type: 'merge' });
-  const createLateCrd = ({ client }) => createCrd(client, gizmoCrd);
-  async function removeFinalizers({ client }) {
-    for (const object of await listObjects(client))
-      if (object.metadata.finalizers?.includes(held.finalizers[0]))
-        await client.change(object, ({ metadata }) => {
-          metadata.finalizers = metadata.finalizers.filter((name) => name !== held.finalizers[0]);
-        });
-  }
-  async function deleteCrd({ client, isReference }) {
-    // The real collector leaves dependents behind if it restarts after their owners' CRD is gone,
-    // so it gets the result of an undisturbed run by deleting only the objects.
-    if (!isReference) return client.delete(gadgetCrd);
-    for (const object of await listObjects(client))
-      if (object.kind === 'Gadget') await client.delete(object).catch(ignoreNotFound);
-  }
-  const changes = [createObjects, retireVersion, createLateCrd, removeFinalizers, deleteCrd];
-  return changes.flatMap((change) => [change, randomDeletions()]);
 }
 
 itWithServer(
   `garbage collection leaves the same objects as kube-controller-manager (seed ${seed})`,
   () =>
     withRealServer(async (_api, _release, _restart, kubeconfigPath) => {
+      const random = new Random(seed);
+      const graphs = generateGraphs(random);
       const sides = [await openOurs(), await openReference(kubeconfigPath)];
-      for (const [index, run] of generateRounds(new Random(seed)).entries()) {
-        await Promise.all(sides.map((side) => run(side).then(side.restart)));
-        const [ours, reference] = await converge(sides);
-        const round = `${index}: ${run.name}`;
-        expect({ round, objects: ours }).toEqual({ round, objects: reference });
-        expect(ours.length).toBeGreaterThan(0);
+      await Promise.all(sides.map((side) => createObjects(side, graphs)));
+      for (const [index, round] of generateRounds(random, graphs).entries()) {
+        // In the first rounds, the collector still has what it saw before the CRD gained a version.
+        const isKilled = index > 1 && random.chance(0.7);
+        const results = await Promise.all(
+          sides.map((side) => runRound(side, graphs, round, isKilled)),
+        );
+        const [ours, reference] = results;
+        const title = `${index}: ${round.title}`;
+        const differing = graphs.filter(
+          ({ id }) => !isDeepStrictEqual(ours.ends[id], reference.ends[id]),
+        );
+        const unexplained = results.flatMap((result) => findUnexplained(result, differing));
+        expect({ title, unexplained }).toEqual({ title, unexplained: [] });
+        const unequal = await findUnequal(sides, graphs, differing);
+        expect([title, unequal?.ours]).toEqual([title, unequal?.reference]);
+        expect(differing.length).toBeLessThan(graphs.length / 2);
       }
     }),
-  600_000,
+  1_200_000,
 );
