@@ -92,6 +92,8 @@ interface SelectedPlugins {
 export class AdmissionChain {
   /** By resource and subresource. */
   readonly #selected = new WeakMap<Resource, Map<string | undefined, SelectedPlugins>>();
+  /** The requests that have waited for a plugin that calls webhooks. */
+  readonly #withExternalCalls = new WeakSet<AdmissionRequest>();
   readonly #plugins: readonly AdmissionPlugin[];
   readonly #trace: Tracer;
   /**
@@ -133,6 +135,8 @@ export class AdmissionChain {
     return andThen(
       this.#runAll(request, validating, (plugin) => plugin.validate?.(request)),
       () => {
+        // A webhook may change an input in every call, so calling it again might never end.
+        if (this.#withExternalCalls.has(request)) this.keepResult(request);
         this.#markTrace('validated', request);
       },
     );
@@ -201,6 +205,7 @@ export class AdmissionChain {
     work: Promise<void>,
   ) {
     if (!callsExternalService) return work;
+    this.#withExternalCalls.add(request);
     this.pendingExternalCalls++;
     this.onExternalCall?.();
     const endTiming = request.timeWebhooks?.();

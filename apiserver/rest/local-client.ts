@@ -22,7 +22,7 @@ import {
   yieldToEventLoop,
   yieldBeforeItem,
 } from '../../runtime/scheduler/yield.js';
-import type { LockHandle } from '../storage/index.js';
+import { maxAdmissionHoldMs, type LockHandle } from '../storage/index.js';
 import type { Call, ChangeSteps, ClientBackend } from '../object-client/backend.js';
 import { ObjectClient } from '../object-client/object-client.js';
 import { unknownKindError, type Target } from '../object-client/target.js';
@@ -124,7 +124,12 @@ class LocalBackend implements ClientBackend {
         awaitCallback: (result) => this.#awaitCallback(result, lock),
         write: async (call) => {
           if (valueBytes > largeObjectBytes) await yieldToEventLoop();
-          return this.requestObject(call, { valueBytes, skipLock: true });
+          const hints = { valueBytes, skipLock: true };
+          return lock.holdDuring(
+            this.requestObject(call, hints),
+            this.#deps.clock,
+            maxAdmissionHoldMs,
+          );
         },
         waitAfterConflict: () => lock.acquire(key),
       });
@@ -136,14 +141,7 @@ class LocalBackend implements ClientBackend {
    */
   async #awaitCallback(changing: unknown, lock: LockHandle): Promise<unknown> {
     if (!isThenable(changing)) return changing;
-    const cancel = this.#deps.clock.after(maxLockHoldMs, () => {
-      lock.release();
-    });
-    try {
-      return await changing;
-    } finally {
-      cancel();
-    }
+    return lock.holdDuring(Promise.resolve(changing), this.#deps.clock, maxLockHoldMs);
   }
 
   async #request(call: Call, hints: WriteHints = {}): Promise<RestReply> {

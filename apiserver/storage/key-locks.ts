@@ -1,9 +1,13 @@
 // Per-key FIFO locks for contended writes. A write is first tried without a lock. It queues for a
 // key after losing a race on it, or if others are already queued. Concurrent writers of one object
 // therefore need at most two attempts each, instead of one per competitor.
+import type { Clock } from '../../runtime/clock.js';
 import { tooManyRequests } from '../apimachinery/api-error.js';
 
 const maxWaiters = 10_000;
+
+/** How long a write keeps its lock during admission. A webhook's timeout is at least a second. */
+export const maxAdmissionHoldMs = 250;
 
 export class KeyLocks {
   /** The waiters behind the current holder, by key. */
@@ -57,6 +61,18 @@ export class LockHandle {
     await others;
     this.#key = key;
     return others !== undefined;
+  }
+
+  /**
+   * Keeps the lock for at most `maxMs` while `work` is pending. A webhook or a callback may itself
+   * wait for a write that needs the lock. The lock only orders writers, so losing it is safe.
+   */
+  holdDuring<T>(work: Promise<T>, clock: Clock, maxMs: number): Promise<T> {
+    if (this.#key === undefined) return work;
+    const cancel = clock.after(maxMs, () => {
+      this.release();
+    });
+    return work.finally(cancel);
   }
 
   release(): void {

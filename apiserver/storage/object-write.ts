@@ -19,7 +19,7 @@ import { findCachedObject, type CachedValue } from './cached-object.js';
 import { commit, finishCommit, type Attempt } from './commit.js';
 import { isStaleEncryption } from './decryption-state.js';
 import { keepStoredFields } from './keep-stored-fields.js';
-import { LockHandle } from './key-locks.js';
+import { LockHandle, maxAdmissionHoldMs } from './key-locks.js';
 import { rejectOversizedValue } from './object-size.js';
 import { findFailedPreconditions, lockKeyOf, type WritePrecondition } from './preconditions.js';
 import type {
@@ -96,7 +96,7 @@ export class ObjectWrite implements WriteTarget {
       let validMutation = creation;
       for (let count = 0; count < maxAttempts; count++) {
         const pending = validMutation ?? this.#decide(this.#current, hasDecided || count > 0);
-        const decided = pending instanceof Promise ? await pending : pending;
+        const decided = pending instanceof Promise ? await this.#awaitDecision(pending) : pending;
         if (decided.type === 'unchanged' && this.#isUnconfirmed && !(await this.#confirm()))
           continue;
         const outcome = this.#rewriteIfOutdated(decided);
@@ -126,6 +126,10 @@ export class ObjectWrite implements WriteTarget {
     }
     const { plural } = this.deps.resource;
     throw tooManyRequests(`too many concurrent writes to ${plural} "${this.location.name}"`, 1);
+  }
+
+  #awaitDecision(pending: Promise<Outcome>): Promise<Outcome> {
+    return this.#lock.holdDuring(pending, this.deps.clock, maxAdmissionHoldMs);
   }
 
   /** Reads the object, after the writers that are already queued for it. */
@@ -260,15 +264,20 @@ function objectIn({ responses: [response] }: TxnResult): KeyValue | undefined {
 const keepsMutation = ({ renew, keepsObject }: WritePrecondition): boolean =>
   renew !== undefined || keepsObject === true;
 
-/** Returns the mutation with those of its preconditions renewed that are `stale` and allow it. */
+/**
+ * Returns the mutation with those of its preconditions renewed that are `stale` and allow it, or
+ * undefined if the caller must decide again.
+ */
 async function renewPreconditions(
   { type, object, preconditions }: Mutation,
   stale: readonly WritePrecondition[],
-): Promise<Mutation> {
+): Promise<Mutation | undefined> {
   const renewed: WritePrecondition[] = [];
   for (const precondition of preconditions) {
     const { renew } = precondition;
-    renewed.push(renew && stale.includes(precondition) ? await renew() : precondition);
+    const result = renew && stale.includes(precondition) ? await renew() : precondition;
+    if (result === 'rebuild') return undefined;
+    renewed.push(result);
   }
   return { type, object, preconditions: renewed };
 }

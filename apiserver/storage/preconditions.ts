@@ -34,8 +34,11 @@ export interface WritePrecondition {
    * precondition has failed. A retry builds the object again, unless `renew` or `keepsObject` is set.
    */
   readonly onFailure: (failed: readonly Condition[], failures: number) => 'retry' | ApiError;
-  /** Recomputes this precondition for the same object. It throws to reject the write. */
-  readonly renew?: () => MaybePromise<WritePrecondition>;
+  /**
+   * Recomputes this precondition for the same object. It throws to reject the write, and returns
+   * `rebuild` if the object must be built again.
+   */
+  readonly renew?: () => MaybePromise<WritePrecondition | 'rebuild'>;
   /** A hook sets this if running the hook again is enough to recover from a failure. */
   readonly keepsObject?: boolean;
   /** A deletion on a full store may omit `extraOps`, because a controller repairs their keys later. */

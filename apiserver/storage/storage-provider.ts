@@ -1,4 +1,5 @@
 // Builds the ResourceStorage of each resource on first use, and holds what they all share.
+import type { Clock } from '../../runtime/clock.js';
 import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
 import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
 import type { Fence } from './fence.js';
@@ -10,6 +11,7 @@ import type { StoredResource, WriteRules } from './storage-types.js';
 
 export interface StorageDeps<Resource> {
   readonly store: KeyValueStore;
+  readonly clock: Clock;
   readonly layout: KeyLayout;
   readonly caches: WatchCacheManager;
   readonly writeRulesOf: (resource: Resource) => WriteRules;

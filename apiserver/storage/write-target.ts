@@ -1,4 +1,5 @@
 // The object that a write addresses, and what the steps of that write share.
+import type { Clock } from '../../runtime/clock.js';
 import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
 import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
 import type { Fence } from './fence.js';
@@ -16,6 +17,7 @@ export interface WriteDeps {
   readonly caches: Pick<WatchCacheManager, 'reached'>;
   /** cluster/server/storage-backend/create-storage.ts lists the layers behind it. */
   readonly store: KeyValueStore;
+  readonly clock: Clock;
   /** Set if reading the store costs more than an occasional attempt on a stale object. */
   readonly startsFromCache?: boolean | undefined;
   readonly locks: KeyLocks;

@@ -4,6 +4,7 @@
 // all three, including admission, in these cases only:
 //
 //   A precondition has failed    ResourceStorage.create asks for the object again. The name stays.
+//                                After a webhook's call, only the failed checks are repeated.
 //   A generated name is in use   `createObject` starts again with another name.
 //   The CRD has changed          RestHandler restarts the request with the new schema.
 import type { MaybePromise } from '../../../runtime/maybe-promise.js';

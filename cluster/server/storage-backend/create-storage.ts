@@ -62,6 +62,7 @@ export function createStorage(
   });
   const deps = {
     store,
+    clock,
     layout,
     caches,
     writeRulesOf,

@@ -112,7 +112,7 @@ export async function openWidgets({
   caches.onFailure = (task, error) => failures.push(`${task}: ${error.message}`);
   await caches.start(term.signal);
   const writeRulesOf = () => ({ hooks: hooksOf(store), locksPerNamespace: false });
-  const provider = new StorageProvider({ store, layout, caches, writeRulesOf, ...deps });
+  const provider = new StorageProvider({ store, clock, layout, caches, writeRulesOf, ...deps });
   const storage = provider.for(resource);
   const locate = (name) => storage.locate('a', name);
 

@@ -1,7 +1,11 @@
 // Finds the ranges to allocate cluster IPs from: those of ServiceCIDRs that are ready and not being
 // deleted (KEP-1880). An allocation commits only if that is still true.
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../../storage/preconditions.js';
+import {
+  requireUnchanged,
+  type KeyCondition,
+  type WritePrecondition,
+} from '../../../storage/preconditions.js';
 import type { AllocationContext } from '../../resource.js';
 import { getStrings } from '../../../apimachinery/field-accessors.js';
 import { isConditionTrue } from '../../validation/status.js';
@@ -35,11 +39,26 @@ export async function listAllocatableRanges(
       getStrings(entry.parse(), 'spec', 'cidrs').map((cidr) => ({
         range: new AddressRange(cidr),
         markUsed: () => {
-          preconditions.push(requireUnchanged({ key: entry.key, revision: entry.revision }));
+          preconditions.push(requireAllocatable(stored, entry, cidr));
         },
       })),
     );
 }
+
+const requireAllocatable = (
+  stored: AllocationContext['stored'],
+  { key, revision }: KeyCondition,
+  cidr: string,
+): WritePrecondition => ({
+  ...requireUnchanged({ key, revision }),
+  renew: async () => {
+    const entry = (await stored('networking.k8s.io', 'servicecidrs')).find((it) => it.key === key);
+    if (entry === undefined) return 'rebuild';
+    const object = entry.parse();
+    const hasRange = isAllocatable(object) && getStrings(object, 'spec', 'cidrs').includes(cidr);
+    return hasRange ? requireAllocatable(stored, entry, cidr) : 'rebuild';
+  },
+});
 
 const isAllocatable = (object: KubeObject): boolean =>
   object.metadata.deletionTimestamp === undefined && isConditionTrue(object, 'Ready');
