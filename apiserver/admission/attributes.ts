@@ -16,11 +16,14 @@ const groupVersionResource = ({ group, version, plural }: Resource): JsonObject 
   resource: plural,
 });
 
+/** A request for a Namespace reports the Namespace's own name as its namespace. */
+export const namespaceOf = ({ resource, name, namespace = '' }: AdmissionRequest): string =>
+  isNamespaces(resource) ? name : namespace;
+
 /** `matched` is the resource in the API version that the rule matched. */
 export function buildRequestAttributes(request: AdmissionRequest, matched: Resource): JsonObject {
   const { resource, subresource, name, operation, user, isDryRun } = request;
-  // A request for a Namespace reports the Namespace's own name as its namespace.
-  const namespace = isNamespaces(resource) ? name : (request.namespace ?? '');
+  const namespace = namespaceOf(request);
   const kind = (target: Resource): JsonObject =>
     groupVersionKind(
       subresource === undefined ? target : (target.subresources[subresource]?.kind ?? target),

@@ -21,7 +21,7 @@ import type { Json } from '../apimachinery/kube-object.js';
 import { fairnessKey, authenticatedGroup } from '../apimachinery/user-info.js';
 import type { Resource } from '../kinds/resource.js';
 import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { buildRequestAttributes } from './attributes.js';
+import { buildRequestAttributes, namespaceOf } from './attributes.js';
 import type { AdmissionRequest } from './chain.js';
 
 /** Caches the results of the CEL `authorizer` variable across all expressions of one request. */
@@ -120,14 +120,14 @@ export function buildCelVariables(
   authorizer: Authorizer,
   objects: { readonly object: Json | undefined; readonly oldObject: Json | undefined },
 ): CelVariables {
-  const { resource, subresource = '', namespace = '', name } = request;
+  const { resource, subresource = '', name } = request;
   const { authorize } = new CachingAuthorizer(authorizer, request);
   const attributes = { ...buildRequestAttributes(request, matched), options: request.options() };
   const requestResource = {
     group: resource.group,
     resource: resource.plural,
     subresource,
-    namespace,
+    namespace: namespaceOf(request),
     name,
   };
   return {
@@ -138,6 +138,22 @@ export function buildCelVariables(
     authorizer: createAuthorizerValue(authorize),
     'authorizer.requestResource': createResourceCheckValue(authorize, requestResource),
   };
+}
+
+/**
+ * As in kube-apiserver, matchConditions see no `namespaceObject`, and `request.resource` is the
+ * requested version even if the rule has matched an equivalent one.
+ */
+export function toConditionVariables(
+  values: CelVariables,
+  request: AdmissionRequest,
+  matched: Resource,
+): CelVariables {
+  if (matched === request.resource) return { ...values, namespaceObject: null };
+  const attributes = buildRequestAttributes(request, matched);
+  attributes['resource'] = attributes['requestResource'];
+  attributes['options'] = request.options();
+  return { ...values, namespaceObject: null, request: jsonToCel(attributes, requestType) };
 }
 
 /**

@@ -27,6 +27,26 @@ export const equivalentResourceMapper =
     ...(resource.unserved?.() ?? []),
   ];
 
+export type VersionedObjects = Pick<AdmissionRequest, 'object' | 'oldObject'>;
+
+/** Returns the request's objects as a webhook or policy sees them, in the version that it matched. */
+export async function convertRequestObjects(
+  request: AdmissionRequest,
+  matched: Resource,
+): Promise<VersionedObjects> {
+  const { operation, resource, object, oldObject } = request;
+  if (operation === 'CONNECT' && object !== undefined) {
+    // The options of a connection have empty metadata only for the built-in plugins.
+    const options = { ...object };
+    Reflect.deleteProperty(options, 'metadata');
+    return { object: options, oldObject };
+  }
+  return {
+    object: object && (await convertForAdmission(object, resource, matched, request)),
+    oldObject: oldObject && (await convertForAdmission(oldObject, resource, matched, request)),
+  };
+}
+
 export async function convertForAdmission(
   object: KubeObject,
   from: Resource,

@@ -6,7 +6,10 @@ import { CelError } from '../cel/interpreter/values.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { getObjects, getString } from '../apimachinery/field-accessors.js';
-import { evaluate, type CelVariables } from './cel-evaluation.js';
+import { formatAggregate } from '../apimachinery/api-error.js';
+import type { Resource } from '../kinds/resource.js';
+import { evaluate, toConditionVariables, type CelVariables } from './cel-evaluation.js';
+import type { AdmissionRequest } from './chain.js';
 
 export interface MatchCondition {
   readonly name: string;
@@ -39,9 +42,13 @@ export function* compileMatchConditions(
  */
 export async function evaluateMatchConditions(
   conditions: readonly MatchCondition[],
-  values: CelVariables,
-  signal: AbortSignal,
+  variables: CelVariables,
+  request: AdmissionRequest,
+  matched: Resource,
 ): Promise<boolean | string> {
+  if (conditions.length === 0) return true;
+  const { signal } = request;
+  const values = toConditionVariables(variables, request, matched);
   const errors: string[] = [];
   for (const { expression, program } of conditions) {
     const outcome = typeof program === 'string' ? program : await evaluate(program, values, signal);
@@ -51,5 +58,5 @@ export async function evaluateMatchConditions(
       errors.push(`expression '${expression}' resulted in error: ${outcome.result.message}`);
     else if (outcome.result !== true) return false;
   }
-  return errors.length === 0 ? true : errors.join(', ');
+  return errors.length === 0 ? true : formatAggregate([...new Set(errors)]);
 }

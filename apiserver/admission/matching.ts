@@ -91,17 +91,16 @@ export function matchedResource(
   request: MatchedRequest,
   equivalents: (resource: Resource) => readonly Resource[],
 ): Resource | undefined {
-  const { resource } = request;
-  if (excluded.some((rule) => matchesRule(rule, resource, request))) return undefined;
-  if (rules.some((rule) => matchesRule(rule, resource, request))) return resource;
-  if (isExact) return undefined;
-  const { subresource } = request;
-  const others = equivalents(resource).filter(
-    ({ subresources }) => subresource === undefined || subresources[subresource] !== undefined,
-  );
-  if (others.some((other) => excluded.some((rule) => matchesRule(rule, other, request))))
-    return undefined;
-  return others.find((other) => rules.some((rule) => matchesRule(rule, other, request)));
+  const { resource, subresource } = request;
+  const findMatch = (candidates: readonly MatchRule[]): Resource | undefined => {
+    if (candidates.some((rule) => matchesRule(rule, resource, request))) return resource;
+    if (isExact || candidates.length === 0) return undefined;
+    const others = equivalents(resource).filter(
+      ({ subresources }) => subresource === undefined || subresources[subresource] !== undefined,
+    );
+    return candidates.flatMap((rule) => others.filter((it) => matchesRule(rule, it, request)))[0];
+  };
+  return findMatch(excluded) === undefined ? findMatch(rules) : undefined;
 }
 
 const labelsOf = (object: KubeObject | undefined) => object?.metadata.labels;

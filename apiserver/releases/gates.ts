@@ -80,6 +80,7 @@ const table = {
   PodLevelResourcesFixDefaulting: { since: 37, enabled: 37 },
   PodLifecycleSleepActionAllowZero: { since: 32, enabled: 33, locked: 34 },
   PodObservedGenerationTracking: { since: 33, enabled: 34, locked: 35 },
+  PodTopologyLabelsAdmission: { enabled: 35 },
   PreferSameTrafficDistribution: { since: 33, enabled: 34, locked: 35 },
   ProcMountType: { enabled: 33, locked: 36 },
   RecursiveReadOnlyMounts: { enabled: 31, locked: 33 },

@@ -76,7 +76,7 @@ export const defaultPlugins = (
   clusterTrustBundleAttest(authorizer),
   certificateSubjectRestriction,
   ...defaultStorageAndIngressClass(listObjects),
-  podTopologyLabels(getEntry),
+  podTopologyLabels(getEntry, settings.release),
   nodeDeclaredFeatures(getEntry),
   podResizeValidator(getEntry),
   ...(extended === undefined

@@ -26,7 +26,7 @@ export function namespaceLifecycle(
         }
         return undefined;
       }
-      if (namespace === undefined || operation === 'DELETE' || resource.virtual) return undefined;
+      if (namespace === undefined || operation === 'DELETE') return undefined;
       // From 1.37 on, an object that has outlived its namespace can be updated.
       if (operation === 'UPDATE' && request.oldObject && release.minor >= 37) return undefined;
       return andThen(getEntry(namespaces, namespace), (entry) => {

@@ -1,15 +1,19 @@
 // The PodTopologyLabels plugin. Copies the zone and region labels of a Node to the Pods bound to
 // it, so that containers can read them through the downward API (KEP-4742).
 import { getObject, getString } from '../../apimachinery/field-accessors.js';
+import { defaultRelease } from '../../releases/release.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { type EntryGetter, nodes } from '../listers.js';
 import { andThen } from '../../../runtime/maybe-promise.js';
 
 const keys = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 
-export const podTopologyLabels = (getEntry: EntryGetter): AdmissionPlugin => ({
+export const podTopologyLabels = (
+  getEntry: EntryGetter,
+  release = defaultRelease,
+): AdmissionPlugin => ({
   name: 'PodTopologyLabels',
-  resources: ['pods', 'pods/binding'],
+  resources: release.isEnabled('PodTopologyLabelsAdmission') ? ['pods', 'pods/binding'] : [],
   mutate: (request) => {
     const { object } = request;
     const node = targetNodeName(request);

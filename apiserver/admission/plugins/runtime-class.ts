@@ -6,8 +6,9 @@ import {
   getOptionalString,
   getString,
 } from '../../apimachinery/field-accessors.js';
-import { equalJson, ownValue } from '../../apimachinery/json/json.js';
+import { ownValue } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
+import { parseQuantity } from '../../apimachinery/quantity.js';
 import { requireInput } from '../inputs.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
@@ -33,10 +34,11 @@ export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
       return name ? applyRuntimeClass(request, spec, name, getEntry) : undefined;
     },
     validate: (request) => {
-      const violation = findOverheadViolation(
-        getObject(matchObject(request, '', 'pods'), 'spec') ?? {},
-      );
+      const spec = getObject(matchObject(request, '', 'pods'), 'spec') ?? {};
+      const violation = findOverheadViolation(spec);
       if (violation !== undefined) deny(request, violation);
+      const name = getString(spec, 'runtimeClassName');
+      return name === '' ? undefined : validateOverhead(request, spec, name, getEntry);
     },
   };
 }
@@ -56,16 +58,46 @@ const findOverheadViolation = (spec: JsonObject): string | undefined =>
     ? overheadWithoutClass
     : undefined;
 
+async function readClass(
+  request: AdmissionRequest,
+  name: string,
+  getEntry: EntryGetter,
+): Promise<JsonObject> {
+  const entry = await getEntry(runtimeClasses, name);
+  if (entry === undefined) deny(request, `RuntimeClass ${JSON.stringify(name)} not found`);
+  request.preconditions.push(requireInput(entry));
+  return entry.parse();
+}
+
+/** A webhook may have changed the overhead or the class after this plugin has applied it. */
+async function validateOverhead(
+  request: AdmissionRequest,
+  spec: JsonObject,
+  name: string,
+  getEntry: EntryGetter,
+): Promise<void> {
+  const overhead = getObject(await readClass(request, name, getEntry), 'overhead');
+  if (overhead === undefined && isNonNil(spec, 'overhead')) deny(request, overheadWithoutClass);
+  if (!hasOverhead(spec, overhead)) deny(request, overheadMismatch);
+}
+
+/** Compares the quantities by value, so that `1048576` equals `1Mi`. */
+function hasOverhead(spec: JsonObject, overhead: JsonObject | undefined): boolean {
+  const fromPod = getObject(spec, 'overhead') ?? {};
+  const fixed = getObject(overhead, 'podFixed') ?? {};
+  return Object.keys({ ...fromPod, ...fixed }).every(
+    (name) =>
+      parseQuantity(ownValue(fromPod, name))?.nano === parseQuantity(ownValue(fixed, name))?.nano,
+  );
+}
+
 async function applyRuntimeClass(
   request: AdmissionRequest,
   spec: JsonObject,
   name: string,
   getEntry: EntryGetter,
 ): Promise<void> {
-  const entry = await getEntry(runtimeClasses, name);
-  if (entry === undefined) deny(request, `RuntimeClass ${JSON.stringify(name)} not found`);
-  request.preconditions.push(requireInput(entry));
-  const classObject = entry.parse();
+  const classObject = await readClass(request, name, getEntry);
   applyOverhead(request, spec, getObject(classObject, 'overhead'));
   const scheduling = getObject(classObject, 'scheduling');
   applyNodeSelector(request, spec, getObject(scheduling, 'nodeSelector') ?? {});
@@ -78,13 +110,10 @@ function applyOverhead(
   spec: JsonObject,
   overhead: JsonObject | undefined,
 ): void {
-  const fromPod = spec['overhead'];
-  if (overhead === undefined) {
-    if (fromPod !== undefined) deny(request, overheadWithoutClass);
-    return;
-  }
+  if (overhead === undefined) return;
+  if (spec['overhead'] !== undefined && !hasOverhead(spec, overhead))
+    deny(request, overheadMismatch);
   const fixed = overhead['podFixed'];
-  if (fromPod !== undefined && !equalJson(fromPod, fixed ?? null)) deny(request, overheadMismatch);
   if (fixed !== undefined) spec['overhead'] = fixed;
 }
 

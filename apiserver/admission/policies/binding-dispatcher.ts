@@ -9,7 +9,7 @@ import { ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { AdmissionRequest } from '../chain.js';
-import { convertForAdmission } from '../conversion.js';
+import { convertRequestObjects, type VersionedObjects } from '../conversion.js';
 import { buildCelVariables, type CelVariables } from '../cel-evaluation.js';
 import {
   matchesObjectSelector,
@@ -18,7 +18,12 @@ import {
   type MatchCriteria,
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
-import { resolveParams, type ParamLookup, type PolicyConfigError } from './params.js';
+import {
+  findParamResource,
+  resolveParams,
+  type ParamLookup,
+  type PolicyConfigError,
+} from './params.js';
 import type { Policy, PolicyBinding } from './policy.js';
 
 export interface PolicyDeps {
@@ -99,8 +104,10 @@ export async function resolveInvocations<P extends Policy>(
   request.signal.throwIfAborted();
   const resource = await matchRequest(policy.matching, request, deps);
   if (resource === undefined) return [];
+  const paramResource = findParamResource(policy, deps.params);
+  if (paramResource !== undefined && 'misconfigured' in paramResource) return paramResource;
   if (binding.matching && !(await matchRequest(binding.matching, request, deps))) return [];
-  const params = await resolveParams(policy, binding, request, deps.params);
+  const params = await resolveParams(paramResource, binding, request, deps.params);
   return 'misconfigured' in params
     ? params
     : params.map((param) => ({ policy, binding, resource, param }));
@@ -112,11 +119,6 @@ export const withParam = (values: CelVariables, { param }: Invocation<Policy>): 
   params: param === undefined ? null : jsonToCel(param),
 });
 
-export interface VersionedObjects {
-  readonly object: KubeObject | undefined;
-  readonly oldObject: KubeObject | undefined;
-}
-
 /**
  * Converts the request's objects to the version that a policy matched. Returns an error if the
  * CRD's conversion webhook fails.
@@ -125,13 +127,8 @@ export async function toVersionedObjects(
   request: AdmissionRequest,
   resource: Resource,
 ): Promise<VersionedObjects | CelError> {
-  const convert = async (object: KubeObject | undefined) =>
-    object && (await convertForAdmission(object, request.resource, resource, request));
   try {
-    return {
-      object: await convert(request.object),
-      oldObject: await convert(request.oldObject),
-    };
+    return await convertRequestObjects(request, resource);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     return new CelError(error.message);

@@ -7,6 +7,7 @@ import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
+  parseApiVersion,
   type Json,
   type JsonObject,
   type KubeObject,
@@ -158,7 +159,12 @@ async function matchesConditions(
   if (conditions.length === 0) return true;
   const inputs = await buildInputs(deps, invocation, request);
   if (inputs === undefined) return false;
-  const matches = await evaluateMatchConditions(conditions, inputs.values, request.signal);
+  const matches = await evaluateMatchConditions(
+    conditions,
+    inputs.values,
+    request,
+    invocation.resource,
+  );
   if (typeof matches === 'boolean') return matches;
   failOnEvaluationError(invocation, request, matches);
   return false;
@@ -204,7 +210,7 @@ async function applyMutation(
     const changed = isPatch
       ? await runIncrementally(applyJsonPatch(current, patch))
       : mergeApplyConfiguration(
-          deps.typeOf(matched, current.kind),
+          mergeTypeOf(deps, matched, current),
           current,
           patch,
           matched !== resource,
@@ -241,6 +247,22 @@ function decodePatched(
   } catch (error) {
     throw new InvalidPatchResultError(errorMessage(error), { cause: error });
   }
+}
+
+/**
+ * kube-apiserver looks for the type in the OpenAPI document of the object's own API version. Of the
+ * kinds that subresources take, that has only Binding, so the others need a JSON Patch.
+ */
+function mergeTypeOf(
+  deps: MutatingPolicyDeps,
+  resource: Resource,
+  { apiVersion, kind }: KubeObject,
+): Type {
+  if (kind === resource.kind || kind === 'Binding') return deps.typeOf(resource, kind);
+  const { group, version } = parseApiVersion(apiVersion);
+  throw new Error(
+    `failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`,
+  );
 }
 
 /**

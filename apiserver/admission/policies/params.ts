@@ -8,6 +8,8 @@ import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.j
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import { getString } from '../../apimachinery/field-accessors.js';
 import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
+import type { Resource } from '../../kinds/resource.js';
+import { namespaceOf } from '../attributes.js';
 import type { AdmissionRequest } from '../chain.js';
 import type { Policy, PolicyBinding } from './policy.js';
 
@@ -28,23 +30,32 @@ const configError = (misconfigured: 'policy' | 'binding', detail: string): Polic
   misconfigured,
 });
 
+/** An unknown paramKind is an error even for a binding that has no paramRef or does not match. */
+export function findParamResource(
+  { paramKind }: Policy,
+  { resources }: ParamLookup,
+): Resource | PolicyConfigError | undefined {
+  if (paramKind === undefined) return undefined;
+  const { group, version } = parseApiVersion(paramKind.apiVersion);
+  const detail = `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${paramKind.kind}'`;
+  return resources.findKind(group, version, paramKind.kind) ?? configError('policy', detail);
+}
+
 /** Returns the param objects, or `[undefined]` if the policy is evaluated once without params. */
 export async function resolveParams(
-  { paramKind }: Policy,
+  resource: Resource | undefined,
   { params }: PolicyBinding,
   request: AdmissionRequest,
-  { resources, caches }: ParamLookup,
+  { caches }: ParamLookup,
 ): Promise<readonly (KubeObject | undefined)[] | PolicyConfigError> {
-  if (paramKind === undefined || params === undefined) return [undefined];
-  const { group, version } = parseApiVersion(paramKind.apiVersion);
-  const resource = resources.findKind(group, version, paramKind.kind);
-  if (resource === undefined)
-    return configError(
-      'policy',
-      `failed to find resource referenced by paramKind: '${paramKind.apiVersion}, Kind=${paramKind.kind}'`,
-    );
+  if (resource === undefined || params === undefined) return [undefined];
   const isNamespaced = resource.scope === 'Namespaced';
-  const namespace = getString(params, 'namespace') || (request.namespace ?? '');
+  if (!isNamespaced && getString(params, 'namespace') !== '')
+    return configError(
+      'binding',
+      'paramRef.namespace must not be provided for a cluster-scoped `paramKind`',
+    );
+  const namespace = getString(params, 'namespace') || namespaceOf(request);
   if (isNamespaced && namespace === '')
     return configError(
       'binding',

@@ -117,7 +117,7 @@ async function evaluateBinding(
   const violations: Violation[] = [];
   for (const invocation of invocations) {
     const inputs = withParam(values, invocation);
-    const matches = await evaluateMatchConditions(conditions, inputs, request.signal);
+    const matches = await evaluateMatchConditions(conditions, inputs, request, first.resource);
     if (matches === true) {
       const evaluation = new PolicyEvaluation(variables, inputs, request.signal);
       const isComplete = await evaluateValidations(bound, evaluation, violations, request);

@@ -4,7 +4,7 @@
 import { errorMessage } from '../../../runtime/error-message.js';
 import { type MaybePromise, andThen } from '../../../runtime/maybe-promise.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { ApiError, badRequest, internalError } from '../../apimachinery/api-error.js';
+import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../apimachinery/user-info.js';
@@ -17,7 +17,7 @@ import {
 import type { Resource } from '../../kinds/resource.js';
 import { buildRequestAttributes } from '../attributes.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { convertForAdmission } from '../conversion.js';
+import { convertForAdmission, convertRequestObjects } from '../conversion.js';
 import type { ReinvocationContext } from '../reinvocation.js';
 import { buildCelVariables } from '../cel-evaluation.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
@@ -28,7 +28,7 @@ import {
   matchedResource,
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
-import { replaceFields, admissionForbidden } from '../plugin-helpers.js';
+import { replaceFields } from '../plugin-helpers.js';
 import type { Webhook } from './configurations.js';
 import {
   webhookDenialError,
@@ -107,22 +107,13 @@ async function matchWebhook(
   if (resource === undefined || !matchesObjectSelector(hook.matching, request)) return undefined;
   if (!(await matchesNamespaceSelector(hook.matching, request, deps.namespaceLabels)))
     return undefined;
-  const convert = async (object: KubeObject | undefined) =>
-    object &&
-    (await convertForAdmission(object, request.resource, resource, request).catch(
-      throwConversionError,
-    ));
-  const invocation = {
-    hook,
-    resource,
-    object: await convert(request.object),
-    oldObject: await convert(request.oldObject),
-  };
+  const objects = await convertRequestObjects(request, resource).catch(throwConversionError);
+  const invocation = { hook, resource, ...objects };
   if (hook.conditions.length === 0) return invocation;
   const values = buildCelVariables(request, resource, deps.authorizer, invocation);
-  const matches = await evaluateMatchConditions(hook.conditions, values, request.signal);
+  const matches = await evaluateMatchConditions(hook.conditions, values, request, resource);
   if (typeof matches === 'boolean') return matches ? invocation : undefined;
-  if (hook.failsClosed) throw admissionForbidden(request, matches);
+  if (hook.failsClosed) throw forbidden(request.resource, request.name, matches);
   return undefined;
 }
 
@@ -203,10 +194,16 @@ async function validate(
   hooks: readonly Webhook[],
   request: AdmissionRequest,
 ): Promise<void> {
-  const calls = hooks.map(async (hook) => {
+  // An error in any webhook's matchConditions rejects the request before the first call.
+  const invocations: WebhookInvocation[] = [];
+  for (const hook of hooks) {
     const invocation = await matchWebhook(deps, hook, request);
-    const response = invocation && (await callWebhook(deps, invocation, request, false));
-    if (response?.isAllowed === false) throw webhookDenialError(hook.name, response.denial);
+    if (invocation !== undefined) invocations.push(invocation);
+  }
+  const calls = invocations.map(async (invocation) => {
+    const response = await callWebhook(deps, invocation, request, false);
+    if (response?.isAllowed === false)
+      throw webhookDenialError(invocation.hook.name, response.denial);
   });
   // Wait for all calls before reporting the first denial, so that none is left running.
   for (const outcome of await Promise.allSettled(calls))
@@ -221,10 +218,9 @@ async function mutate(
 ): Promise<void> {
   await reinvocation.beginPlugin(request.object);
   for (const hook of hooks) {
-    const invocation = reinvocation.shouldInvoke(hook)
-      ? await matchWebhook(deps, hook, request)
-      : undefined;
-    if (invocation === undefined) continue;
+    // The matchConditions can also fail in the second pass, for a webhook that is not reinvoked.
+    const invocation = await matchWebhook(deps, hook, request);
+    if (invocation === undefined || !reinvocation.shouldInvoke(hook)) continue;
     if (await applyWebhook(deps, invocation, request)) reinvocation.recordMutation();
     // Record the generation after mutating, so that a webhook's own change does not reinvoke it.
     if (hook.isReinvoked) reinvocation.markReinvocable(hook);

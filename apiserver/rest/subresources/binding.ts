@@ -78,7 +78,8 @@ async function bind(write: WriteContext, { body, preconditions }: Admitted): Pro
     assign(next, getString(body, 'target', 'name'), write.now);
     if (annotations !== undefined)
       metadata.annotations = { ...metadata.annotations, ...annotations };
-    if (labels !== undefined) metadata.labels = { ...metadata.labels, ...labels };
+    if (labels !== undefined && write.deps.release.isEnabled('PodTopologyLabelsAdmission'))
+      metadata.labels = { ...metadata.labels, ...labels };
     return andThen(prepareUpdate(write, current, next, rules), (outcome) =>
       withPreconditions(outcome, preconditions),
     );

@@ -161,7 +161,7 @@ const createMutationDecoder =
   (resource, value) => {
     const { gvk, schema } = kindAndSchemaOf(resource, value['kind']);
     // Safe because these are connect options, which have no schema.
-    if (schema === undefined) return value as KubeObject;
+    if (schema === undefined) return { ...value, metadata: {} } as KubeObject;
     const options = {
       gvk,
       schemaName: schema,

@@ -7,8 +7,9 @@ it('stops evaluating match conditions when the request is aborted', async () => 
   const expression = '[1, 2, 3].all(a, a > 0)';
   const condition = { name: 'a', expression, program: compile(expression, { variables: {} }) };
   const abortController = new AbortController();
-  expect(await evaluateMatchConditions([condition], {}, abortController.signal)).toBe(true);
-  const pending = evaluateMatchConditions([condition, condition], {}, abortController.signal);
+  const request = { signal: abortController.signal };
+  expect(await evaluateMatchConditions([condition], {}, request)).toBe(true);
+  const pending = evaluateMatchConditions([condition, condition], {}, request);
   abortController.abort(new Error('gone'));
   await expect(pending).rejects.toThrow('gone');
 });

@@ -14,7 +14,7 @@ export interface Standard {
   readonly level: Level;
   /** The Kubernetes minor version, or undefined for `latest`. */
   readonly version: number | undefined;
-  /** The newest version that the server knows, if it is newer than the default release. */
+  /** The newest version that the server knows, which is its own release. */
   readonly newest?: number;
 }
 

@@ -24,7 +24,7 @@ import {
   resolveStandards,
   type Standards,
 } from './labels.js';
-import { defaultMinor, defaultRelease } from '../../../releases/release.js';
+import { defaultRelease } from '../../../releases/release.js';
 import { formatViolations, formatStandard, findViolations, type Standard } from './levels.js';
 import type { Violation } from './pod-view.js';
 import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.js';
@@ -54,7 +54,7 @@ export function podSecurity(
   settings: PodSecuritySettings = defaultPodSecuritySettings,
   release = defaultRelease,
 ): AdmissionPlugin {
-  const newest = Math.max(release.minor, defaultMinor);
+  const newest = release.minor;
   const resolve: StandardsResolver = (labels) => {
     const { enforce, audit, warn } = resolveStandards(labels, settings.defaults);
     return {
@@ -165,7 +165,8 @@ async function validateNamespace(
   const { labels = {}, name = '' } = namespace.metadata;
   const before = request.oldObject?.metadata.labels ?? {};
   const errors = labelErrors(labels);
-  if (errors.length > 0 && !semanticDeepEqual(labels, before))
+  // An update may keep the invalid labels that the Namespace already has.
+  if (errors.length > 0 && JSON.stringify(errors) !== JSON.stringify(labelErrors(before)))
     throw invalidObject({ group: '', kind: 'Namespace' }, name, errors);
   if (settings.isExempt(name)) {
     const policy =
