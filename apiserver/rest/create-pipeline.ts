@@ -29,8 +29,8 @@ interface CreateAttempt extends WriteAttempt {
   readonly admission: WriteAdmissionRequest;
   readonly ownership: CreateOwnership;
   readonly names: NameGenerator;
-  /** The resourceVersion in the body. */
-  readonly sentVersion: string;
+  /** The resourceVersion in the body, after mutating admission. */
+  sentVersion: string;
 }
 
 const stages: readonly Stage<CreateAttempt>[] = [
@@ -58,6 +58,7 @@ export function prepareCreate(
 ): MaybePromise<Mutation> {
   const sentVersion = object.metadata.resourceVersion ?? '';
   wipeMetadata(object);
+  if (sentVersion !== '') object.metadata.resourceVersion = sentVersion;
   const admission = new WriteAdmissionRequest(write, object, undefined);
   const attempt: CreateAttempt = {
     write,
@@ -86,7 +87,9 @@ function runMutatingAdmission({ write, admission }: CreateAttempt): MaybePromise
 }
 
 /** Runs after mutating admission, which cannot change the namespace or server-managed metadata. */
-function setServerFields({ write, object, names }: CreateAttempt): void {
+function setServerFields(attempt: CreateAttempt): void {
+  const { write, object, names } = attempt;
+  attempt.sentVersion = object.metadata.resourceVersion ?? '';
   ensureNamespaceMatches(write.request, object);
   initializeObject(write, object, names);
 }

@@ -1,12 +1,10 @@
 // Turns the propagation policy of a deletion into the garbage collector's finalizers. See
 // deletionFinalizersForGarbageCollection in k8s.io/apiserver. Namespaces and CRDs have a Delete of
 // their own there.
-import { isNamespaces } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { isPolicyFinalizer, policyFinalizers } from '../apimachinery/policy-finalizers.js';
 import type { Resource } from '../kinds/resource.js';
 import type { DeleteOptions } from './delete-options.js';
-import { namespaceFinalizers } from './update-pipeline.js';
 
 /** Returns the finalizers that the stored object has after a DELETE with these options. */
 export function propagationFinalizers(
@@ -35,7 +33,6 @@ const defaultPolicy = ({ orphansByDefault }: Resource, finalizers: readonly stri
 
 function ignoresPolicy(resource: Resource, stored: KubeObject, policy: Policy): boolean {
   const isRepeated = stored.metadata.deletionTimestamp !== undefined;
-  if (isNamespaces(resource)) return isRepeated && namespaceFinalizers(stored).length > 0;
   // kube-apiserver ignores Orphan too, and so deletes the dependents that the client asked to keep.
   return isCrd(resource) && !isRepeated && policy !== 'Orphan';
 }

@@ -43,7 +43,12 @@ export const fieldsIgnoredByStatus = (plural: string): readonly string[] =>
   unowned.get(plural) ?? specOnly;
 
 /** The metadata that no subresource of a built-in kind resets. Validation rejects most changes. */
-export const identityFields = ['generateName', 'uid', 'deletionGracePeriodSeconds'] as const;
+export const identityFields = [
+  'name',
+  'generateName',
+  'uid',
+  'deletionGracePeriodSeconds',
+] as const;
 
 /** Returns the metadata fields that a status update takes from the request. */
 export function metadataWrittenByStatus(plural: string): readonly string[] {

@@ -1,7 +1,6 @@
 // The pipeline shared by PUT, patch, apply and subresource updates: preconditions, field resets,
 // managedFields, admission and validation. The outcome is a write, a no-op, or a deletion when the
 // last finalizer is removed.
-import type { AdmissionRequest } from '../admission/chain.js';
 import { conflict, StaleObjectError } from '../apimachinery/api-error.js';
 import { getStrings, copyField } from '../apimachinery/field-accessors.js';
 import { invalid, invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
@@ -21,6 +20,7 @@ import { restoreStatusZeros } from './new-object.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { findOtherVersions, type ManagerVersion } from './conversion/manager-versions.js';
+import { ensureNamespaceMatches } from './read-body.js';
 import { Ratcheting } from './ratcheting.js';
 import { dropDisabledFields, findRejectedValues, keepsDisabledFields } from './release-rules.js';
 import type { WriteContext } from './write-context.js';
@@ -35,15 +35,6 @@ import type { Stage } from './write-yielder.js';
 import type { Release } from '../releases/release.js';
 import { dedupeOwnerReferences } from './metadata-rules.js';
 
-/**
- * The object that admission sees when it differs from the stored one, such as a Scale or Binding.
- */
-export interface AdmissionView {
-  readonly request: Partial<AdmissionRequest>;
-  /** Copies the mutations made by admission to the stored object. */
-  readonly applyMutations: () => void;
-}
-
 /** Defines which fields an endpoint may change and how it validates them. */
 export interface UpdateRules {
   /** Resets the fields that this endpoint must not change. */
@@ -51,7 +42,6 @@ export interface UpdateRules {
   /** Runs the kind's strategy after mutating admission. */
   readonly prepare?: (write: WriteContext, next: KubeObject, old: KubeObject) => void;
   readonly validate: (write: WriteContext, next: KubeObject, old: KubeObject) => FieldError[];
-  readonly viewOf?: (next: KubeObject, old: KubeObject) => AdmissionView;
   /** True for the main endpoint, which preserves status, allocates addresses and emits warnings. */
   readonly isMain: boolean;
   /** `applied`: managedFields are already up to date. `none`: the write changes no ownership. */
@@ -77,11 +67,13 @@ export const mainRules: UpdateRules = {
 interface UpdateAttempt extends WriteAttempt {
   readonly old: KubeObject;
   readonly rules: UpdateRules;
-  /** The resourceVersion in the body. */
-  readonly sentVersion: string | undefined;
+  /**
+   * A shallow copy of the body, without the changes that the endpoint ignores. managedFields are
+   * computed from it, while mutating admission sees the body as it was sent.
+   */
+  readonly effective: KubeObject;
   /** The API versions of the object's managers, other than that of the request. */
   readonly otherVersions: readonly ManagerVersion[];
-  view: AdmissionView | undefined;
   /** Created when the first error is found. */
   ratcheting: Ratcheting | undefined;
 }
@@ -110,9 +102,7 @@ export function prepareUpdate(
 ): MaybePromise<Outcome> {
   const old = current.object;
   write.yielder.expect(current.sizeBytes);
-  checkUidAndVersion(write, object, old);
-  const sentVersion = object.metadata.resourceVersion;
-  carryMetadata(object, old);
+  checkUid(write, object, old);
   const attempt: UpdateAttempt = {
     write,
     object,
@@ -121,9 +111,8 @@ export function prepareUpdate(
     structuralErrors: [],
     errors: [],
     rules,
-    sentVersion,
+    effective: { ...object, metadata: { ...object.metadata } },
     otherVersions: findOtherVersions(write, managersOf(object, old, rules)),
-    view: undefined,
     ratcheting: undefined,
   };
   const pending = write.yielder.runStages(stages, attempt);
@@ -131,20 +120,27 @@ export function prepareUpdate(
 }
 
 function recordManagedFields(attempt: UpdateAttempt): Incremental<void> | undefined {
-  const { write, object, old, rules } = attempt;
+  const { write, object, effective, old, rules } = attempt;
   // kube-apiserver warns about duplicates even if the subresource ignores them.
   if (!rules.isMain) dedupeOwnerReferences(object, 'admitted', write.context.warn);
 
+  if (rules.ownership === 'none') return undefined;
   // Fields that the endpoint ignores must not get a new owner.
-  resetProtectedFields(write, object, old, rules);
-  return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
+  carryMetadata(effective, old);
+  resetProtectedFields(write, effective, old, rules);
+  return rules.ownership === 'record' ? recordWrite(write, old, effective) : undefined;
 }
 
 /** Updates the managers that wrote a custom resource in another version. */
 function convertManagedFields(attempt: UpdateAttempt): MaybePromise<void> {
-  const { write, otherVersions, rules } = attempt;
+  const { write, otherVersions, effective, old, rules } = attempt;
   if (rules.ownership === 'none' || otherVersions.length === 0) return undefined;
-  return updateOtherVersionManagers(write, otherVersions, attempt, rules.ownership);
+  return updateOtherVersionManagers(
+    write,
+    otherVersions,
+    { old, object: effective },
+    rules.ownership,
+  );
 }
 
 /** Only a write to the main endpoint can edit managedFields. An apply has computed them already. */
@@ -158,12 +154,9 @@ function managersOf(
 }
 
 function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
-  const { write, object, old, rules, admission, sentVersion } = attempt;
-  if (rules.hasOwnAdmission === true) return undefined;
-  attempt.view = rules.viewOf?.(object, old);
-  if (attempt.view !== undefined) Object.assign(admission, attempt.view.request);
-  if (sentVersion !== undefined) object.metadata.resourceVersion = sentVersion;
-  return removeVersionAfter(object.metadata, write.deps.admission.mutate(admission));
+  const { write, object, effective, rules, admission } = attempt;
+  copyField(object.metadata, effective.metadata, 'managedFields');
+  return rules.hasOwnAdmission === true ? undefined : write.deps.admission.mutate(admission);
 }
 
 function runValidatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
@@ -197,11 +190,12 @@ function allocateIfMain(attempt: UpdateAttempt): MaybePromise<void> {
   return attempt.rules.isMain ? allocate(attempt) : undefined;
 }
 
-function setServerFields({ write, object, old, rules, view }: UpdateAttempt): void {
-  view?.applyMutations();
-  // Reset again, because webhooks that mutate the spec are also called for /status.
+function setServerFields({ write, object, old, rules }: UpdateAttempt): void {
+  checkVersion(write, object, old);
+  ensureNamespaceMatches(write.request, object);
+  delete object.metadata.resourceVersion;
+  carryMetadata(object, old);
   resetProtectedFields(write, object, old, rules);
-  copyField(object.metadata, old.metadata, 'creationTimestamp');
   dedupeOwnerReferences(object, 'admitted', write.context.warn);
   if (!keepsDisabledFields(write))
     dropDisabledFields(write.deps, write.resource.schema, object, old);
@@ -298,17 +292,17 @@ export const namespaceFinalizers = (object: KubeObject): readonly string[] =>
     ? getStrings(object, 'spec', 'finalizers')
     : [];
 
-function checkUidAndVersion(
-  { request, resource }: WriteContext,
-  next: KubeObject,
-  old: KubeObject,
-): void {
+function checkUid({ request, resource }: WriteContext, next: KubeObject, old: KubeObject): void {
   const { name = '' } = old.metadata;
   const { uid = '' } = next.metadata;
   // A patch with a different UID fails validation instead, and controllers rely on that error.
   if (request.verb === 'update' && uid !== '' && uid !== old.metadata.uid) {
     throw conflict(resource, name, uidMismatch(uid, old.metadata.uid ?? ''));
   }
+}
+
+function checkVersion({ resource }: WriteContext, next: KubeObject, old: KubeObject): void {
+  const { name = '' } = old.metadata;
   const version = next.metadata.resourceVersion ?? '';
   if (version === '' || version === '0') {
     if (resource.strategy.allowUnconditionalUpdate !== false) return;
@@ -327,10 +321,8 @@ export const uidMismatch = (expected: string, found: string): string =>
 /** Copies server-managed and omitted metadata from `old`. Immutability is validated afterwards. */
 function carryMetadata(next: KubeObject, old: KubeObject): void {
   delete next.metadata['selfLink'];
-  delete next.metadata.resourceVersion;
   copyField(next.metadata, old.metadata, 'creationTimestamp');
   copyField(next.metadata, old.metadata, 'generation');
-  copyField(next.metadata, old.metadata, 'namespace');
   if (old.metadata.deletionTimestamp !== undefined)
     copyField(next.metadata, old.metadata, 'deletionTimestamp');
   for (const name of mayBeAbsent)

@@ -10,7 +10,7 @@ import {
   type ApiError,
 } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getObjects, getString } from '../../apimachinery/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../apimachinery/field-accessors.js';
 import { admissionRequestOf } from '../admission-request.js';
 import { findObject } from '../verbs/get.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
@@ -50,7 +50,7 @@ export async function connect(deps: RestDeps, request: RestRequest): Promise<Res
       if (subresource === 'log') return { type: 'nothing' };
       throw badRequest(`pod ${name} does not have a host assigned`);
     }
-    const simulated = await deps.simulation?.connectToPod(request, object);
+    const simulated = await deps.simulation?.connectToPod(withOptions(request, options), object);
     if (simulated !== undefined) return simulated;
   }
   const { proxy } = deps;
@@ -58,6 +58,14 @@ export async function connect(deps: RestDeps, request: RestRequest): Promise<Res
   const target = proxy && (await (await loadTargets()).findTarget({ ...targetRequest, proxy }));
   if (target === undefined) throw unreachableError(resource.plural, object);
   return { type: 'proxy', target };
+}
+
+/** Puts the admitted container and command in the query, from which a simulated Node reads them. */
+function withOptions(request: RestRequest, options: KubeObject): RestRequest {
+  if (request.subresource !== 'exec') return request;
+  const query = new URLSearchParams({ container: getString(options, 'container') });
+  for (const word of getStrings(options, 'command')) query.append('command', word);
+  return withRequestChanges(request, { query });
 }
 
 function unreachableError(plural: string, object: KubeObject): ApiError {
@@ -125,6 +133,7 @@ function parseProxyTarget(request: RestRequest): Record<'scheme' | 'name' | 'por
  * Returns the admitted options.
  */
 async function admit(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
+  if (request.query.has('dryRun')) throw badRequest('dryRun is not supported');
   const options = connectionOptions(request);
   const attributes = admissionRequestOf(request, {
     operation: 'CONNECT',
@@ -145,8 +154,7 @@ function connectionOptions(request: RestRequest): KubeObject {
   const options: KubeObject = { kind, apiVersion: 'v1', metadata: {} };
   // The query of a proxy request belongs to its backend.
   if (subresource === 'proxy') return subpath === '' ? options : { ...options, path: subpath };
-  for (const name of booleanOptions)
-    if (query.has(name)) options[name] = readBoolean(query, name) === true;
+  for (const name of booleanOptions) if (readBoolean(query, name) === true) options[name] = true;
   if (query.has('container')) options['container'] = query.get('container');
   if (query.has('command')) options['command'] = query.getAll('command');
   if (query.has('ports')) options['ports'] = query.getAll('ports').join().split(',').map(Number);

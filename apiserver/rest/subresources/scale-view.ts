@@ -37,7 +37,11 @@ export function scaleForUpdate(parent: KubeObject, resource: Resource): KubeObje
 }
 
 /** managedFields are the slowest part to compute, so reads omit them. */
-function scaleWith(parent: KubeObject, { scale }: Resource, owners: object = {}): KubeObject {
+export function scaleWith(
+  parent: KubeObject,
+  { scale }: Resource,
+  owners: object = {},
+): KubeObject {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = parent.metadata;
   const path = scale?.specReplicasPath ?? defaultReplicasPath;
   const metadata = { name, namespace, uid, resourceVersion, creationTimestamp, ...owners };

@@ -8,6 +8,8 @@ import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { maxPatchedBytes } from '../../patch/json-patch.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { typeOf } from '../../schema/compile-type.js';
+import type { Outcome, StoredObject } from '../../storage/index.js';
+import { WriteAdmissionRequest } from '../admission-request.js';
 import { findObject } from '../verbs/get.js';
 import { applyPatch, readPatched } from '../verbs/patch-helpers.js';
 import { applyTo, checkConfiguration } from '../verbs/apply.js';
@@ -21,11 +23,18 @@ import { createWriteContext, writeOptions, type WriteContext } from '../write-co
 import {
   mainRules,
   prepareUpdate,
-  type AdmissionView,
+  withPreconditions,
   type UpdateRules,
   uidMismatch,
 } from '../update-pipeline.js';
-import { hasReplicas, scaleOf, scaleForUpdate, setOwners, setReplicas } from './scale-view.js';
+import {
+  hasReplicas,
+  scaleOf,
+  scaleForUpdate,
+  scaleWith,
+  setOwners,
+  setReplicas,
+} from './scale-view.js';
 import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
 import { throwIfInvalid } from '../validate.js';
 import { rewordErrors } from '../../releases/wording.js';
@@ -43,7 +52,7 @@ export async function scale(deps: RestDeps, request: RestRequest): Promise<RestR
     case 'update': {
       const parameters = writeParameters(request.query, 'UpdateOptions');
       const desired = await readBody(deps, request, scaleKind, parameters.fieldValidation);
-      return change(createWriteContext(deps, request, parameters), () => desired);
+      return change(createWriteContext(deps, request, parameters), () => cloneJson(desired));
     }
     case 'patch':
       return patch(deps, request);
@@ -75,40 +84,13 @@ async function change(
 ): Promise<RestReply> {
   const { request, resource, storage, parameters } = write;
   const { namespace, name = '' } = request;
-  const viewOf = (next: KubeObject, old: KubeObject): AdmissionView => {
-    const object = scaleOf(next, resource);
-    const before = scaleForUpdate(old, resource);
-    return {
-      request: { object, oldObject: before },
-      applyMutations: () => {
-        const replicas = replicasOf(object, resource);
-        setReplicas(next, resource, replicas);
-        // A Scale omits zero replicas, so an update to zero leaves the field unowned.
-        const wasZero = hasReplicas(old, resource) && replicasOf(before, resource) === 0;
-        // Like any object without managedFields, a Scale without an owner is not tracked.
-        const isUntracked = before.metadata.managedFields === undefined;
-        if (ownership === 'record' && (isUntracked || (replicas === 0 && !wasZero)))
-          setOwners(next, resource, []);
-      },
-    };
-  };
   const location = storage.locate(namespace, name);
   const options = writeOptions(request, parameters);
   const written = await storage.guaranteedUpdate(location, options, async (current) => {
     const desired = await toDesired(scaleWithSentinel(current.object, resource));
     ensureNamespaceMatches(request, desired);
     checkName(request, desired);
-    dedupeOwnerReferences(desired, 'admitted', request.warn);
-    checkMetadata(write, desired, current.object);
-    const next = cloneJson(current.object);
-    const { uid, resourceVersion } = desired.metadata;
-    next.metadata.uid = uid ?? '';
-    // A Scale without a resourceVersion is an unconditional update, even if the kind forbids
-    // those.
-    if ((resourceVersion ?? '') !== '') next.metadata.resourceVersion = resourceVersion ?? '';
-    setReplicas(next, resource, replicasOf(desired, resource));
-    if (ownership === 'applied') setOwners(next, resource, desired.metadata.managedFields);
-    return prepareUpdate(write, current, next, { ...mainRules, ownership, viewOf });
+    return prepareScale(write, current, desired, ownership);
   });
   const revision =
     written.revision === undefined ? {} : { resourceVersion: String(written.revision) };
@@ -117,6 +99,49 @@ async function change(
     200,
     scaleOf({ ...object, metadata: { ...object.metadata, ...revision } }, resource),
   );
+}
+
+/** Mutating admission sees the requested Scale, and validating admission that of the new parent. */
+async function prepareScale(
+  write: WriteContext,
+  current: StoredObject,
+  desired: KubeObject,
+  ownership: UpdateRules['ownership'],
+): Promise<Outcome> {
+  const { deps, request, resource } = write;
+  const { object: old } = current;
+  const before = scaleForUpdate(old, resource);
+  const { uid = '' } = desired.metadata;
+  const mutation = new WriteAdmissionRequest(write, desired, before);
+  await deps.admission.mutate(mutation);
+  dedupeOwnerReferences(desired, 'admitted', request.warn);
+  checkMetadata(write, desired, old);
+
+  const next = cloneJson(old);
+  const { resourceVersion = '' } = desired.metadata;
+  // The UID that a PUT has sent is a precondition.
+  if (request.verb === 'update') next.metadata.uid = uid;
+  // A Scale without a resourceVersion is an unconditional update, even if the kind forbids those.
+  if (resourceVersion !== '') next.metadata.resourceVersion = resourceVersion;
+  const replicas = replicasOf(desired, resource);
+  setReplicas(next, resource, replicas);
+  if (ownership === 'applied') setOwners(next, resource, desired.metadata.managedFields);
+  const prepare = (): void => {
+    // A Scale omits zero replicas, so an update to zero leaves the field unowned.
+    const wasZero = hasReplicas(old, resource) && replicasOf(before, resource) === 0;
+    // Like any object without managedFields, a Scale without an owner is not tracked.
+    const isUntracked = before.metadata.managedFields === undefined;
+    if (ownership === 'record' && (isUntracked || (replicas === 0 && !wasZero)))
+      setOwners(next, resource, []);
+    mainRules.prepare?.(write, next, old);
+  };
+  const rules = { ...mainRules, ownership, prepare, hasOwnAdmission: true };
+  const outcome = await prepareUpdate(write, current, next, rules);
+
+  const after = scaleWith({ ...next, metadata: old.metadata }, resource);
+  const validation = new WriteAdmissionRequest(write, after, scaleWith(old, resource));
+  await deps.admission.validate(validation);
+  return withPreconditions(outcome, mutation.preconditions.concat(validation.preconditions));
 }
 
 /** The metadata of a built-in kind's Scale is validated, although none of it is stored. */

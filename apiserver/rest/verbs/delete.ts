@@ -19,9 +19,9 @@ import {
   type StoredObject,
   type WriteResult,
 } from '../../storage/index.js';
-import { admissionRequestOf } from '../admission-request.js';
+import { admitDeletion } from './delete-admission.js';
 import { crdPreconditions } from '../crd-precondition.js';
-import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
+import { deleteOptions, type DeleteOptions } from '../delete-options.js';
 import { isCrd, propagationFinalizers } from '../propagation-policy.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
 import { objectTimeMs, type RestDeps } from '../rest-deps.js';
@@ -74,18 +74,10 @@ export async function removeObject(
   const storageOptions = writeOptions(request, options);
   const decide = async (current: StoredObject, marksFirst: boolean): Promise<Outcome> => {
     const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
-    const admission = admissionRequestOf(request, {
-      operation: 'DELETE',
-      namespace,
-      oldObject: current.object,
-      isDryRun: options.isDryRun,
-      options: () => toAdmissionDeleteOptions(options),
-      preconditions,
-    });
-    if (!isAdmitted) await deps.admission.mutate(admission);
-    // Check preconditions first, so that validating admission only sees the intended object.
     checkPreconditions(resource, current.object, options);
-    if (!isAdmitted) await deps.admission.validate(admission);
+    if (isAlreadyPending(current.object, options)) return { type: 'unchanged', preconditions };
+    if (!isAdmitted)
+      await admitDeletion(deps, request, { old: current.object, options, preconditions });
     const yielder = new WriteYielder(current.sizeBytes, request);
     if (yielder.isLarge) await yielder.next();
     const nowMs = objectTimeMs(deps);
@@ -132,13 +124,12 @@ function decideRemoval(
   const object = copyForDeletion(old);
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
   if (!wasMarked) markForDeletion(resource, object, options, nowMs);
-  else if (!shortenGrace(object.metadata, options)) return undefined;
+  else shortenGrace(object.metadata, options);
   const finalizers = propagationFinalizers(resource, old, options);
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
   if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));
-  if (isNamespaces(resource) && (!wasMarked || namespaceFinalizers(old).length > 0))
-    markTerminating(object);
+  if (isNamespaces(resource) && !wasMarked) markTerminating(object);
   if (isReadyForRemoval(object)) {
     if (wasMarked) return { type: 'delete', object };
     if (resource.strategy.graceSeconds === undefined) return { type: 'delete', object: old };
@@ -174,19 +165,22 @@ function markForDeletion(
 }
 
 /**
- * A repeated delete may only shorten the grace period. Returns false if the request must be
- * ignored. With no grace period left it proceeds, because it may still change the finalizers.
+ * A repeated delete is ignored, without admission, unless it shortens the grace period. With no
+ * grace period left and no content to clean up it proceeds, because it may change the finalizers.
  */
-function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): boolean {
-  metadata.deletionGracePeriodSeconds ??= 0;
-  const left = metadata.deletionGracePeriodSeconds;
-  if (left === 0) return true;
-  const requested = options.gracePeriodSeconds;
-  if (requested === undefined || requested >= left) return false;
+function isAlreadyPending(old: KubeObject, { gracePeriodSeconds }: DeleteOptions): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds: left = 0 } = old.metadata;
+  if (deletionTimestamp === undefined) return false;
+  return left > 0 ? (gracePeriodSeconds ?? left) >= left : namespaceFinalizers(old).length > 0;
+}
+
+function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): void {
+  const left = metadata.deletionGracePeriodSeconds ?? 0;
+  const requested = options.gracePeriodSeconds ?? left;
+  if (requested >= left) return;
   const deadlineMs = parseTime(metadata.deletionTimestamp ?? '') ?? 0;
   metadata.deletionTimestamp = formatTime(deadlineMs - (left - requested) * 1000);
   metadata.deletionGracePeriodSeconds = requested;
-  return true;
 }
 
 function markTerminating(object: KubeObject): void {
