@@ -10,6 +10,9 @@ export const digestOf = (text) => createHash('sha256').update(text).digest('hex'
 export const digestOfTopic = (topic) =>
   digestOf(JSON.stringify([topic.request, topic.server, topic.asTable, generateGroups(topic)]));
 
+export const digestOfCases = (cases) =>
+  digestOf(cases.map(({ input, context }) => [input, context]).join());
+
 const pathOf = (file) => new URL(`answers/${file}.json`, directory);
 
 export const readRecordings = (file) =>

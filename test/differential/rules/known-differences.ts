@@ -41,7 +41,7 @@ const normalize = (line) =>
     .replace(/"a\{(65537\}"|4096\}"\.\.\.)/, '')
     .replace(', "RestartAllContainers"', '');
 
-const subtract = (lines, others) => lines.filter((line) => !others.includes(line)).sort();
+export const subtract = (lines, others) => lines.filter((line) => !others.includes(line)).sort();
 
 /** Returns the lines that only one of the answers has, or undefined if that is expected. */
 export function findUnknownDifference(input, recorded, observed) {

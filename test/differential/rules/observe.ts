@@ -29,13 +29,16 @@ const generatedFields =
 const isComposite = (value) => typeof value === 'object' && value !== null;
 
 /** Lists what the server added to, changed in or removed from the object that it was sent. */
-function listChanges(sent, returned, path = '') {
+export function listChanges(sent, returned, path = '') {
   if (sent === returned || generatedFields.test(path)) return [];
   if (!isComposite(returned)) return [`${path} = ${JSON.stringify(returned)}`];
   const keys = Object.keys({ ...sent, ...returned });
   if (keys.length === 0 && !isComposite(sent)) return [`${path} = ${JSON.stringify(returned)}`];
   return keys.flatMap((key) => listChanges(sent?.[key], returned[key], `${path}.${key}`));
 }
+
+export const warningsOf = ({ headers }) =>
+  (headers.warning?.match(/(?<=299 - )"(\\.|[^"\\])*"/g) ?? []).map((text) => JSON.parse(text));
 
 function describeBody(body, sent) {
   if (body.kind === 'Table') {

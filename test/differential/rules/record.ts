@@ -1,8 +1,17 @@
 // Records the answers of the kube-apiserver in KUBE_BIN_DIR to the topics that are new or changed.
+// A history is recorded if it is new, or if the argument, a pattern, matches its title.
 import assert from 'node:assert/strict';
 import { withRealServer } from '../fields/servers.js';
-import { digestOfTopic, packAnswers, readRecordings, writeRecordings } from './answers.js';
-import { observe, servers } from './observe.js';
+import {
+  digestOfCases,
+  digestOfTopic,
+  packAnswers,
+  readRecordings,
+  writeRecordings,
+} from './answers.js';
+import { observeRealServer } from './histories/servers.js';
+import { histories, historiesByFile } from './histories/topics.js';
+import { observe, servers, warningsOf } from './observe.js';
 import { readTopics, topicFiles } from './topics.js';
 
 const methods = { create: 'POST', update: 'PUT', delete: 'DELETE' };
@@ -19,20 +28,20 @@ const senderTo =
       await api.delete('/apis/networking.k8s.io/v1/ipaddresses');
       response = await send();
     }
-    const warnings = response.headers.warning?.match(/(?<=299 - )"(\\.|[^"\\])*"/g) ?? [];
-    return {
-      code: response.code,
-      body: response.json,
-      warnings: warnings.map((warning) => JSON.parse(warning)),
-    };
+    return { code: response.code, body: response.json, warnings: warningsOf(response) };
   };
 
 async function record(api, file, topic) {
   const answers = [];
   for await (const { lines } of observe(topic, senderTo(api))) answers.push(lines);
+  save(file, topic, digestOfTopic(topic), answers);
+}
+
+function save(file, topic, digest, answers) {
   const recordings = readRecordings(file);
-  recordings[topic.title] = { digest: digestOfTopic(topic), ...packAnswers(answers) };
-  const current = readTopics(file).map(({ title }) => [title, recordings[title]]);
+  recordings[topic.title] = { digest, ...packAnswers(answers) };
+  const topics = historiesByFile[file] ?? readTopics(file);
+  const current = topics.map(({ title }) => [title, recordings[title]]);
   writeRecordings(file, Object.fromEntries(current));
   const accepted = answers.filter((lines) => lines.some((line) => line.startsWith('code 2')));
   console.log(`${file}: ${topic.title}: ${accepted.length} of ${answers.length} accepted`);
@@ -59,4 +68,16 @@ for (const [server, { serviceIpRanges, allowPrivileged, gates }] of Object.entri
     assert.equal(release, '1.34');
     for (const { file, topic } of pending) await record(api, file, topic);
   }, flags);
+}
+
+const pattern = new RegExp(process.argv[2] ?? '^$');
+for (const topic of histories) {
+  if (topic.title in readRecordings(topic.file) && !pattern.test(topic.title)) continue;
+  const cases = await observeRealServer(topic);
+  save(
+    topic.file,
+    topic,
+    digestOfCases(cases),
+    cases.map(({ lines }) => lines),
+  );
 }

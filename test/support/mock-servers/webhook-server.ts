@@ -20,7 +20,7 @@ export interface Review {
 
 /**
  * Returns the `response` of the review without its UID, a string to send unchanged, or undefined to
- * never respond.
+ * never respond. It can also return a promise of one of these.
  */
 export type WebhookHandler = (review: Review, path: string) => object | string | undefined;
 
@@ -71,7 +71,7 @@ export async function startWebhook(respond: WebhookHandler): Promise<WebhookServ
     used.add(request.socket);
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    request.on('end', () => {
+    request.on('end', async () => {
       const body = Buffer.concat(chunks).toString();
       webhook.bodies.push(body);
       // Safe because the API server sends reviews in this format.
@@ -82,7 +82,7 @@ export async function startWebhook(respond: WebhookHandler): Promise<WebhookServ
         request.socket.write(switching);
         return;
       }
-      const result = webhook.respond(review, request.url ?? '');
+      const result = await webhook.respond(review, request.url ?? '');
       if (result === undefined) return;
       if (typeof result === 'string') {
         response.end(result);

@@ -1,0 +1,61 @@
+// The differences that remain in the histories. An entry applies to the cases whose `TITLE: INPUT`
+// matches `input`, and in which a line of kube-apiserver matches `when`, if that is set. It excuses
+// each line that only kube-apiserver has and that `real` matches, and likewise for `ours`. Each
+// entry is also in ../../README.md or docs/reference/compatibility.md.
+export const knownDifferences = [
+  // Token and access reviews reach no webhook, as in 1.37.
+  { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
+  // The rules of a SelfSubjectRulesReview are in no fixed order.
+  { input: /selfsubjectrulesreviews/, real: /Rules\.\d/, ours: /Rules\.\d/ },
+  // A body that is not stored gets no entry in managedFields.
+  {
+    input: /\/(bindings?|eviction|token|scale|\w+reviews)\b/,
+    real: /^(?!stored).*managedFields/,
+    ours: /^(?!stored).*managedFields/,
+  },
+  // kube-apiserver drops the managers that wrote an Event in its other API group.
+  { input: /^seeded.* v1\/events /, real: /managedFields/, ours: /managedFields/ },
+  // These subresources leave other managers, mostly those of fields that they ignore.
+  {
+    input: /pods\/resize|\/approval|flowschemas\/status|widgets\/scale replaced/,
+    real: /managedFields/,
+    ours: /managedFields/,
+  },
+  // A create does not own an empty list.
+  { input: /csinodes/, real: /managedFields/, ours: /managedFields/ },
+  // kube-apiserver admits the immediate deletion of a Pod twice.
+  { input: /delete\w* v1\/pods /, real: /^\w+#2 / },
+  // A deletecollection shows a negative grace period as one second.
+  { input: /pods \{"gracePeriodSeconds":-1/, real: /Seconds = -1$/, ours: /Seconds = 1$/ },
+  // kube-apiserver fails before admission.
+  { input: /apply \S+widgets\/scale/, when: /invalid group\/version/, real: /^/, ours: /^/ },
+  // kube-apiserver cannot convert a built-in object back after a mutating policy has changed it.
+  { input: /^seeded mutating policies/, when: /unknown conversion/, real: /^/, ours: /^/ },
+  // frontdesk acts as 1.36 in this topic, which omits the empty list.
+  { input: /^a policy that changes.*resourceslices/, real: /devices = null/ },
+  // Both servers reject these requests, with another error.
+  {
+    input: /v1\/\w+\/proxy /,
+    real: /^code (404|500)|no preferred addresses|address not allowed|services .* not found/,
+    ours: /^code 503|^ServiceUnavailable|does not have a host/,
+  },
+  { input: /bindings? (stale|uid)/, real: /Precondition failed/, ours: /Precondition failed/ },
+  {
+    input: /create \S+ stale/,
+    real: /^code 500|should not be set|^validate.*resourceVersion/,
+    ours: /^code 400|should not be set/,
+  },
+  // kube-apiserver lets a webhook create an object that is already terminating.
+  { input: /create \S+ deleted/, real: /deletionTimestamp/ },
+  // A webhook sees these defaults at another stage. The stored object is the same.
+  {
+    input: /create v1\/persistentvolumeclaims/,
+    real: /^(validate|response).* \.status/,
+    ours: /^validate.*\.phase/,
+  },
+  { input: /create \S+csinodes/, real: /drivers = null/, ours: /drivers = null/ },
+  { input: /create \S+daemonsets/, real: /template\.generation = "0"/ },
+  { input: /early serviceAccountName/, ours: /\.serviceAccount = / },
+  // A CRD's status has another manager.
+  { input: /customresourcedefinitions /, real: /managedFields.*kube-apiserver/, ours: /crd-names/ },
+];

@@ -1,0 +1,29 @@
+// Runs histories on the kube-apiserver in KUBE_BIN_DIR and on frontdesk, and prints the differences.
+// The arguments are a seed, the number of rounds, and optionally a pattern for the titles.
+import assert from 'node:assert/strict';
+import { findDifferences } from './replay.js';
+import { observeOurServer, observeRealServer } from './servers.js';
+import { histories } from './topics.js';
+
+const [seed = '1', rounds, pattern = ''] = process.argv.slice(2);
+const options = { seed: Number(seed), rounds: rounds && Number(rounds) };
+const inputsOf = (cases) => cases.map(({ input }) => input);
+const isAllowed = ({ lines }) => lines.some((line) => line.startsWith('code 2'));
+
+for (const topic of histories.filter(({ title }) => new RegExp(pattern).test(title))) {
+  const real = await observeRealServer(topic, options);
+  const ours = await observeOurServer(topic, options);
+  assert.deepEqual(inputsOf(ours), inputsOf(real));
+  const differences = findDifferences(
+    topic,
+    real.map(({ lines }) => lines),
+    ours,
+  );
+  for (const difference of differences) console.log(JSON.stringify(difference));
+  const verdicts = real.filter((it, index) => isAllowed(it) !== isAllowed(ours[index]));
+  console.log(
+    `${topic.title}: ${real.length} requests, ${real.filter(isAllowed).length} allowed, ` +
+      `${verdicts.length} with another verdict, ${differences.length} with an unlisted difference`,
+  );
+  if (differences.length > 0) process.exitCode = 1;
+}

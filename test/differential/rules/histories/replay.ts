@@ -1,0 +1,29 @@
+// Compares frontdesk's answers in a history with those of kube-apiserver.
+import assert from 'node:assert/strict';
+import { digestOfCases, readRecordings, unpackAnswers } from '../answers.js';
+import { subtract } from '../known-differences.js';
+import { knownDifferences } from './known-differences.js';
+import { observeOurServer } from './servers.js';
+
+/** Returns the cases that differ in an unknown way, with the lines that only one server has. */
+export const findDifferences = ({ title }, realAnswers, cases) =>
+  cases.flatMap(({ input, lines, context }, index) => {
+    const subject = `${title}: ${input}`;
+    const realLines = realAnswers[index] ?? [];
+    const known = knownDifferences
+      .filter((entry) => entry.input.test(subject))
+      .filter(({ when }) => when === undefined || realLines.some((line) => when.test(line)));
+    const isUnknownIn = (side) => (line) => !known.some((entry) => entry[side]?.test(line));
+    const onlyReal = subtract(realLines, lines).filter(isUnknownIn('real'));
+    const onlyOurs = subtract(lines, realLines).filter(isUnknownIn('ours'));
+    return onlyReal.length + onlyOurs.length === 0 ? [] : [{ input, onlyReal, onlyOurs, context }];
+  });
+
+/** Compares a history, or its first `maxCases` cases, with its recording. */
+export async function replayHistory(topic, maxCases) {
+  const { digest, ...packed } = readRecordings(topic.file)[topic.title];
+  const cases = await observeOurServer(topic, { maxCases });
+  if (maxCases === undefined)
+    assert.equal(digestOfCases(cases), digest, 'the requests have changed, so run record.ts');
+  return findDifferences(topic, unpackAnswers(packed), cases);
+}

@@ -1,0 +1,117 @@
+// Sends the requests of a history to either server, and reduces their effects to lines.
+import assert from 'node:assert/strict';
+import { Random } from '../../../store-simulation/random.js';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
+import { until } from '../../../support/until.js';
+import { warningsOf } from '../observe.js';
+import { describeChanges, describeResponse, describeReviews } from './describe.js';
+
+const patchTypes = {
+  json: 'application/json-patch+json',
+  merge: 'application/merge-patch+json',
+  strategic: 'application/strategic-merge-patch+json',
+  apply: 'application/apply-patch+yaml',
+};
+
+class Session {
+  /** The webhook's behavior by its path. Each takes an AdmissionRequest and returns a response. */
+  handlers = {};
+  #calls = [];
+
+  constructor(api, webhook) {
+    this.api = api;
+    this.webhook = webhook;
+    webhook.respond = ({ request }, url) => {
+      const name = url.slice(1).split('?')[0];
+      this.#calls.push({ name, request });
+      return this.handlers[name]?.(request) ?? { allowed: true };
+    };
+  }
+
+  /**
+   * Sends a request as the administrator, as the impersonated `user` (`{ name, groups }`), or with
+   * a bearer `token`. Resolves to `{ code, body, warnings }`.
+   */
+  async send({ method = 'GET', path, body, patchType = 'merge', user, token, headers }) {
+    const response = await this.api.send(method, path, body, {
+      isAdmin: token === undefined,
+      headers: {
+        'User-Agent': user?.name ?? 'admin',
+        ...(method === 'PATCH' && { 'Content-Type': patchTypes[patchType] }),
+        ...(user && { 'Impersonate-User': user.name, 'Impersonate-Group': user.groups ?? [] }),
+        ...(token !== undefined && { Authorization: `Bearer ${token}` }),
+        ...headers,
+      },
+    });
+    const isJson = response.text.startsWith('{');
+    return {
+      code: response.code,
+      body: isJson ? response.json : { kind: 'Status', message: response.text.trim() },
+      warnings: warningsOf(response),
+    };
+  }
+
+  /** Sends a request that must succeed and is not compared. Resolves to the response's body. */
+  async setUp(method, path, body) {
+    const response = await this.send({ method, path, body });
+    assert(response.code < 300, `${method} ${path}: ${response.body.message}`);
+    return response.body;
+  }
+
+  /** Repeats a request until its response is accepted, because kube-apiserver's caches lag. */
+  async waitFor(request, isAccepted) {
+    let response;
+    await until(async () => isAccepted((response = await this.send(request))), 120_000);
+    return response;
+  }
+
+  /**
+   * Sends a request, and returns a case: what the webhook received, the response, and what is then
+   * stored at `storedPath`. Objects are listed by their changes, starting from `base`. `input`
+   * describes the case, and `context` the rules in force. Both must be the same on both servers.
+   */
+  async observe(input, { base, storedPath, context, ...request }) {
+    this.#calls = [];
+    const response = await this.send(request);
+    // A server's controllers also write, so only the calls for an impersonated user are listed.
+    const calls = this.#calls.filter((it) => it.request.userInfo.username === request.user?.name);
+    const start = base ?? request.body;
+    const admitted = calls.findLast((it) => it.request.object)?.request.object ?? start;
+    const lines = [
+      ...describeReviews(calls, request.path, start),
+      ...describeResponse(response, admitted),
+    ];
+    if (storedPath !== undefined) {
+      const { code, body } = await this.send({ path: storedPath });
+      const expected = body.kind === response.body.kind ? response.body : start;
+      lines.push(
+        ...(code === 200 ? describeChanges('stored', expected, body) : [`stored ${code}`]),
+      );
+    }
+    return { input, context, lines, response };
+  }
+}
+
+/** Returns the first `maxCases` cases of a history on the server behind `api`. */
+export async function observeHistory(
+  topic,
+  api,
+  { seed = 1, rounds = topic.rounds, maxCases } = {},
+) {
+  const webhook = await startWebhook(() => ({ allowed: true }));
+  const history = topic.run(new Session(api, webhook), new Random(seed), rounds);
+  const cases = [];
+  try {
+    for await (const { input, context, lines } of history) {
+      cases.push({
+        input,
+        context,
+        lines: [...new Set(lines.map((line) => topic.mask?.(line) ?? line))],
+      });
+      if (cases.length === maxCases) break;
+    }
+  } finally {
+    await webhook.close();
+  }
+  return cases;
+}
