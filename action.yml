@@ -4,7 +4,7 @@ description: Validates charts and manifests, or installs, upgrades and uninstall
 # Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
 inputs:
   command:
-    description: try or validate. validate takes path, each-values, source, download, download-from, chart-cache, all-templates, fail-on-unchecked, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
+    description: try or validate. validate takes path, each-values, source, download, download-from, chart-cache, all-templates, fail-on-unchecked, preprocessed, no-baseline, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
     default: try
   path:
     description: Charts, kustomizations or manifests, with one path or glob on each line. For validate, the default is the working directory.
@@ -40,6 +40,10 @@ inputs:
     description: Whether validate also renders charts with generated values, true or false.
   fail-on-unchecked:
     description: Whether validate fails for a chart, root or delivery that was not rendered, true or false.
+  preprocessed:
+    description: Globs of the files that another tool fills in before they are applied, one on each line.
+  no-baseline:
+    description: Whether validate also reports the findings of .frontdesk-baseline.yaml, true or false.
   args:
     description: Further arguments, one on each line, such as --namespace=shop. No shell reads them.
   output:
@@ -85,6 +89,8 @@ runs:
         TRY_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
         TRY_ALL_TEMPLATES: ${{ inputs.all-templates }}
         TRY_FAIL_ON_UNCHECKED: ${{ inputs.fail-on-unchecked }}
+        TRY_PREPROCESSED: ${{ inputs.preprocessed }}
+        TRY_NO_BASELINE: ${{ inputs.no-baseline }}
         TRY_ARGS: ${{ inputs.args }}
         TRY_OUTPUT: ${{ inputs.output }}
         TRY_OUTPUT_FILE: ${{ inputs.output-file }}
@@ -132,12 +138,14 @@ runs:
         add --download= "$TRY_DOWNLOAD"
         add --download-from= "$TRY_DOWNLOAD_FROM"
         add --chart-cache= "$TRY_CHART_CACHE"
-        if [[ $TRY_COMMAND != validate && -n $TRY_ALL_TEMPLATES$TRY_FAIL_ON_UNCHECKED ]]; then
-          echo '::error::The inputs all-templates and fail-on-unchecked apply only to the command validate.'
+        if [[ $TRY_COMMAND != validate && -n $TRY_ALL_TEMPLATES$TRY_FAIL_ON_UNCHECKED$TRY_PREPROCESSED$TRY_NO_BASELINE ]]; then
+          echo '::error::The inputs all-templates, fail-on-unchecked, preprocessed and no-baseline apply only to the command validate.'
           exit 2
         fi
         add --all-templates= "$TRY_ALL_TEMPLATES"
         add --fail-on-unchecked= "$TRY_FAIL_ON_UNCHECKED"
+        add --preprocessed= "$TRY_PREPROCESSED"
+        add --no-baseline= "$TRY_NO_BASELINE"
         add --each-values= "$TRY_EACH_VALUES"
         add --kubernetes-version= "$TRY_KUBERNETES_VERSION"
         add --fail-on-warning= "$TRY_FAIL_ON_WARNING"

@@ -5,6 +5,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
+import { hiddenValue } from '../../client/diagnostics/locator.js';
 import { uniqueBy } from '../../runtime/collections.js';
 import { RenderCache, type BuildCache } from '../repository/model/render-cache.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
@@ -58,7 +59,8 @@ export interface Inputs {
   readonly warnings: readonly string[];
   readonly isExcluded: (file: string) => boolean;
   readonly repositories: readonly SurveyedRepository[];
-  readonly listPostponedRoles: TreeInputs['listPostponedRoles'];
+  readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree'>;
+  readonly host: Host;
   /** The charts and deliveries of each repository that has any. */
   readonly deployed: readonly Deployed[];
   readonly secrets: KnownSecrets;
@@ -91,7 +93,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
   const isExcluded = (file: string): boolean =>
     file !== stdinName && directories.some((it) => run.matchesExclude(file, it));
   const repositories = await surveyRepositories(searches, isExcluded, host);
-  const secrets = new KnownSecrets('<hidden>');
+  const secrets = new KnownSecrets(hiddenValue);
   const hosted = {
     ...options,
     host,
@@ -113,7 +115,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
       deployed.push(await renderDeployed(surveyed, hosted));
     }
     const found = { searches, repositories, deployed, roles };
-    return { ...(await toInputs(found, hosted)), deployed, secrets, isExcluded, close };
+    return { ...(await toInputs(found, hosted)), host, deployed, secrets, isExcluded, close };
   } catch (error) {
     close();
     throw hideSecretsInError(error, secrets);
@@ -133,7 +135,7 @@ interface Found {
 async function toInputs(
   found: Found,
   options: HostedOptions,
-): Promise<Omit<Inputs, 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
+): Promise<Omit<Inputs, 'host' | 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
   const { searches, repositories, deployed } = found;
   const { paths, kustomize, isWithoutPrograms = false } = options;
   const files = listFiles(searches);
@@ -177,7 +179,7 @@ async function toInputs(
     all: [...ownInputs.values(), ...fromTrees.inputs, ...ofDeployed, ...streams],
     groups,
     repositories,
-    listPostponedRoles: (file) => fromTrees.listPostponedRoles(file),
+    trees: fromTrees,
     selectedNames: files.concat(
       streams.length > 0 ? stdinName : [],
       fromTrees.listFilesOfSelectedRoots(),

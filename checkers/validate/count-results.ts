@@ -4,6 +4,7 @@ import { isError } from '../../client/diagnostics/problem.js';
 import { groupBy } from '../../runtime/collections.js';
 import type { Inputs } from './collect-inputs.js';
 import type { Decisions } from './findings/rules.js';
+import type { RunFacts } from './findings/run-facts.js';
 import type { Input, Results } from './input.js';
 import type { ValidateCounts } from './types.js';
 
@@ -15,9 +16,11 @@ export function applyDecisions(
   results: Results,
   { reported, endedBy }: Decisions,
   { isExcluded }: Inputs,
+  facts: RunFacts,
 ): Results {
   const reportedByInput = groupBy(reported, ({ input }) => input);
-  const withAccepted = new Set(endedBy('ignore').map(({ input }) => input));
+  const withAccepted = new Set(endedBy('ignore', 'baseline').map(({ input }) => input));
+  const withTemplates = new Set(endedBy('preprocessed-template').map(({ input }) => input));
   const decided = new Map<Input, FileResult>();
   for (const [input, result] of results) {
     const diagnostics = (reportedByInput.get(input) ?? []).map(({ diagnostic }) => diagnostic);
@@ -25,8 +28,13 @@ export function applyDecisions(
     const invalidObjects = Math.min(result.invalidObjects, diagnostics.filter(isError).length);
     // A kustomization counts as an object only for the sake of its error.
     const hasLostFindings = diagnostics.length < result.diagnostics.length;
-    const objects = input.role === 'kustomize' && hasLostFindings ? invalidObjects : result.objects;
-    decided.set(input, { ...result, diagnostics, objects, invalidObjects });
+    const templateCount = withTemplates.has(input) ? facts.listTemplates(input.name).length : 0;
+    const objects =
+      input.role === 'kustomize' && hasLostFindings
+        ? invalidObjects
+        : Math.max(result.objects - templateCount, invalidObjects);
+    const skippedObjects = result.skippedObjects + templateCount;
+    decided.set(input, { ...result, diagnostics, objects, invalidObjects, skippedObjects });
   }
   return decided;
 }

@@ -1,37 +1,56 @@
 // Passes the findings of a run through the rules, and turns the decisions into the report.
 import type { FileResult } from '../../client/diagnostics/file-result.js';
-import { uniqueBy } from '../../runtime/collections.js';
+import { groupBy, uniqueBy } from '../../runtime/collections.js';
+import { pluralize } from '../../runtime/pluralize.js';
 import { causesFailure } from '../report.js';
 import { isInside } from '../repository/files/root.js';
+import { hideSecrets } from '../repository/secrets/hide-secrets.js';
+import type { Baseline } from './baseline/baseline-file.js';
+import { BaselineMatcher } from './baseline/baseline-matcher.js';
+import { CheckedScope } from './baseline/checked-scope.js';
+import type { Entry } from './baseline/entry.js';
 import type { Inputs } from './collect-inputs.js';
 import { applyDecisions, countResults, hasObjects } from './count-results.js';
 import { hasFact } from './findings/facts.js';
-import { listDiagnostics, listFindings } from './findings/finding.js';
-import { applyRules } from './findings/rules.js';
+import { listDiagnostics, listFindings, stopsCheck, type Finding } from './findings/finding.js';
+import { applyRules, type Decisions } from './findings/rules.js';
 import { RunFacts } from './findings/run-facts.js';
 import type { IgnorePattern } from './ignore.js';
-import { qualifiedKindOf, resultOf, type Input, type Results } from './input.js';
-import { findingInput } from './kustomize/tree-inputs.js';
+import { findingInput, qualifiedKindOf, resultOf, type Input, type Results } from './input.js';
 import type { LoadProblems } from './load-schemas.js';
 import type { Run } from './prepare-run.js';
-import type { Diagnostic, ValidateReport, NotRenderedSource } from './types.js';
+import type { Diagnostic, ValidateReport, NotRenderedSource, UncheckedFile } from './types.js';
 
 export interface Checked extends LoadProblems {
   readonly results: Results;
 }
 
-export function createReport(checked: Checked, inputs: Inputs, run: Run): ValidateReport {
+export interface RunResult {
+  readonly report: ValidateReport;
+  /** With `writeBaseline`, the baseline that accepts the run's findings. */
+  readonly newBaseline: Baseline | undefined;
+}
+
+export function createReport(checked: Checked, inputs: Inputs, run: Run): RunResult {
   const { options } = run;
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const found =
     options.failOnUnchecked === true ? withGaps(checked.results, notRendered) : checked.results;
-  const facts = new RunFacts(run, inputs, found);
+  const isWriting = options.writeBaseline === true;
+  const matcher = run.baseline && new BaselineMatcher(run.baseline, inputs.secrets, { isWriting });
+  const facts = new RunFacts(run, inputs, found, matcher);
   const decisions = applyRules(listFindings(found), facts);
+  // A hook names the files of a chart, so the baseline must also have the warnings that it then gets.
+  if (matcher !== undefined)
+    applyRules(decisions.endedBy('unrequested-chart').map(asRequested), facts);
+  const { outdated, unchecked } = sortUnusedEntries(matcher, run, inputs, found);
 
-  const results = applyDecisions(found, decisions, inputs);
-  const diagnostics = mergeSchemaWarnings(
-    listDiagnostics(decisions.reported, inputs.selectedNames),
-  );
+  const results = applyDecisions(found, decisions, inputs, facts);
+  const list = (findings: readonly Finding[]): Diagnostic[] =>
+    mergeSchemaWarnings(listDiagnostics(findings, inputs.selectedNames));
+  const diagnostics = list(decisions.reported.map((it) => advisePreprocessed(it, facts)));
+  const accepted = list(decisions.endedBy('baseline'));
+  const uncheckedFiles = listUncheckedFiles(decisions);
   const ignored = decisions.endedBy('ignore');
   const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
   const warnings = [
@@ -39,22 +58,85 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): Valida
     ...inputs.warnings,
     ...checked.warnings,
     ...describeUnusedSettings(facts.listUnusedPatterns(ignored), inputs, run),
+    ...(isWriting || errors.length > 0 ? [] : describeOutdated(outdated)),
   ];
-  return {
+  const report = {
     ok:
       errors.length === 0 && !diagnostics.some(({ severity }) => causesFailure(severity, options)),
     kubernetesVersion: run.catalog.release.name,
     diagnostics,
+    ...(accepted.length > 0 && { accepted }),
     errors,
     ...(warnings.length > 0 && { warnings }),
-    files: listFiles(results, diagnostics),
+    files: listFiles(results, [...diagnostics, ...accepted]),
     counts: {
       ...countResults(results, inputs),
       ignoredDiagnostics: listDiagnostics(ignored, []).length,
+      ...(accepted.length > 0 && { acceptedDiagnostics: accepted.length }),
     },
     ...(notRendered.length > 0 && { notRendered }),
     ...listFilesWithGaps(results, inputs),
+    ...(uncheckedFiles.length > 0 && { uncheckedFiles }),
   };
+  return {
+    report: hideSecrets(report, inputs.secrets),
+    newBaseline: isWriting ? matcher?.toBaseline(unchecked) : undefined,
+  };
+}
+
+const asRequested = (finding: Finding): Finding => ({
+  ...finding,
+  facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
+});
+
+/** Divides the entries that lack findings by whether the run has looked for those. */
+function sortUnusedEntries(
+  matcher: BaselineMatcher | undefined,
+  run: Run,
+  inputs: Inputs,
+  results: Results,
+): Record<'outdated' | 'unchecked', readonly Entry[]> {
+  // An editor would call an entry outdated at each keystroke.
+  const unused = run.searchedDirectories === undefined ? [] : (matcher?.listUnused() ?? []);
+  if (matcher === undefined || unused.length === 0) return { outdated: [], unchecked: [] };
+  const scope = new CheckedScope(matcher.directory, run, inputs, results);
+  const byScope = groupBy(unused, (it) => scope.has(it));
+  return { outdated: byScope.get(true) ?? [], unchecked: byScope.get(false) ?? [] };
+}
+
+function describeOutdated(entries: readonly Entry[]): string[] {
+  const [first] = entries;
+  if (first === undefined) return [];
+  const count = pluralize(entries.length, 'outdated entry', 'outdated entries');
+  const example = `${first.code} for ${first.file ?? first.object ?? ''}`;
+  return [`the baseline has ${count}, such as ${example}; update it with --write-baseline`];
+}
+
+/** Names the setting in the hint of each finding that it would turn into "not checked". */
+function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
+  const { diagnostic, facts } = finding;
+  const isCurable =
+    facts.includes('from-placeholder') ||
+    (diagnostic.code === 'syntax' && run.isInTemplate(finding));
+  if (!isCurable) return finding;
+  const advice = 'if another tool fills in this file, add it to the setting "preprocessed"';
+  const hint = diagnostic.hint ? `${diagnostic.hint.replace(/[^?]$/, '$&;')} ${advice}` : advice;
+  return { ...finding, diagnostic: { ...diagnostic, hint } };
+}
+
+function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
+  const list = (cause: UncheckedFile['cause'], findings: readonly Finding[]): UncheckedFile[] => {
+    // A failed build leaves its whole root unchecked, wherever the mistake is.
+    const files = findings.map(({ diagnostic, input: { explainedBy, root } }) =>
+      explainedBy === undefined ? diagnostic.file : (root ?? diagnostic.file),
+    );
+    return [...new Set(files)].sort().map((file) => ({ file, cause }));
+  };
+  return [
+    ...list('template', endedBy('preprocessed-template', 'preprocessed-build')),
+    ...list('placeholder', endedBy('preprocessed-value')),
+    ...list('accepted', endedBy('baseline').filter(stopsCheck)),
+  ];
 }
 
 const isGap = (diagnostic: Diagnostic): boolean =>

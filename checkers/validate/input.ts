@@ -16,7 +16,10 @@ import type { FoundDiagnostic, WithFacts } from './findings/facts.js';
 export const stdinName = '<stdin>';
 
 /** The options that come from the run, and not from the role of an input. */
-export type RunOptions = Pick<FileOptions, 'skipsKind' | 'cache' | 'checkWithoutSchema'>;
+export type RunOptions = Pick<
+  FileOptions,
+  'skipsKind' | 'cache' | 'checkWithoutSchema' | 'mayBeFilledIn' | 'locate'
+>;
 
 export type ObjectName = NonNullable<Diagnostic['object']>;
 
@@ -33,6 +36,10 @@ export interface Input extends WithFacts {
   readonly root?: string;
   /** The values file or the object with which a chart was rendered. */
   readonly chartCase?: string | undefined;
+  /** Whether Helm has rendered the input. */
+  readonly isChartOutput?: boolean;
+  /** The name of a built object in its own file, or in the entry that generates it. */
+  readonly writtenName?: string | undefined;
   /** Identifies an object in its file, so that it counts once however many roots build it. */
   readonly objectId?: string;
   /** Whether the object is written outside the repository, so that no position identifies it. */
@@ -113,11 +120,24 @@ export async function stdinInput(): Promise<Input> {
   };
 }
 
-/** The subject of the diagnostics counts as one invalid object if it has an error without facts. */
+/** A placeholder alone changes no severity, but a rule may soften an error with any other fact. */
+const isPlainError = (diagnostic: FoundDiagnostic): boolean =>
+  isError(diagnostic) && (diagnostic.facts ?? []).every((it) => it === 'from-placeholder');
+
+/** The subject of the diagnostics counts as one invalid object if it has a plain error. */
 export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
-  const count = Number(diagnostics.some((it) => isError(it) && it.facts === undefined));
+  const count = Number(diagnostics.some(isPlainError));
   return { ...emptyResult(), diagnostics, objects: count, invalidObjects: count };
 }
+
+/** Returns an input for a mistake that has been found already. */
+export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
+  name: diagnostic.file,
+  role: 'kustomize',
+  ...(root !== undefined && { root }),
+  objectId: 'kustomization',
+  check: () => resultOf([diagnostic]),
+});
 
 const toContent = (text: string): Content =>
   Buffer.byteLength(text) > maxFileBytes ? 'too-large' : Buffer.from(text);

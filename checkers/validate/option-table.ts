@@ -42,6 +42,10 @@ export const validateOptionTable = {
     parseEach: nonEmpty,
   },
   checkNamedPaths: onOrOff('Disable each exclude pattern that matches a path that you name.'),
+  preprocessed: {
+    ...repeatable('GLOB', 'Files whose templates and placeholders another tool fills in.'),
+    parseEach: nonEmpty,
+  },
   skip: {
     ...repeatable('KIND', 'Kinds to leave out, such as Secret,apps/v1/Deployment.'),
     parseEach: (text: string) => text.split(',').map((kind) => nonEmpty(kind.trim()).toLowerCase()),
@@ -53,6 +57,8 @@ export const validateOptionTable = {
     ),
     parseEach: (text: string) => text.split(',').map((it) => parseIgnorePattern(it.trim())),
   },
+  writeBaseline: onOrOff('Accept the present findings in .frontdesk-baseline.yaml.'),
+  noBaseline: onOrOff('Do not read the baseline.'),
   kubernetesVersion: {
     type: aString,
     flag: { ...kubernetesVersionFlag, help: 'Kubernetes release whose rules apply, such as 1.32.' },

@@ -10,6 +10,7 @@ import {
   type ExcludeMatcher,
 } from '../repository/files/find-files.js';
 import { isInside } from '../repository/files/root.js';
+import type { Baseline } from './baseline/baseline-file.js';
 import { validateOptionTable } from './option-table.js';
 import type { CombinedOptions } from './settings.js';
 
@@ -20,6 +21,10 @@ export interface Run extends CombinedOptions {
   readonly settings: Settings;
   readonly catalog: KindCatalog;
   readonly matchesExclude: ExcludeMatcher;
+  readonly matchesPreprocessed: ExcludeMatcher;
+  readonly baseline?: Baseline | undefined;
+  /** The real paths of the directories that a command has searched. An editor has no such list. */
+  readonly searchedDirectories?: readonly string[];
   /** An editor has a cache for each open file. */
   readonly cacheOf?: (name: string) => DocumentCache | undefined;
   /** Is called often, with a text such as `rendering apps/web`. */
@@ -51,6 +56,7 @@ export function prepareRun(
       (file) => settings.crds.some((source) => isInside(source, file)),
     ),
     matchesExclude: compileExclude(settings.exclude, combined.directories.exclude),
+    matchesPreprocessed: compileExclude(settings.preprocessed, combined.directories.preprocessed),
   };
 }
 

@@ -1,5 +1,7 @@
 // The entry point of `frontdesk validate`. It finds the inputs, checks each one, loads the schemas
 // of the kinds that were unknown, and checks the inputs with those kinds again.
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
@@ -9,20 +11,23 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { parseOptions, type OptionNamer } from '../option-table.js';
 import { expandPathPattern } from '../repository/files/path-pattern.js';
+import { isInside, resolveLinks } from '../repository/files/root.js';
 import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
-import { hideSecrets, hideSecretsInError } from '../repository/secrets/hide-secrets.js';
+import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
+import { locateBaseline, readBaseline, writeBaseline } from './baseline/baseline-file.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
-import { createReport, type Checked } from './create-report.js';
+import { createReport, type Checked, type RunResult } from './create-report.js';
 import { findMisspellings } from './deployed/misspellings.js';
+import { mayBeFilledIn, withPlaceholderFact } from './findings/placeholders.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
 import { qualifiedKindOf, type Input, type Results, type RunOptions } from './input.js';
 import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
 import { prepareRun, type Run } from './prepare-run.js';
-import { searchPaths } from './search-paths.js';
+import { searchPaths, type PathSearch } from './search-paths.js';
 import { mergeReports, planBySettings } from './settings-parts.js';
-import { applySettings, applySettingsOf } from './settings.js';
+import { applySettings, applySettingsOf, findFirstDirectory } from './settings.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
 
 /** The event loop runs after this many files, so that a signal can abort the check. */
@@ -40,7 +45,7 @@ export interface RunObserver extends Pick<Run, 'onProgress'> {
   readonly onInputsFound?: (count: number) => Promise<void>;
 }
 
-/** @throws UsageError if an option or a setting is invalid. */
+/** @throws UsageError if an option, a setting or the baseline is invalid. */
 export async function runValidate(
   given: ValidateOptions,
   nameOf: OptionNamer,
@@ -54,14 +59,57 @@ export async function runValidate(
   const run = prepareRun(await applySettings(given), nameOf, named);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
   const plan = planBySettings(searches, { paths, kustomize });
-  if (plan.type === 'whole') return checkPaths(run, observer, { searches });
-  const reports: ValidateReport[] = [];
+  if (plan.type === 'whole') {
+    const result = await checkPaths(withBaseline(run, searches), observer, { searches });
+    return saveBaselines(result.report, [result]);
+  }
+  const results: RunResult[] = [];
   for (const part of plan.parts) {
     const options = { ...given, paths: part.paths, kustomize: part.kustomize };
     const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf, named);
-    reports.push(await checkPaths(partRun, observer, { crdRoots: part.roots }));
+    results.push(
+      await checkPaths(withBaseline(partRun, searches), observer, { crdRoots: part.roots }),
+    );
   }
-  return mergeReports(reports, searches);
+  const reports = results.map(({ report }) => report);
+  return saveBaselines(mergeReports(reports, searches), results);
+}
+
+/** @throws UsageError if the baseline is damaged. */
+function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
+  const { settingsFile, settings, options } = run;
+  const file = locateBaseline(
+    settingsFile,
+    findFirstDirectory([...settings.paths, ...settings.kustomize]),
+  );
+  const isRead = options.noBaseline !== true && existsSync(file);
+  const empty = options.writeBaseline === true ? { file, entries: new Map() } : undefined;
+  return {
+    ...run,
+    baseline: isRead ? readBaseline(file) : empty,
+    searchedDirectories: searches.flatMap(({ roots }) => roots),
+  };
+}
+
+/** Writes nothing unless each part of the run has finished. */
+function saveBaselines(report: ValidateReport, results: readonly RunResult[]): ValidateReport {
+  const baselines = results.flatMap(({ newBaseline }) => newBaseline ?? []);
+  if (baselines.length === 0) return report;
+  const fail = (error: string): ValidateReport => ({
+    ...report,
+    ok: false,
+    errors: [...report.errors, error],
+  });
+  if (report.errors.length > 0)
+    return fail('no baseline was written, because the check is incomplete');
+  for (const baseline of baselines) {
+    try {
+      writeBaseline(baseline);
+    } catch (error) {
+      return fail(`cannot write ${baseline.file}: ${describeFailure(error).line}`);
+    }
+  }
+  return { ...report, writtenBaselines: baselines.map(({ file }) => file) };
 }
 
 interface PathOptions extends Pick<InputOptions, 'searches'> {
@@ -73,7 +121,7 @@ async function checkPaths(
   prepared: Run,
   { onInputsFound, onProgress }: RunObserver,
   { searches, crdRoots = [] }: PathOptions,
-): Promise<ValidateReport> {
+): Promise<RunResult> {
   const run: Run = { ...prepared, onProgress };
   const { paths, kustomize } = run.settings;
   const { signal } = run.options;
@@ -83,11 +131,19 @@ async function checkPaths(
     // A hook names only the changed files, and must still get the verdict of a whole run.
     const groups = unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group);
     const hasOwnCrds = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
-    for (const root of new Set([...(hasOwnCrds ? [] : inputs.partlyCheckedRoots), ...crdRoots]))
+    const partlyChecked = [...inputs.partlyCheckedRoots, ...findUnsearchedBaselineRoot(run)];
+    for (const root of new Set([...(hasOwnCrds ? [] : partlyChecked), ...crdRoots]))
       await new FolderCrds(root, run.matchesExclude, createDiskHost()).load(groups, run.catalog);
     return loadNamedSchemas(unknown, run, { signal });
   };
   return reportOn(inputs, run, loadSchemas, signal);
+}
+
+/** The baseline has no entry for a kind whose CRD a whole run finds, so each run needs those CRDs. */
+function findUnsearchedBaselineRoot({ baseline, searchedDirectories = [] }: Run): string[] {
+  if (baseline === undefined) return [];
+  const root = resolveLinks(dirname(baseline.file));
+  return searchedDirectories.some((it) => isInside(it, root)) ? [] : [root];
 }
 
 /** Loads from the options `crds` and `schemaLocation`. */
@@ -112,13 +168,13 @@ export async function reportOn(
   run: Run,
   loadSchemas: SchemaLoader,
   signal: AbortSignal | undefined,
-): Promise<ValidateReport> {
+): Promise<RunResult> {
   const checked = await checkInputs(inputs, run, loadSchemas, signal)
     .catch((error: unknown) => {
       throw hideSecretsInError(error, inputs.secrets);
     })
     .finally(inputs.close);
-  return hideSecrets(createReport(checked, inputs, run), inputs.secrets);
+  return createReport(checked, inputs, run);
 }
 
 async function checkInputs(
@@ -129,6 +185,8 @@ async function checkInputs(
 ): Promise<Checked> {
   const runOptions: RunOptions = {
     checkWithoutSchema: findMisspellings,
+    mayBeFilledIn,
+    locate: withPlaceholderFact,
     skipsKind: (name) =>
       skip.some(
         (it) => it === name.kind.toLowerCase() || it === qualifiedKindOf(name).toLowerCase(),

@@ -10,7 +10,7 @@ import { readText } from '../repository/files/source-files.js';
 import { describeOutsideLinks, type PathSearch } from './search-paths.js';
 import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
 import { realPathOf } from './survey.js';
-import type { ValidateCounts, ValidateReport } from './types.js';
+import type { ValidateCounts, ValidateReport, Diagnostic } from './types.js';
 
 export interface SettingsPart {
   readonly settingsFile: string | undefined;
@@ -77,9 +77,11 @@ export function mergeReports(
   all: readonly ValidateReport[],
   searches: readonly PathSearch[],
 ): ValidateReport {
+  const uncheckedFiles = all.flatMap((it) => it.uncheckedFiles ?? []);
   const files = new Set(all.flatMap((it) => it.files));
   // The objects of a kustomization may all be in a base elsewhere.
-  const hasContent = (file: string): boolean => files.has(file) || isKustomizationFile(file);
+  const hasContent = (file: string): boolean =>
+    files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
   const errors = [
     ...[...searches, ...all].flatMap((it) => it.errors),
     ...searches
@@ -90,6 +92,7 @@ export function mergeReports(
     ...searches.flatMap(describeOutsideLinks),
     ...all.flatMap((it) => it.warnings ?? []),
   ];
+  const accepted = withoutRepeats(all.flatMap((it) => it.accepted ?? []));
   const notRendered = all.flatMap((it) => it.notRendered ?? []);
   const unusedValuesFiles = all.flatMap((it) => it.unusedValuesFiles ?? []);
   const unrenderedTemplates = all.flatMap((it) => it.unrenderedTemplates ?? []);
@@ -98,22 +101,27 @@ export function mergeReports(
   return {
     ok: errors.length === 0 && all.every(({ ok }) => ok),
     kubernetesVersion: [...new Set(all.map((it) => it.kubernetesVersion))].join(', '),
-    // A root may reach files of two parts.
-    diagnostics: uniqueBy(
-      all.flatMap((it) => it.diagnostics),
-      (it) => JSON.stringify([it.file, it.range, it.message]),
-    ),
+    diagnostics: withoutRepeats(all.flatMap((it) => it.diagnostics)),
+    ...(accepted.length > 0 && { accepted }),
     errors,
     ...(warnings.length > 0 && { warnings: [...new Set(warnings)] }),
     files: [...files],
-    counts: all.map(({ counts }) => counts).reduce(addCounts),
+    counts: {
+      ...all.map(({ counts }) => counts).reduce(addCounts),
+      ...(accepted.length > 0 && { acceptedDiagnostics: accepted.length }),
+    },
     ...(notRendered.length > 0 && { notRendered }),
     ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
     ...(excusedFiles.length > 0 && { excusedFiles }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
+    ...(uncheckedFiles.length > 0 && { uncheckedFiles }),
   };
 }
+
+/** A root may reach files of two parts. */
+const withoutRepeats = (diagnostics: readonly Diagnostic[]): Diagnostic[] =>
+  uniqueBy(diagnostics, (it) => JSON.stringify([it.file, it.range, it.message]));
 
 function addCounts(a: ValidateCounts, b: ValidateCounts): ValidateCounts {
   const sums = new Map<string, number>(Object.entries(a));

@@ -12,16 +12,27 @@ import { pathNameOf, workingDirectory } from '../repository/files/working-direct
 import { validateOptionTable } from './option-table.js';
 import type { ValidateOptions } from './types.js';
 
-/** The file cannot choose the inputs of a run, or permit a download. */
+const baselineOptions = ['writeBaseline', 'noBaseline'] as const;
+
+/** The file cannot choose the inputs of a run, make it write a file, or permit a download. */
 type Settings = Omit<
   ValidateOptions,
-  'paths' | 'kustomize' | 'signal' | keyof typeof downloadOptionTable
+  | 'paths'
+  | 'kustomize'
+  | 'signal'
+  | (typeof baselineOptions)[number]
+  | keyof typeof downloadOptionTable
 >;
 
 export interface CombinedOptions {
   readonly options: ValidateOptions;
+  readonly settingsFile?: string;
   /** The directory of the settings file, for each option of patterns that comes from it. */
-  readonly directories: { readonly exclude?: string; readonly ignore?: string };
+  readonly directories: {
+    readonly exclude?: string;
+    readonly ignore?: string;
+    readonly preprocessed?: string;
+  };
   /** The repository that the files must be in, for each option of paths that comes from the file. */
   readonly bounds?: {
     readonly crds?: string;
@@ -61,6 +72,7 @@ export async function applySettingsOf(
   );
   const directories = {
     ...('exclude' in settings && { exclude: dirname(file) }),
+    ...('preprocessed' in settings && { preprocessed: dirname(file) }),
     ...('ignore' in settings && { ignore: dirname(file) }),
   };
   const bounds = {
@@ -68,7 +80,13 @@ export async function applySettingsOf(
     ...('crds' in settings && { crds: settingsFile.repositoryRoot }),
     ...('schemaLocation' in settings && { schemaLocation: settingsFile.repositoryRoot }),
   };
-  return { options: { ...given, ...settings }, directories, bounds, warnings: [] };
+  return {
+    options: { ...given, ...settings },
+    settingsFile: file,
+    directories,
+    bounds,
+    warnings: [],
+  };
 }
 
 /**
@@ -76,12 +94,17 @@ export async function applySettingsOf(
  * to a path in another repository.
  */
 export function findSettingsFile(paths: readonly string[]): string | undefined {
-  const path = paths.find((it) => it !== '-') ?? '.';
-  const isDirectory = fallBackOnError(false, () => statSync(path).isDirectory());
-  const named = resolve(isDirectory ? path : dirname(path));
+  const named = findFirstDirectory(paths);
   const ownRoot = findRepositoryRoot('.');
   const isOwn = findRepositoryRoot(named) === ownRoot && isInside(ownRoot ?? '.', named);
   return (isOwn ? findNearestFile(resolve()) : undefined) ?? findNearestFile(named);
+}
+
+/** Returns the first path, or its directory if it is a file, as an absolute path. */
+export function findFirstDirectory(paths: readonly string[]): string {
+  const path = paths.find((it) => it !== '-') ?? '.';
+  const isDirectory = fallBackOnError(false, () => statSync(path).isDirectory());
+  return resolve(isDirectory ? path : dirname(path));
 }
 
 /** Searches upward as far as `top`, which is by default the root of the directory's repository. */
@@ -111,7 +134,7 @@ function findMisplacedSettings(file: string | undefined, text: string): string[]
     const isSetting =
       Object.hasOwn(validateOptionTable, key) &&
       !Object.hasOwn(downloadOptionTable, key) &&
-      !sharedKeys.includes(key);
+      ![...sharedKeys, ...baselineOptions].includes(key);
     return isSetting ? `${file} has "${key}", which belongs under "validate"` : [];
   });
 }

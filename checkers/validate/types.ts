@@ -43,6 +43,12 @@ export interface ValidateOptions {
   readonly checkNamedPaths?: boolean;
   /** Diagnostics to accept, each as `CODE`, `CODE:KIND/NAME` or `CODE:KIND/NAMESPACE/NAME`. */
   readonly ignore?: Strings;
+  /** Files whose templates and placeholders another tool fills in, as patterns like those of `exclude`. */
+  readonly preprocessed?: Strings;
+  /** Whether to accept the run's errors and warnings in `.frontdesk-baseline.yaml`. Default: false. */
+  readonly writeBaseline?: boolean | undefined;
+  /** Whether to leave the baseline unread. With `writeBaseline`, no old entry is kept. Default: false. */
+  readonly noBaseline?: boolean | undefined;
   /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
   readonly download?: boolean | undefined;
   /** Like `download`, but only for the URLs with one of these prefixes. */
@@ -63,6 +69,10 @@ export interface ValidateReport {
   readonly kubernetesVersion: string;
   /** By file, and then by position. */
   readonly diagnostics: readonly Diagnostic[];
+  /** The diagnostics that the baseline accepts. Absent if none. */
+  readonly accepted?: readonly Diagnostic[];
+  /** The files that `writeBaseline` has written. Absent if none. */
+  readonly writtenBaselines?: readonly string[];
   /** Why an input could not be checked, such as a missing file or a failed download. */
   readonly errors: readonly string[];
   /** Problems of the run that never fail it, such as the use of an expired download. Absent if none. */
@@ -80,6 +90,15 @@ export interface ValidateReport {
   readonly unlistedFiles?: readonly string[];
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */
   readonly unusedValuesFiles?: readonly string[];
+  /** The files and roots that pass only with a gap, due to `preprocessed` or the baseline. Absent if none. */
+  readonly uncheckedFiles?: readonly UncheckedFile[];
+}
+
+export interface UncheckedFile {
+  /** A file, or the directory of a root. */
+  readonly file: string;
+  /** `accepted` means that the baseline accepts a finding that stops the check, such as a failed build. */
+  readonly cause: 'template' | 'placeholder' | 'accepted';
 }
 
 /** A chart, or a Flux or Argo CD object. */
@@ -118,4 +137,6 @@ export interface ValidateCounts {
   readonly kustomizations: number;
   /** The diagnostics that `ignore` has accepted. */
   readonly ignoredDiagnostics: number;
+  /** The diagnostics that the baseline has accepted. Absent if none. */
+  readonly acceptedDiagnostics?: number;
 }

@@ -9,14 +9,19 @@ import {
   type Position,
 } from 'vscode-languageserver/node';
 import type { Diagnostic } from '../../checkers/validate/types.js';
-import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
+import type {
+  FileReport,
+  EditorDiagnostic,
+} from '../../checkers/validate/workspace/file-report.js';
 import { describeDiagnostic } from '../../client/diagnostics/render.js';
 import { printable } from '../../runtime/sanitize.js';
 
 const toRange = (line: number, column: number, endLine: number, endColumn: number): Range =>
   Range.create(line - 1, column - 1, endLine - 1, endColumn - 1);
 
-export function toProtocolDiagnostic(diagnostic: Diagnostic): ProtocolDiagnostic {
+const severities = { error: DiagnosticSeverity.Error, warning: DiagnosticSeverity.Warning };
+
+export function toProtocolDiagnostic(diagnostic: EditorDiagnostic): ProtocolDiagnostic {
   const {
     range: { line, column, endColumn } = { line: 1, column: 1, endColumn: 2 },
     severity,
@@ -24,7 +29,7 @@ export function toProtocolDiagnostic(diagnostic: Diagnostic): ProtocolDiagnostic
   } = diagnostic;
   return {
     range: toRange(line, column, line, endColumn),
-    severity: severity === 'error' ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+    severity: diagnostic.isAccepted === true ? DiagnosticSeverity.Hint : severities[severity],
     source: 'frontdesk',
     code,
     message: describeDiagnostic(diagnostic),

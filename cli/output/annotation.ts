@@ -8,6 +8,8 @@ export interface Annotation {
   /** Such as `Deployment default/web`. Unlike the message, it is the same in every run. */
   readonly subject: string;
   readonly source: AnnotatedRange | undefined;
+  /** Whether a baseline accepts the finding. */
+  readonly isSuppressed?: boolean;
 }
 
 /** Lines and columns count from 1. */

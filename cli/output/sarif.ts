@@ -64,11 +64,12 @@ const omissionTexts: RuleTexts = {
   help: 'Use -o json to list them all.',
 };
 
-/** Keeps the most severe results, and adds one that counts the others. */
+/** Keeps the most severe results that are not suppressed, and adds one that counts the others. */
 function limitResults(annotations: readonly Annotation[]): readonly Annotation[] {
   if (annotations.length <= maxResults) return annotations;
   const kept = ['error', 'warning', 'note']
     .flatMap((level) => annotations.filter(({ severity }) => severity === level))
+    .sort((a, b) => Number(a.isSuppressed ?? false) - Number(b.isSuppressed ?? false))
     .slice(0, maxResults - 1);
   const message = `${annotations.length - kept.length} more results are omitted`;
   return [
@@ -86,6 +87,8 @@ export function formatSarifLog(
   const annotations = limitResults(allAnnotations);
   const ruleIds = [...new Set(annotations.map(({ rule }) => rule))];
   const fingerprintsOf = createFingerprinter();
+  // Either all results of a run have `suppressions`, or none (section 3.27.23).
+  const hasSuppressions = annotations.some(({ isSuppressed }) => isSuppressed);
   const results = annotations.map((annotation) => ({
     ruleId: annotation.rule,
     ruleIndex: ruleIds.indexOf(annotation.rule),
@@ -93,6 +96,9 @@ export function formatSarifLog(
     message: { text: escapeMessage(annotation.message) },
     locations: [toLocation(annotation)],
     partialFingerprints: fingerprintsOf(annotation),
+    ...(hasSuppressions && {
+      suppressions: annotation.isSuppressed === true ? [{ kind: 'external' }] : [],
+    }),
   }));
   const rules = ruleIds.map((id) =>
     describeRule(id, id === omissionRule ? omissionTexts : findTexts(id)),

@@ -21,7 +21,14 @@ import { defuseCommands, formatAnnotation } from '../output/github.js';
 import { formatSarifLog } from '../output/sarif.js';
 import { plainScreen } from '../output/screen.js';
 import { summarizeNotRendered } from './not-rendered.js';
-import { formatText, summarizeTemplates, summarizeUnusedFiles } from './text-report.js';
+import {
+  formatText,
+  summarizeBaseline,
+  summarizeTemplates,
+  summarizeUncheckedFiles,
+  summarizeUnusedFiles,
+  uncheckedParts,
+} from './text-report.js';
 
 type Format = (report: ValidateReport, options: ValidateOptions) => string;
 
@@ -34,7 +41,7 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
     formatJUnit('frontdesk validate', [{ name: 'validate', cases: listCases(report, options) }]),
   sarif: (report, options) =>
     formatSarifLog(
-      listAnnotations(report),
+      [...listAnnotations(report), ...listSuppressed(report)],
       (code) => ({
         summary: summaries[code] ?? 'An input could not be checked.',
         help: 'Run `frontdesk validate` on the file to see the excerpt.',
@@ -43,6 +50,7 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
         ...summarizeNotRendered(report, options),
         ...summarizeTemplates(report, options),
         ...summarizeUnusedFiles(report),
+        ...summarizeUncheckedFiles(report),
       ].map((it) => `Not checked: ${it}`),
     ),
   github: (report, options) =>
@@ -52,7 +60,16 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
       .join(''),
 };
 
-function listAnnotations({ diagnostics, errors }: ValidateReport): Annotation[] {
+const listSuppressed = ({ accepted = [] }: ValidateReport): Annotation[] =>
+  listAnnotations({ diagnostics: accepted, errors: [] }).map((it) => ({
+    ...it,
+    isSuppressed: true,
+  }));
+
+function listAnnotations({
+  diagnostics,
+  errors,
+}: Pick<ValidateReport, 'diagnostics' | 'errors'>): Annotation[] {
   const root = findRepositoryRoot('.') ?? '.';
   const failures = errors.map((message): Annotation => ({
     rule: 'run-failed',
@@ -82,6 +99,8 @@ function listCases(
     files,
     diagnostics,
     errors,
+    accepted = [],
+    uncheckedFiles = [],
     notRendered = [],
     unrenderedTemplates = [],
     unlistedFiles = [],
@@ -102,6 +121,11 @@ function listCases(
   });
   return [
     ...cases,
+    ...summarizeBaseline({ accepted }).map((it) => ({ name: 'baseline', output: `${it}\n` })),
+    ...uncheckedFiles.map(({ file, cause }): JUnitCase => ({
+      name: file,
+      outcome: { type: 'skipped', message: `not checked: ${uncheckedParts[cause]}` },
+    })),
     ...notRendered.map(({ name, reason }): JUnitCase => ({
       name,
       outcome: { type: 'skipped', message: `not rendered, because ${reason}` },

@@ -1,5 +1,9 @@
 // The report of `frontdesk validate` as text: the diagnostics, what was not checked, and the verdict.
-import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
+import type {
+  ValidateOptions,
+  ValidateReport,
+  UncheckedFile,
+} from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
 import { groupBy } from '../../runtime/collections.js';
@@ -62,6 +66,20 @@ export const summarizeUnusedFiles = ({
   ),
 ];
 
+export const uncheckedParts: Readonly<Record<UncheckedFile['cause'], string>> = {
+  template: 'preprocessed templates',
+  placeholder: 'preprocessed values',
+  accepted: 'objects whose check an accepted finding stops',
+};
+
+export const summarizeUncheckedFiles = ({ uncheckedFiles = [] }: ValidateReport): string[] =>
+  [...groupBy(uncheckedFiles, (it) => it.cause)].map(
+    ([cause, all]) => `${uncheckedParts[cause]}, in ${listFirst(all.map((it) => it.file))}`,
+  );
+
+export const summarizeBaseline = ({ accepted = [] }: Pick<ValidateReport, 'accepted'>): string[] =>
+  gap(accepted.length, 'finding', (it) => `${it} accepted by the baseline`);
+
 function formatGaps(report: ValidateReport, options: ValidateOptions): string {
   const { counts } = report;
   const gaps = [
@@ -78,6 +96,7 @@ function formatGaps(report: ValidateReport, options: ValidateOptions): string {
     summarizeNotRendered(report, options),
     summarizeTemplates(report, options),
     summarizeUnusedFiles(report),
+    summarizeUncheckedFiles(report),
     gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
     gap(counts.skippedObjects, 'skipped object', (it) => it),
@@ -107,7 +126,11 @@ function formatVerdict({
       ? `No errors in ${objects}`
       : `${pluralize(errors, 'error')} in ${counts.invalidObjects} of ${objects}`;
   const warningSuffix = warnings === 0 ? '' : `, and ${pluralize(warnings, 'warning')}`;
-  const ignoredSuffix =
-    counts.ignoredDiagnostics === 0 ? '' : ` (${counts.ignoredDiagnostics} ignored)`;
-  return `${verdict}${warningSuffix}${ignoredSuffix}, for Kubernetes ${kubernetesVersion}${failures.length > 0 ? ', but the check is incomplete' : ''}\n`;
+  const accepted = [
+    counts.ignoredDiagnostics > 0 && `${counts.ignoredDiagnostics} ignored`,
+    counts.acceptedDiagnostics !== undefined &&
+      `${counts.acceptedDiagnostics} accepted by the baseline`,
+  ].filter((it) => it !== false);
+  const acceptedSuffix = accepted.length === 0 ? '' : ` (${accepted.join(', ')})`;
+  return `${verdict}${warningSuffix}${acceptedSuffix}, for Kubernetes ${kubernetesVersion}${failures.length > 0 ? ', but the check is incomplete' : ''}\n`;
 }

@@ -4,7 +4,7 @@ import { flagOf, optionsFromFlags } from '../../checkers/option-table.js';
 import { validateOptionTable } from '../../checkers/validate/option-table.js';
 import { runValidate } from '../../checkers/validate/run.js';
 import { applySettings } from '../../checkers/validate/settings.js';
-import type { ValidateOptions } from '../../checkers/validate/types.js';
+import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
 import { parseArguments, UsageError, type FlagTable } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { defuseCommands } from '../output/github.js';
@@ -12,7 +12,12 @@ import { stdoutScreen } from '../output/screen.js';
 import { validateFlags } from './flags.js';
 import { summarizeNotRendered } from './not-rendered.js';
 import { ProgressLine } from './progress-line.js';
-import { formatText, summarizeTemplates } from './text-report.js';
+import {
+  formatText,
+  summarizeBaseline,
+  summarizeTemplates,
+  summarizeUncheckedFiles,
+} from './text-report.js';
 import { tuneCompiler } from './tune-compiler.js';
 
 /**
@@ -62,12 +67,19 @@ export async function validate(argv: readonly string[]): Promise<number> {
   }
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);
   // Editors parse each line of the short format as a mistake.
-  const gaps =
-    output === 'short'
-      ? [...summarizeNotRendered(report, withSettings), ...summarizeTemplates(report, withSettings)]
-      : [];
-  for (const line of [...gaps.map((it) => `not checked: ${it}`), ...warnings, ...report.errors])
+  const notes = output === 'short' ? listNotes(report, withSettings) : [];
+  const written = (report.writtenBaselines ?? []).map((it) => `wrote ${it}`);
+  for (const line of [...notes, ...written, ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));
   if (report.errors.length > 0) return 2;
   return report.ok ? 0 : 1;
+}
+
+function listNotes(report: ValidateReport, options: ValidateOptions): string[] {
+  const gaps = [
+    ...summarizeNotRendered(report, options),
+    ...summarizeTemplates(report, options),
+    ...summarizeUncheckedFiles(report),
+  ];
+  return [...gaps.map((it) => `not checked: ${it}`), ...summarizeBaseline(report)];
 }

@@ -29,6 +29,11 @@ import {
 } from './file-result.js';
 import { applyFix, isImprovement, withLineBreaksOf } from './fixes.js';
 import type { KindCatalog, KindName } from './kind-catalog.js';
+import {
+  markAtPlaceholder,
+  markReadingPlaceholders,
+  type PlaceholderTest,
+} from './possible-placeholders.js';
 import { findPaths, hasPlaceholder, isError, type FieldPath, type Problem } from './problem.js';
 import { RepeatedObjects } from './repeated-objects.js';
 import { resolveKind } from './resolve-kind.js';
@@ -64,6 +69,8 @@ export interface FileOptions {
   readonly clusters?: readonly ReadonlySet<string>[];
   /** Finds what can be known about a custom resource that has no schema. */
   readonly checkWithoutSchema?: (object: JsonObject) => Problem[];
+  /** Recognizes a text that another tool may replace. `locate` sees which problems depend on one. */
+  readonly mayBeFilledIn?: PlaceholderTest;
   /** Whether kustomize may change what a problem is about. Such a problem is left out. */
   readonly isOverridden?: (problem: Problem, object: JsonObject) => boolean;
   /**
@@ -321,12 +328,12 @@ class FileCheck {
     placed: PlacedObject,
     { locator }: DocumentContext,
   ): Diagnostic[] {
-    const { isOverridden } = this.#options;
+    const { isOverridden, mayBeFilledIn } = this.#options;
     return problems
       .filter((problem) => isOverridden?.(problem, placed.object) !== true)
       .map((problem) => {
         const diagnostic = locator.atFieldWithFixes(problem, placed);
-        this.#problems.set(diagnostic, problem);
+        this.#problems.set(diagnostic, markAtPlaceholder(problem, placed.object, mayBeFilledIn));
         return diagnostic;
       });
   }
@@ -345,8 +352,9 @@ class FileCheck {
       placeholders,
       isLiteral: this.#options.isLiteral === true,
     };
-    const found =
-      this.#options.cache?.checkObject(subject, context) ?? checkObject(subject, context);
+    const { cache, mayBeFilledIn } = this.#options;
+    const checked = cache?.checkObject(subject, context) ?? checkObject(subject, context);
+    const found = markReadingPlaceholders(checked, subject, context, mayBeFilledIn);
     const problems = resource.isCustom === true ? weighCrdCopies(found, subject, context) : found;
     if (mayBeOversized && !problems.some(isError)) problems.push(...checkSize(subject, resource));
     if (resource.group === '' && resource.kind === 'Service')

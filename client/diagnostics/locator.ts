@@ -18,7 +18,7 @@ import { quote } from './wording.js';
 
 /** A longer line, such as that of compact JSON, is cut around its mark. */
 const maxExcerptLength = 120;
-const hiddenValue = '<hidden>';
+export const hiddenValue = '<hidden>';
 
 /** An object, and its path in the document, which is not empty for an item of a List. */
 export interface PlacedObject {

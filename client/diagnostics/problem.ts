@@ -16,6 +16,8 @@ export interface Problem extends Pick<Diagnostic, 'code' | 'message' | 'hint'> {
   readonly isAtKey?: boolean;
   /** Whether the value fails in the server's decoder, before any rule runs. */
   readonly isUndecodable?: boolean;
+  /** Whether the mistake may disappear once the values of `FileOptions.mayBeFilledIn` are replaced. */
+  readonly dependsOnPlaceholder?: boolean;
   /** Another field that explains the mistake. */
   readonly related?: { readonly path: FieldPath; readonly label: string } | undefined;
   /** Alternative corrections, the likeliest first. fixes.ts turns them into edits of the text. */

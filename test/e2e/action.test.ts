@@ -96,6 +96,8 @@ describe('action.yml', () => {
     [{ 'all-templates': 'true' }, 'apply only to the command validate'],
     [{ command: 'validate', 'all-templates': 'maybe' }, '--all-templates'],
     [{ command: 'validate', 'fail-on-unchecked': 'maybe' }, '--fail-on-unchecked'],
+    [{ command: 'validate', 'no-baseline': 'maybe' }, '--no-baseline'],
+    [{ preprocessed: 'k8s' }, 'apply only to the command validate'],
     [{ command: 'apply' }, 'must be try or validate'],
   ])('rejects %j', (inputs, message) => {
     enterRepository({});

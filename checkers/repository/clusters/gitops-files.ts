@@ -32,7 +32,7 @@ export const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
 const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])+)/g;
 
 /** Whether a path has the parts, with some text between each two. A regular expression would backtrack. */
-function matchesParts(path: string, [first = '', ...rest]: readonly string[]): boolean {
+export function matchesParts(path: string, [first = '', ...rest]: readonly string[]): boolean {
   if (!path.startsWith(first)) return false;
   const last = rest.pop() ?? '';
   let end = first.length;

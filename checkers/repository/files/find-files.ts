@@ -37,8 +37,12 @@ interface SearchContext {
 
 const skippedDirectories: ReadonlySet<string> = new Set(['.git', 'node_modules']);
 
-const isYamlOrJson = (name: string): boolean =>
-  /\.(?:ya?ml|json)$/i.test(name) || kustomizationNames.includes(name);
+export const baselineFileName = '.frontdesk-baseline.yaml';
+
+/** The baseline is left out, because it can be large, and it names kinds that a scan of the text would find. */
+export const isYamlOrJson = (name: string): boolean =>
+  (/\.(?:ya?ml|json)$/i.test(name) && name !== baselineFileName) ||
+  kustomizationNames.includes(name);
 
 /**
  * `.gitignore` applies to what the search finds, but not to a path that the user names or to a file

@@ -1,4 +1,4 @@
-// Reads .frontdesk.yaml, of which `try` and `validate` each use their own part.
+// Reads .frontdesk.yaml, of which `try` and `validate` each use their own part, and the baseline.
 //
 // The file may come from an untrusted pull request. So its schema has no field for a command, a URL
 // or an output file, and each of its paths must stay within the repository.
@@ -7,8 +7,9 @@ import { dirname, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   decodeText,
-  readDocuments,
-  type SourceDocument,
+  ManifestError,
+  readDocumentsWithText,
+  type DocumentWithText,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
@@ -26,8 +27,8 @@ export const settingsFileName = '.frontdesk.yaml';
 export class SettingsError extends UsageError {
   readonly line: number;
 
-  constructor(file: string, line: number, reason: string) {
-    super(printable(`${file}, line ${line}: ${reason}`));
+  constructor(message: string, line: number) {
+    super(printable(message));
     this.line = line;
   }
 }
@@ -36,7 +37,7 @@ export class SettingsFile {
   readonly file: string;
   /** A real path. */
   readonly repositoryRoot: string;
-  readonly #document: SourceDocument;
+  readonly #document: DocumentWithText;
   /** The file's text from the first line of the document on, in which errors are located. */
   readonly #text: string;
 
@@ -70,6 +71,18 @@ export class SettingsFile {
    */
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- The schema ensures the type.
   read<Content>(): Content {
+    const value = this.readValue();
+    try {
+      return validateInput<Content>('config', withoutEmptySettings(value));
+    } catch (error) {
+      throw error instanceof SchemaViolation ? this.errorAt(error.path, error.message) : error;
+    }
+  }
+
+  /** Returns the content without a schema. @throws UsageError if it repeats a key. */
+  readValue(): Json {
+    const { value, parsed } = this.#document;
+    if (parsed.format === 'yaml' && !parsed.overwritesKeys) return value;
     const duplicates: string[] = [];
     const options = {
       firstLine: this.#document.line,
@@ -78,11 +91,7 @@ export class SettingsFile {
     // This parse only looks for duplicate keys. It may fail, because some valid JSON is not YAML.
     fallBackOnError(undefined, () => parseYamlDocument(this.#text, options));
     if (duplicates[0] !== undefined) throw new UsageError(`${this.file}, ${duplicates[0]}`);
-    try {
-      return validateInput<Content>('config', withoutEmptySettings(this.#document.value));
-    } catch (error) {
-      throw error instanceof SchemaViolation ? this.errorAt(error.path, error.message) : error;
-    }
+    return value;
   }
 
   /** Converts each string of a field, and adds its line to an error. */
@@ -119,7 +128,7 @@ export class SettingsFile {
   errorAt(field: FieldPath, message: string): UsageError {
     const firstLine = this.#document.line;
     const line = findFieldLine(this.#text, firstLine, field) ?? firstLine;
-    return new SettingsError(this.file, line, message);
+    return new SettingsError(`${this.file}, line ${line}: ${message}`, line);
   }
 }
 
@@ -132,12 +141,13 @@ function withoutEmptySettings(content: Json): Json {
   return { ...content, validate: Object.fromEntries(entries) };
 }
 
-function readYamlFile(file: string): { bytes: Buffer; documents: SourceDocument[] } {
+function readYamlFile(file: string): { bytes: Buffer; documents: DocumentWithText[] } {
   const bytes = withUsageError(file, () => readFileSync(file));
   try {
-    return { bytes, documents: readDocuments(bytes, file) };
+    return { bytes, documents: readDocumentsWithText(bytes, file) };
   } catch (error) {
-    throw new UsageError(describeFailure(error).line);
+    const line = error instanceof ManifestError ? error.line : undefined;
+    throw new SettingsError(describeFailure(error).line, line ?? 1);
   }
 }
 

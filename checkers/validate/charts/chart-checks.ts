@@ -36,13 +36,13 @@ import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
 import { withFact } from '../findings/facts.js';
-import type { Input } from '../input.js';
+import { mayBeFilledIn, withPlaceholderFact } from '../findings/placeholders.js';
+import { findingInput, type Input } from '../input.js';
 import { listPatchEdits } from '../kustomize/edits.js';
 import { placeAtLine, Placement } from '../kustomize/placement.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
-import { findingInput } from '../kustomize/tree-inputs.js';
 import { realPathOf } from '../survey.js';
 import { CaseValues } from './case-values.js';
 import { findRefusedDependencies } from './case-warnings.js';
@@ -207,7 +207,7 @@ export class ChartChecks {
         },
         place: async (checked, catalog) => {
           const result = (await this.#needsServerSideCheck(chartCase, checked))
-            ? this.#check(name, document, catalog, { isServerSide: true }, problems)
+            ? this.#check(name, document, catalog, { isServerSide: true, mayBeFilledIn }, problems)
             : checked;
           const placed = await Promise.all(
             result.diagnostics.map((it) => this.#place(it, problems.get(it), each, catalog)),
@@ -253,8 +253,9 @@ export class ChartChecks {
       cache: undefined,
       isListed: true,
       locate: (problem, diagnostic) => {
-        problems.set(diagnostic, problem);
-        return diagnostic;
+        const found = withPlaceholderFact(problem, diagnostic);
+        problems.set(found, problem);
+        return found;
       },
     });
     const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
@@ -382,7 +383,8 @@ export class ChartChecks {
     this.#addInput(chartCase, { ...input, ...(place && { place }) });
   }
 
-  #addInput(chartCase: ChartCase, input: Input): void {
+  #addInput(chartCase: ChartCase, given: Input): void {
+    const input = { ...given, isChartOutput: true };
     const { results } = this.#deps;
     if (chartCase.isPulled === true)
       results.addInput(placeInRepository(input, chartCase, this.#deps), [

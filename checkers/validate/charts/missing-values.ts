@@ -10,14 +10,10 @@ import type { SourceFiles } from '../../repository/files/source-files.js';
 import type { CompleteChart } from '../../repository/model/chart.js';
 import { LacksDependency } from '../../repository/model/not-rendered.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
+import { dummyValue, variable } from '../findings/placeholders.js';
 import { CaseValues, type ChartValue } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
 import type { Cause } from './chart-placement.js';
-
-/** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
-const dummyValue = /^<.*>$|<[\w-]+>|(?:change|replace)[ _-]?me|^todo$|^your[ _-]/i;
-/** Matches what a pipeline replaces: `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` and `ref+vault://`. */
-const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w+:)\S*$/;
 
 /** Helm replaces a list as a whole, so no other layer can add a field to an item. */
 const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>

@@ -33,7 +33,7 @@ import {
   readText,
   type SourceField,
 } from '../../repository/files/source-files.js';
-import type { FoundDiagnostic, WithFacts } from '../findings/facts.js';
+import { withFact, type FoundDiagnostic, type WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
 import { placeFinding, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
@@ -157,9 +157,9 @@ export class Provenance {
   place(
     owner: KubeObject,
     path: FieldPath,
-    { facts, ...mistake }: Omit<Finding, 'at'> & WithFacts,
+    { facts = [], ...mistake }: Omit<Finding, 'at'> & WithFacts,
   ): FoundDiagnostic {
-    return { ...this.#locateMistake(owner, path, mistake), facts };
+    return facts.reduce(withFact, this.#locateMistake(owner, path, mistake));
   }
 
   #locateMistake(owner: KubeObject, path: FieldPath, mistake: Omit<Finding, 'at'>): Diagnostic {

@@ -18,6 +18,8 @@ export type Fact =
   | 'cured-by-base-values'
   /** The mistake disappears on top of another values file. */
   | 'cured-by-other-values'
+  /** The mistake depends on a value such as `$HOST` or `__HOST__`. */
+  | 'from-placeholder'
   /** The file is a patch that no kustomization lists. */
   | 'unused-patch'
   /** No kustomization lists the file, although it lies among listed ones and has Flux objects. */

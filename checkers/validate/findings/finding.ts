@@ -1,8 +1,9 @@
 // A finding is a diagnostic with the input whose check has found it, and the facts about its source.
+import { isError } from '../../../client/diagnostics/problem.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { getOrCompute, groupBy } from '../../../runtime/collections.js';
 import type { Input, Results } from '../input.js';
-import type { Diagnostic } from '../types.js';
+import type { Diagnostic, DiagnosticCode } from '../types.js';
 import type { Fact, FoundDiagnostic } from './facts.js';
 
 export interface Finding {
@@ -21,8 +22,25 @@ export const listFindings = (results: Results): Finding[] =>
     })),
   );
 
+const stoppingCodes: readonly DiagnosticCode[] = [
+  'not-an-object',
+  'unknown-kind',
+  'too-large',
+  'missing-file',
+  'build-failed',
+  'not-built',
+];
+
+/** Whether the mistake keeps a document, an object or a build from being checked. */
+export function stopsCheck({ diagnostic, input }: Finding): boolean {
+  if (stoppingCodes.includes(diagnostic.code)) return true;
+  if (diagnostic.code === 'syntax') return isError(diagnostic) || input.isChartOutput === true;
+  // Any error in a kustomization itself, such as an unknown field, stops its build.
+  return isError(diagnostic) && input.role === 'kustomize' && diagnostic.object === undefined;
+}
+
 /** Groups the findings that show the same mistake, as those of several roots with one base do. */
-function groupByMistake(findings: readonly Finding[]): Finding[][] {
+export function groupByMistake(findings: readonly Finding[]): Finding[][] {
   const counts = new Map<Input, Map<string, number>>();
   // Two rules may fail at one place, so the second mistake of an input joins only another second.
   const identify = ({ diagnostic, input }: Finding): string => {

@@ -114,6 +114,29 @@ export const rules = [
     explain: ({ input }) => `no cluster deploys ${input.root ?? 'this'}`,
   },
   {
+    name: 'preprocessed-template',
+    outcome: 'not checked',
+    applies: (finding, run) =>
+      run.isPreprocessed(finding.diagnostic.file) &&
+      run.isInTemplate(finding) &&
+      finding.input.explainedBy === undefined,
+  },
+  {
+    name: 'preprocessed-build',
+    outcome: 'not checked',
+    applies: ({ input: { explainedBy = [] } }, run) =>
+      run.options.failOnUnchecked !== true &&
+      [...explainedBy].some(
+        (file) => run.isPreprocessed(file) && run.listTemplates(file).length > 0,
+      ),
+  },
+  {
+    name: 'preprocessed-value',
+    outcome: 'not checked',
+    applies: ({ diagnostic, facts }, run) =>
+      facts.includes('from-placeholder') && run.isPreprocessed(diagnostic.file),
+  },
+  {
     name: 'fail-on-unchecked',
     outcome: 'error',
     applies: ({ diagnostic }, { options }) =>
@@ -132,6 +155,12 @@ export const rules = [
       code === 'missing-schema' && hint === undefined && options.ignoreMissingSchemas === true,
   },
   {
+    name: 'baseline',
+    outcome: 'accepted',
+    applies: (finding, run, open) => run.isInBaseline(finding, open),
+  },
+  {
+    // This comes last, so that an accepted error cannot hide a build that newly fails.
     name: 'explained-build',
     outcome: 'dropped',
     applies: (finding, _, open) => isExplained(finding, open),

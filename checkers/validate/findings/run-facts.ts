@@ -1,12 +1,17 @@
 // Answers the questions of the rules that depend on the whole run, and not on one check.
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isError } from '../../../client/diagnostics/problem.js';
+import { getOrCompute } from '../../../runtime/collections.js';
 import { listAliases } from '../../ignore-pattern.js';
+import type { BaselineMatcher } from '../baseline/baseline-matcher.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { IgnoreContext, IgnorePattern } from '../ignore.js';
 import type { Results } from '../input.js';
 import type { Run } from '../prepare-run.js';
+import { realPathOf } from '../survey.js';
 import type { Diagnostic, ValidateOptions } from '../types.js';
 import type { Finding } from './finding.js';
+import { isBrokenByTemplate } from './placeholders.js';
 
 export class RunFacts {
   readonly options: ValidateOptions;
@@ -15,13 +20,22 @@ export class RunFacts {
   readonly #results: Results;
   readonly #selectedNames: ReadonlySet<string>;
   readonly #ignoreContext: IgnoreContext;
+  readonly #baseline: BaselineMatcher | undefined;
+  readonly #accepted = new Map<readonly Finding[], ReadonlySet<Finding>>();
+  readonly #filesWithSyntaxErrors: ReadonlySet<string>;
+  readonly #templates = new Map<string, readonly ParsedDocument[]>();
 
-  constructor(run: Run, inputs: Inputs, results: Results) {
+  constructor(run: Run, inputs: Inputs, results: Results, baseline: BaselineMatcher | undefined) {
+    this.#baseline = baseline;
     this.options = run.options;
     this.#run = run;
     this.#inputs = inputs;
     this.#results = results;
     this.#selectedNames = new Set(inputs.selectedNames);
+    const diagnostics = [...results.values()].flatMap((it) => it.diagnostics);
+    this.#filesWithSyntaxErrors = new Set(
+      diagnostics.filter(({ code }) => code === 'syntax').map(({ file }) => file),
+    );
     this.#ignoreContext = {
       directory: run.directories.ignore ?? '.',
       aliasesOf: (kind) => listAliases(kind, run.catalog.resources),
@@ -63,6 +77,41 @@ export class RunFacts {
     const isUndeployed = (path: string): boolean =>
       this.#inputs.deployed.some(({ coverage }) => coverage.isUndeployed(path));
     return deployedAs.length > 0 && deployedAs.every(isUndeployed);
+  }
+
+  isPreprocessed(file: string): boolean {
+    const { matchesPreprocessed, searchedDirectories = [] } = this.#run;
+    return ['.', ...searchedDirectories].some((it) => matchesPreprocessed(file, it));
+  }
+
+  /** Returns the documents of a file that template syntax makes unparsable, unless Helm renders it. */
+  listTemplates(file: string): readonly ParsedDocument[] {
+    // The file of a generator may have any text.
+    if (!this.#filesWithSyntaxErrors.has(file)) return [];
+    const { roles, sources } = this.#inputs.host;
+    return getOrCompute(this.#templates, file, () => {
+      if (roles.of(file) === 'chart-template') return [];
+      return sources
+        .documentsOf(realPathOf(file))
+        .map((it) => it.document)
+        .filter(isBrokenByTemplate);
+    });
+  }
+
+  /** Whether the finding is in one of `listTemplates`. */
+  isInTemplate({ diagnostic: { file, range } }: Finding): boolean {
+    const line = range?.line ?? 0;
+    return this.listTemplates(file).some(
+      ({ firstLine, text }) =>
+        line >= firstLine && line <= firstLine + text.trimEnd().split('\n').length,
+    );
+  }
+
+  /** @param open The findings with which it shares the counts of the baseline. */
+  isInBaseline(finding: Finding, open: readonly Finding[]): boolean {
+    const baseline = this.#baseline;
+    if (baseline === undefined) return false;
+    return getOrCompute(this.#accepted, open, () => baseline.match(open)).has(finding);
   }
 
   isIgnored({ diagnostic, input: { listBuiltNames } }: Finding): boolean {

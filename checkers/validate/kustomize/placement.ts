@@ -2,7 +2,7 @@
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js';
@@ -23,6 +23,8 @@ import {
   selectString,
   type SourceFiles,
 } from '../../repository/files/source-files.js';
+import { withFact } from '../findings/facts.js';
+import { mayBeFilledIn } from '../findings/placeholders.js';
 import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';
 import type { BuiltObject } from './built-object.js';
@@ -43,7 +45,11 @@ export function placeFinding(
     { ...problem, path: at.path },
     { object: {}, path: [] },
   );
-  return fixes.length > 0 ? { ...placed, fixes } : placed;
+  const diagnostic = fixes.length > 0 ? { ...placed, fixes } : placed;
+  const isReference = problem.code === 'missing-file' || problem.code === 'missing-reference';
+  return isReference && mayBeFilledIn(stringOrEmpty(at.value))
+    ? withFact(diagnostic, 'from-placeholder')
+    : diagnostic;
 }
 
 interface TreeEdits {

@@ -31,8 +31,10 @@ import { selectString } from '../../repository/files/source-files.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import { checkEnvFile, findStaleReferences } from '../effects/generators.js';
 import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
+import { withPlaceholderFact } from '../findings/placeholders.js';
 import {
   fileInput,
+  findingInput,
   resultOf,
   skippedInput,
   unrenderedDeliveryReason,
@@ -85,6 +87,11 @@ export class TreeInputs {
 
   has(file: string): boolean {
     return this.#usesByFile.has(file);
+  }
+
+  isInUnbuiltTree(file: string): boolean {
+    const uses = this.#usesByFile.get(file) ?? [];
+    return uses.some(({ checked }) => !['built', 'listed'].includes(checked.outcome.type));
   }
 
   /** Returns the roles of a file in the trees that an editor has not built yet. */
@@ -195,7 +202,7 @@ export class TreeInputs {
     const applying = applyingOf([checked]);
     const key = [applying.isServerSide, applying.needsNamespace, document.text].join();
     const locate: FileOptions['locate'] = (problem, { fixes = [] }) =>
-      placement.atBuiltField(problem, fixes, built);
+      withPlaceholderFact(problem, placement.atBuiltField(problem, fixes, built));
     const name = this.#nameOf(origin.file, checked);
     return {
       name,
@@ -206,6 +213,8 @@ export class TreeInputs {
         ? document.text
         : [contentLineOf(origin.document), ...origin.path].join(),
       isExternal,
+      writtenName:
+        getString(origin.value, 'metadata', 'name') || getString(origin.value, 'name') || undefined,
       check: (catalog, options) => {
         const known = this.#validObjects.get(key);
         if (known !== undefined) return known;
@@ -417,14 +426,6 @@ function listRestrictions({ tree, index, requestedAs, delivery }: CheckedTree): 
     hint: 'include it through a kustomization of its own, or build with --load-restrictor LoadRestrictionsNone',
   }));
 }
-
-export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
-  name: diagnostic.file,
-  role: 'kustomize',
-  ...(root !== undefined && { root }),
-  objectId: 'kustomization',
-  check: () => resultOf([diagnostic]),
-});
 
 /**
  * Checks the syntax and the repeated keys of a file whose content is checked in another way. If

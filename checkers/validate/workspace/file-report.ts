@@ -4,7 +4,13 @@ import { portablePath } from '../../repository/files/root.js';
 import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.js';
 import type { Diagnostic, ValidateReport } from '../types.js';
 
-export interface FileReport extends Pick<ValidateReport, 'diagnostics' | 'errors' | 'warnings'> {
+export interface EditorDiagnostic extends Diagnostic {
+  /** Whether the baseline accepts it. */
+  readonly isAccepted?: boolean;
+}
+
+export interface FileReport extends Pick<ValidateReport, 'errors' | 'warnings'> {
+  readonly diagnostics: readonly EditorDiagnostic[];
   /** The absolute directory to which the names of the files are relative. */
   readonly directory: string;
   /** A message for each check that the open file has not had. */
@@ -13,12 +19,15 @@ export interface FileReport extends Pick<ValidateReport, 'diagnostics' | 'errors
 
 /** Must be called in the `runInDirectory` of the check. */
 export function toFileReport(
-  { diagnostics, errors, warnings = [] }: ValidateReport,
+  { diagnostics, accepted = [], errors, warnings = [] }: ValidateReport,
   skipped: readonly string[],
 ): FileReport {
   return {
     directory: workingDirectory(),
-    diagnostics: diagnostics.map(withShortNames),
+    diagnostics: [
+      ...diagnostics.map(withShortNames),
+      ...accepted.map((it) => ({ ...withShortNames(it), isAccepted: true })),
+    ],
     skipped: skipped.map(shortenPathsIn),
     errors: errors.map(shortenPathsIn),
     warnings: warnings.map(shortenPathsIn),

@@ -10,7 +10,7 @@ import type { SourceFiles } from '../../repository/files/source-files.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { FileRole } from '../file-roles.js';
 import type { Input } from '../input.js';
-import type { ValidateReport } from '../types.js';
+import type { ValidateReport, UncheckedFile } from '../types.js';
 
 interface CheckedFile {
   /** The real path. */
@@ -24,10 +24,21 @@ interface CheckedFile {
   readonly isTrusted: boolean;
 }
 
+const messages: Readonly<Record<UncheckedFile['cause'], string>> = {
+  template: 'documents with template syntax are not checked, because this file is preprocessed',
+  placeholder: 'values with a placeholder are not checked, because this file is preprocessed',
+  accepted: 'this file is not fully checked, because of a finding that the baseline accepts',
+};
+
 /** Returns messages such as `the chart is not rendered while this file is unsaved`. */
 export function listSkippedChecks(checked: CheckedFile): string[] {
   if (checked.inputs.isExcluded(checked.file) || isMarkedAlready(checked)) return [];
-  return [...listSkippedRenderings(checked), ...listMissingSchemas(checked)];
+  const { uncheckedFiles = [] } = checked.report;
+  return [
+    ...uncheckedFiles.filter((it) => it.file === checked.file).map((it) => messages[it.cause]),
+    ...listSkippedRenderings(checked),
+    ...listMissingSchemas(checked),
+  ];
 }
 
 function listMissingSchemas({ file, report, sources, catalog }: CheckedFile): string[] {
@@ -81,7 +92,7 @@ function findOmission({
   if (isOfChart && isWithoutPrograms) return 'the chart is not rendered';
   if (report.unrenderedTemplates?.includes(file) === true) return 'this template is not checked';
   if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';
-  if (inputs.listPostponedRoles(file).some((it) => it !== 'resource'))
+  if (inputs.trees.listPostponedRoles(file).some((it) => it !== 'resource'))
     return 'the kustomization is not built';
   const isDelivery = inputs.repositories.some(
     ({ gitOps }) => gitOps.deliveries.has(file) || gitOps.releases.has(file),
@@ -92,7 +103,7 @@ function findOmission({
   );
   if (findIncomplete(file, inputs) !== undefined)
     return `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`;
-  if (hidesErrors && inputs.listPostponedRoles(file).length > 0)
+  if (hidesErrors && inputs.trees.listPostponedRoles(file).length > 0)
     return 'errors in overridden values are not reported';
   if (report.counts.unknownValues > 0 && (isWithoutPrograms || lacksDelivery(file, inputs)))
     return 'values with ${NAME} or ENC[...] are not checked';
@@ -113,7 +124,8 @@ const findIncomplete = (file: string, { all }: Inputs): Input | undefined =>
 function explain({ file, inputs, report, isUnsaved, isTrusted }: CheckedFile): string {
   if (!isTrusted) return ', because the workspace is not trusted';
   if (isUnsaved) return ' while this file is unsaved';
-  if (inputs.listPostponedRoles(file).length > 0) return ' while a file of its root is unsaved';
+  if (inputs.trees.listPostponedRoles(file).length > 0)
+    return ' while a file of its root is unsaved';
   if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
   if (report.unrenderedTemplates?.includes(file) === true) return ', because no case enables it';
   const reason = findIncomplete(file, inputs)?.incompleteReason;

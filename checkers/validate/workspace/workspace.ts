@@ -11,6 +11,7 @@ import { findRepositoryRoot, isInside } from '../../repository/files/root.js';
 import { SettingsError } from '../../repository/files/settings-file.js';
 import { readText, SourceFiles } from '../../repository/files/source-files.js';
 import { runInDirectory } from '../../repository/files/working-directory.js';
+import { locateBaseline, readBaseline, type Baseline } from '../baseline/baseline-file.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
 import { createDiskHost, type Host } from '../host.js';
@@ -42,8 +43,8 @@ interface Folder {
   readonly host: Host;
   readonly schemas: FolderSchemas;
   readonly crdPaths: PathSet;
-  /** If the settings are invalid, the files are checked without them. */
-  readonly settingsMistake: Diagnostic | undefined;
+  /** If the settings or the baseline are invalid, the files are checked without them. */
+  readonly mistakes: readonly Diagnostic[];
 }
 
 /** Checks must not overlap, because they share catalogs. */
@@ -211,14 +212,23 @@ export class Workspace {
     const known = folders.get(key);
     if (known !== undefined) return known;
     const given = { ignoreMissingSchemas: true };
-    let settingsMistake: Diagnostic | undefined;
+    const mistakes: Diagnostic[] = [];
     const combined = await applySettingsOf(settingsFile, given).catch((error: unknown) => {
       if (!(error instanceof UsageError) || settingsFile === undefined) throw error;
-      settingsMistake = toSettingsMistake(settingsFile, error);
+      mistakes.push(toMistake(settingsFile, error, 'settings'));
       return applySettingsOf(undefined, given);
     });
+    const baselineFile = locateBaseline(combined.settingsFile, directory ?? dirname(file));
+    let baseline: Baseline | undefined;
+    try {
+      baseline = readBaseline(baselineFile);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      mistakes.push(toMistake(baselineFile, error, 'a baseline'));
+    }
     const run: Run = {
       ...prepareRun(combined, (option) => option),
+      baseline,
       cacheOf: (name) => this.#caches.get(resolve(name)),
     };
     const sources = new SourceFiles(this.#unsavedTexts);
@@ -230,7 +240,7 @@ export class Workspace {
       host,
       schemas,
       crdPaths: new PathSet(run.settings.crds),
-      settingsMistake,
+      mistakes,
     };
     folders.set(key, folder);
     return folder;
@@ -254,15 +264,19 @@ const collect = (
 async function report(
   inputs: Inputs,
   { text }: OpenFile,
-  { run, schemas, settingsMistake }: Folder,
+  { run, schemas, mistakes }: Folder,
   signal: AbortSignal,
 ): Promise<ValidateReport> {
-  const result = await reportOn(inputs, run, (unknown) => schemas.load(unknown, text), signal);
-  if (settingsMistake === undefined) return result;
+  const { report: result } = await reportOn(
+    inputs,
+    run,
+    (unknown) => schemas.load(unknown, text),
+    signal,
+  );
   return {
     ...result,
-    diagnostics: [...result.diagnostics, settingsMistake],
-    errors: [...result.errors, settingsMistake.message],
+    diagnostics: [...result.diagnostics, ...mistakes],
+    errors: [...result.errors, ...mistakes.map(({ message }) => message)],
   };
 }
 
@@ -270,13 +284,14 @@ async function report(
 const withoutFixes = (result: ValidateReport): ValidateReport => ({
   ...result,
   diagnostics: result.diagnostics.map((it) => ({ ...it, fixes: undefined })),
+  accepted: (result.accepted ?? []).map((it) => ({ ...it, fixes: undefined })),
 });
 
-function toSettingsMistake(file: string, error: UsageError): Diagnostic {
+function toMistake(file: string, error: UsageError, lacking: string): Diagnostic {
   const { message } = error;
   const line = error instanceof SettingsError ? error.line : 1;
   const endColumn = (readText(file).split(/\r?\n/)[line - 1]?.length ?? 0) + 1;
-  const hint = 'until it is corrected, the files are checked without settings';
+  const hint = `until it is corrected, the files are checked without ${lacking}`;
   return {
     file,
     range: { line, column: 1, endColumn },

@@ -19,7 +19,15 @@ describe('.frontdesk.yaml', () => {
     const { properties } = JSON.parse(readFileSync(schemaUrl, 'utf8')).properties.validate;
     const downloads = ['download', 'downloadFrom', 'chartCache', 'source'];
     expect(
-      [...Object.keys(properties), ...downloads, 'paths', 'kustomize', 'signal'].sort(),
+      [
+        ...Object.keys(properties),
+        ...downloads,
+        'paths',
+        'kustomize',
+        'signal',
+        'writeBaseline',
+        'noBaseline',
+      ].sort(),
     ).toEqual(Object.keys(validateOptionTable).sort());
   });
 

@@ -36,6 +36,46 @@ function recordPrograms(script = 'exit 1') {
 }
 
 describe('a manifest', () => {
+  it('shows an accepted finding as a hint, also beside a new error in unsaved text', async () => {
+    const entry =
+      '{file: web.yaml, code: unknown-field, severity: error, object: Deployment/web, field: spec.replica, count: 1}';
+    const editor = await edit(
+      {
+        'web.yaml': misspelled,
+        'kustomization.yaml': 'resources: [web.yaml]\nnamePrefix: a-',
+        '.frontdesk-baseline.yaml': `accepted: [${entry}]`,
+      },
+      ['web.yaml'],
+    );
+    const hint = { code: 'unknown-field', severity: 4 };
+    expect(await editor.diagnostics('web.yaml')).toMatchObject([hint]);
+    editor.replace('web.yaml', 'image:', 'imag:');
+    expect(await editor.diagnostics('web.yaml')).toMatchObject([{ severity: 1 }, hint]);
+  });
+
+  it('is checked without a damaged baseline, whose line is marked', async () => {
+    const editor = await edit(
+      { 'web.yaml': misspelled, '.frontdesk-baseline.yaml': 'accepted:\n- {a: 1}\n- {a: ]\n' },
+      ['web.yaml'],
+    );
+    expect(await editor.summary()).toEqual([
+      '.frontdesk-baseline.yaml:3 invalid-value',
+      'web.yaml:6 unknown-field',
+    ]);
+  });
+
+  it('has only a note if it is a preprocessed template', async () => {
+    const editor = await edit(
+      {
+        'web.yaml': `${deployment}{{ end }}\n`,
+        '.frontdesk.yaml': 'validate: {preprocessed: web.yaml}',
+      },
+      ['web.yaml'],
+    );
+    expect(await editor.diagnostics('web.yaml')).toEqual([]);
+    expect(await editor.notes('web.yaml')).toEqual([expect.stringContaining('is preprocessed')]);
+  });
+
   it('shows an error until its fix is applied, and nothing after it is closed', async () => {
     const editor = await edit({ 'web.yaml': misspelled }, ['web.yaml']);
     expect(await editor.diagnostics('web.yaml')).toEqual([

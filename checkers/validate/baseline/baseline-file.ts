@@ -1,0 +1,143 @@
+// Finds, reads and writes .frontdesk-baseline.yaml.
+import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { diagnosticCodes } from '../../../client/diagnostics/diagnostic.js';
+import { compareAscending } from '../../../runtime/compare.js';
+import { didYouMean } from '../../../runtime/suggest.js';
+import { syncPath } from '../../../runtime/sync-path.js';
+import { baselineFileName } from '../../repository/files/find-files.js';
+import { findRepositoryRoot, isInside, withParents } from '../../repository/files/root.js';
+import { SettingsFile } from '../../repository/files/settings-file.js';
+import { pathNameOf, workingDirectory } from '../../repository/files/working-directory.js';
+import { indexEntries, type Entry } from './entry.js';
+
+export interface Baseline {
+  readonly file: string;
+  /** By their `keyOf`. */
+  readonly entries: ReadonlyMap<string, Entry>;
+}
+
+/**
+ * Returns the place of the baseline, which need not exist.
+ * @param checked The absolute directory of the first checked path.
+ */
+export function locateBaseline(settingsFile: string | undefined, checked: string): string {
+  const directory =
+    settingsFile === undefined
+      ? (findRepositoryRoot(checked) ?? findRootWithoutGit(checked))
+      : dirname(settingsFile);
+  return pathNameOf(resolve(directory, baselineFileName));
+}
+
+const findRootWithoutGit = (checked: string): string =>
+  withParents(checked).find((it) => existsSync(join(it, baselineFileName))) ??
+  (isInside(workingDirectory(), checked) ? workingDirectory() : checked);
+
+interface EntryField {
+  readonly expected: string;
+  readonly isValid: (value: Json | undefined) => boolean;
+}
+
+const optionalString: EntryField = {
+  expected: 'a string',
+  isValid: (it) => it === undefined || typeof it === 'string',
+};
+
+/** The fields are written in this order. */
+const entryFields = new Map<keyof Entry, EntryField>([
+  ['file', optionalString],
+  [
+    'code',
+    {
+      expected: 'the code of a diagnostic',
+      isValid: (it) => typeof it === 'string' && Object.hasOwn(diagnosticCodes, it),
+    },
+  ],
+  [
+    'severity',
+    { expected: 'error or warning', isValid: (it) => it === 'error' || it === 'warning' },
+  ],
+  ['object', optionalString],
+  ['field', optionalString],
+  ['allTemplates', { expected: 'true', isValid: (it) => it === undefined || it === true }],
+  [
+    'count',
+    { expected: 'a positive integer', isValid: (it) => Number.isInteger(it) && Number(it) > 0 },
+  ],
+]);
+const fieldNames: readonly string[] = [...entryFields.keys()];
+
+/**
+ * A file that does not exist has no entries.
+ * @throws UsageError with the line of the first mistake.
+ */
+export function readBaseline(file: string): Baseline {
+  if (!existsSync(file)) return { file, entries: new Map() };
+  const source = new SettingsFile(file);
+  const value = source.readValue();
+  const { keys } = source;
+  if (!isJsonObject(value) || keys.join() !== 'accepted')
+    throw source.errorAt(
+      keys.filter((it) => it !== 'accepted').slice(0, 1),
+      'expected a map with only the key "accepted"',
+    );
+  const items = value['accepted'] ?? [];
+  if (!Array.isArray(items)) throw source.errorAt(['accepted'], '"accepted" must be a list');
+  return { file, entries: indexEntries(items.map((it, index) => toEntry(it, index, source))) };
+}
+
+function toEntry(item: Json, index: number, source: SettingsFile): Entry {
+  const path = ['accepted', index];
+  if (!isJsonObject(item)) throw source.errorAt(path, 'an entry must be a map');
+  const unknown = Object.keys(item).find((key) => !fieldNames.includes(key));
+  if (unknown !== undefined)
+    throw source.errorAt(
+      [...path, unknown],
+      `unknown field "${unknown}"${didYouMean(unknown, fieldNames)}`,
+    );
+  for (const [name, { expected, isValid }] of entryFields)
+    if (!isValid(item[name]))
+      throw source.errorAt([...path, name], `"${name}" must be ${expected}`);
+  const required = item['code'] === 'missing-schema' ? 'object' : 'file';
+  if (item[required] === undefined) throw source.errorAt(path, `the entry has no "${required}"`);
+  // Safe because each field has been checked.
+  return item as unknown as Entry;
+}
+
+const header = `# The findings that frontdesk validate accepts. Update them with --write-baseline.
+accepted:
+`;
+
+/** JSON leaves these characters as they are, but YAML forbids them or reads them as line breaks. */
+const unsafeCharacter = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
+
+const formatValue = (value: string | number | boolean): string =>
+  JSON.stringify(value).replaceAll(
+    unsafeCharacter,
+    (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
+/** An entry has one line, so that a merge cannot mix the fields of two. */
+function formatEntry(entry: Entry): string {
+  const fields = [...entryFields.keys()].flatMap((name) => {
+    const value = entry[name];
+    return value === undefined ? [] : `${name}: ${formatValue(value)}`;
+  });
+  return `  - {${fields.join(', ')}}\n`;
+}
+
+/** Replaces the file in one step. @throws Error if it cannot be written. */
+export function writeBaseline({ file, entries }: Baseline): void {
+  const lines = [...entries]
+    .sort(([a], [b]) => compareAscending(a, b))
+    .map(([, it]) => formatEntry(it));
+  const temporary = `${file}.${process.pid}.tmp`;
+  try {
+    writeFileSync(temporary, header + lines.join(''), { flag: 'wx' });
+    syncPath(temporary);
+    renameSync(temporary, file);
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}

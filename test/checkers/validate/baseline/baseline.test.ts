@@ -1,0 +1,300 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../../cli/in-process.js';
+import { crd, widget as customResource } from '../../../cli/lsp/manifests.js';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { chart, check, edit, validate } from '../check.js';
+
+putProgramsOnPath();
+
+const baseline = '.frontdesk-baseline.yaml';
+const service = (ports = '{name: a, port: 80, scheme: HTTP}', name = 'web') =>
+  `apiVersion: v1\nkind: Service\nmetadata: {name: ${name}}\nspec: {ports: [${ports}]}\n`;
+const valid = service('{port: 80}');
+const widget = (kind = 'Widget') =>
+  `{apiVersion: example.com/v1, kind: ${kind}, metadata: {name: a}}`;
+const pod =
+  '{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: a}, spec: {containers: [{name: a}]}}';
+const flux = (name, path, rest = '') => `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: ${name}, namespace: flux-system}
+spec: {path: ${path}, sourceRef: {kind: GitRepository, name: flux-system}, ${rest}}
+`;
+const bootstrap = { 'prod/flux-system/gotk-sync.yaml': flux('flux-system', './prod') };
+const withSchemaWarnings = { ignoreMissingSchemas: false };
+
+const readEntries = (file = baseline) => readFileSync(file, 'utf8').split('\n').slice(2, -1);
+const write = (options = {}) => validate({ writeBaseline: true, ...options });
+
+async function adopt(files, options = {}) {
+  useFiles(files);
+  expect(await write({ failOnWarning: true, ...options })).toMatchObject({
+    ok: true,
+    diagnostics: [],
+  });
+}
+
+describe('writeBaseline', () => {
+  it('writes sorted entries without a line, a message or a value', async () => {
+    await adopt(
+      { 'b.yaml': service(), 'a.yaml': service('{port: 80000}'), 'c.yaml': widget() },
+      withSchemaWarnings,
+    );
+    expect(readEntries()).toEqual([
+      '  - {code: "missing-schema", severity: "warning", object: "example.com/v1/Widget", count: 1}',
+      '  - {file: "a.yaml", code: "invalid-value", severity: "error", object: "Service/web", field: "spec.ports[].port", count: 1}',
+      '  - {file: "b.yaml", code: "unknown-field", severity: "error", object: "Service/web", field: "spec.ports[].scheme", count: 1}',
+    ]);
+  });
+
+  it('writes nothing if an input could not be checked', async () => {
+    useFiles({ 'a.yaml': service() });
+    expect((await write({ paths: ['a.yaml', 'b.yaml'] })).errors).toEqual([
+      'b.yaml does not exist',
+      'no baseline was written, because the check is incomplete',
+    ]);
+    expect(readdirSync('.')).toEqual(['.git', 'a.yaml']);
+  });
+
+  it('reports a file that cannot be written, and leaves no temporary one', async () => {
+    useFiles({ 'a.yaml': service() });
+    mkdirSync(baseline);
+    expect(await write({ noBaseline: true })).toMatchObject({
+      ok: false,
+      errors: [expect.stringContaining(`cannot write ${baseline}`)],
+    });
+    expect(readdirSync('.')).toEqual([baseline, '.git', 'a.yaml']);
+  });
+
+  it('writes a baseline beside each settings file', async () => {
+    await adopt({
+      'a.yaml': service(),
+      'shop/b.yaml': service(),
+      'shop/.frontdesk.yaml': 'validate: {}',
+    });
+    expect(readEntries()).toEqual([expect.stringContaining('"a.yaml"')]);
+    expect(readEntries(`shop/${baseline}`)).toEqual([expect.stringContaining('"b.yaml"')]);
+    for (const paths of ['.', 'shop', 'a.yaml']) expect(await check({ paths })).toEqual([]);
+  });
+
+  it('is no setting, which a pull request could add', async () => {
+    useFiles({ 'a.yaml': service(), '.frontdesk.yaml': 'validate: {writeBaseline: true}' });
+    await expect(validate()).rejects.toThrow(/line 1: .*writeBaseline/);
+    expect(existsSync(baseline)).toBe(false);
+  });
+
+  it('hides the value of a Secret that has become part of a field', async () => {
+    await adopt({
+      ...bootstrap,
+      'prod/web.yaml': flux(
+        'web',
+        './web',
+        'targetNamespace: a, postBuild: {substituteFrom: [{kind: Secret, name: s}]}',
+      ),
+      'prod/s.yaml':
+        'apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: flux-system}\nstringData: {KEY: correct-horse}\n',
+      'web/a.yaml': service('{port: 80, "${KEY}": 1}', '"a-${KEY}"'),
+    });
+    expect(readEntries()).toEqual([
+      expect.stringContaining('"Service/a-${KEY}", field: "spec.ports[].<hidden>"'),
+    ]);
+    expect(await check({ paths: 'web/a.yaml' })).toEqual([]);
+  });
+
+  it('can read back a field with any characters', async () => {
+    await adopt({ 'a #1.yaml': service('{port: 80, "a\\x85\\u2028\\x7f\\n\\"😀": 1}') });
+    expect(await check()).toEqual([]);
+  });
+});
+
+describe('an accepted finding', () => {
+  it.each([
+    ['with', true],
+    ['without', false],
+  ])('passes after it has moved, and from another directory, %s git', async (_case, hasGit) => {
+    useFiles({ 'app/a.yaml': service() });
+    if (!hasGit) rmSync('.git', { recursive: true });
+    await write();
+    writeFileSync(
+      'app/a.yaml',
+      `# Moved\n${service('{name: b, port: 81}, {name: a, port: 80, scheme: HTTP}')}`,
+    );
+    process.chdir('app');
+    expect(await validate({ paths: 'a.yaml' })).toMatchObject({
+      ok: true,
+      accepted: [{ file: 'a.yaml' }],
+      counts: { acceptedDiagnostics: 1, invalidObjects: 0 },
+    });
+    expect(await check({ noBaseline: true })).toEqual(['a.yaml:5 unknown-field']);
+  });
+
+  it.each([
+    ['another field', 'a.yaml', service('{port: 80, scheme: HTTP, path: a}'), 1],
+    ['another object', 'a.yaml', service(undefined, 'api'), 1],
+    ['another file', 'b.yaml', service(), 1],
+    [
+      'a second item',
+      'a.yaml',
+      service('{name: a, port: 80, scheme: a}, {name: b, port: 81, scheme: a}'),
+      2,
+    ],
+  ])('hides no mistake in %s', async (_case, file, text, count) => {
+    await adopt({ 'a.yaml': service() });
+    writeFileSync(file, text);
+    expect(await check()).toEqual(Array(count).fill(`${file}:4 unknown-field`));
+  });
+
+  it('fails once its warning turns into an error, but not the other way round', async () => {
+    await adopt({ ...bootstrap, 'spare/pod.yaml': pod });
+    writeFileSync('prod/spare.yaml', flux('spare', './spare'));
+    expect(await check()).toEqual(['spare/pod.yaml:1 missing-field']);
+    await write();
+    rmSync('prod/spare.yaml');
+    expect(await check()).toEqual([]);
+  });
+
+  it('fails once its error breaks a second root', async () => {
+    const root = 'resources: [../base]\nnamePrefix: a-\n';
+    const patch = `patches: [{target: {kind: Pod}, patch: '[{op: add, path: /spec/containers/0/image, value: a}]'}]`;
+    await adopt({
+      'base/pod.yaml': pod,
+      'base/kustomization.yaml': 'resources: [pod.yaml]',
+      'dev/kustomization.yaml': root,
+      'prod/kustomization.yaml': root + patch,
+    });
+    writeFileSync('prod/kustomization.yaml', root);
+    expect(await check()).toEqual(['base/pod.yaml:1 missing-field']);
+  });
+
+  it('does not explain away a build that newly fails', async () => {
+    await adopt({ 'a.yaml': service('{port: [80]}'), 'kustomization.yaml': 'resources: [a.yaml]' });
+    writeFileSync('kustomization.yaml', 'resources: [a.yaml]\nreplicas: [{name: none, count: 1}]');
+    expect(await check()).toEqual([expect.stringMatching(/^kustomization.yaml:\d build-failed$/)]);
+  });
+
+  it('names the file and the root whose check it stops', async () => {
+    await adopt({ 'app/a.yaml': service('{'), 'app/kustomization.yaml': 'resources: [a.yaml]' });
+    expect((await validate()).uncheckedFiles).toEqual([
+      { file: 'app', cause: 'accepted' },
+      { file: 'app/a.yaml', cause: 'accepted' },
+    ]);
+  });
+
+  it('covers a kind without a schema in every file, but no other kind', async () => {
+    await adopt({ 'b.yaml': widget() }, withSchemaWarnings);
+    writeFileSync('a.yaml', `${widget()}\n---\n${widget('Sprocket')}`);
+    expect(await check(withSchemaWarnings)).toEqual(['a.yaml:3 missing-schema warning']);
+  });
+
+  it("covers a chart's random names, and the warnings that only naming the chart gives", async () => {
+    await adopt(
+      {
+        ...chart,
+        'web/templates/service.yaml': service(undefined, 'a{{ randAlpha 8 | lower }} '),
+        'web/templates/widget.yaml': widget(),
+        'api/Chart.yaml': chart['web/Chart.yaml'],
+        'api/templates/a.yaml': '{{ required "a" .Values.a }}',
+      },
+      withSchemaWarnings,
+    );
+    expect(
+      await check({ ...withSchemaWarnings, paths: ['web/values.yaml', 'api/Chart.yaml'] }),
+    ).toEqual([]);
+    expect(await validate(withSchemaWarnings)).not.toHaveProperty('warnings');
+  });
+
+  it.each([
+    ['text', '(1 accepted by the baseline)'],
+    ['github', '(1 accepted by the baseline)'],
+    ['short', '1 finding accepted by the baseline'],
+    ['junit', '1 finding accepted by the baseline'],
+    ['json', '"acceptedDiagnostics": 1'],
+    ['sarif', '"kind": "external"'],
+  ])('shows in -o %s', async (format, text) => {
+    await adopt({ 'a.yaml': service() });
+    const { code, stdout, stderr } = await runCli(['validate', 'a.yaml', baseline, '-o', format]);
+    expect(code).toBe(0);
+    expect(stdout + stderr).toContain(text);
+    expect(stdout).not.toContain('::error');
+  });
+});
+
+it("a named file gets the CRDs of the baseline's directory, as in the run that wrote it", async () => {
+  await adopt({ 'crd.yaml': crd('integer'), 'a.yaml': customResource }, withSchemaWarnings);
+  expect(await check({ ...withSchemaWarnings, paths: 'a.yaml' })).toEqual([]);
+});
+
+describe('an entry without a finding', () => {
+  it('is outdated if its file was corrected or deleted, which fails no run', async () => {
+    await adopt(
+      { 'a.yaml': service(), 'b.yaml': service(), 'c.yaml': widget() },
+      withSchemaWarnings,
+    );
+    writeFileSync('a.yaml', valid);
+    rmSync('b.yaml');
+    rmSync('c.yaml');
+    expect(await validate({ ...withSchemaWarnings, failOnWarning: true })).toMatchObject({
+      ok: true,
+      warnings: [expect.stringContaining('3 outdated entries')],
+    });
+    await write(withSchemaWarnings);
+    expect(readEntries()).toEqual([]);
+    expect(await check()).toEqual([]);
+  });
+
+  const plain = { 'a.yaml': service() };
+  const badValue = edit(chart, 'web/values.yaml', 'port: 80', 'port: 80000');
+  const switchedOff = {
+    ...chart,
+    'web/values.yaml': `${chart['web/values.yaml']}extra: {enabled: false}`,
+    'web/templates/a.yaml': `{{ if .Values.extra.enabled }}\n${service(undefined, 'a')}{{ end }}`,
+  };
+  const root = { 'a/pod.yaml': pod, 'a/kustomization.yaml': 'resources: [pod.yaml]' };
+  it.each([
+    ['another file is named', plain, {}, { paths: 'ok.yaml' }],
+    ['its file is excluded', plain, {}, { exclude: 'a.yaml' }],
+    ['its kind is skipped', plain, {}, { skip: 'v1/Service' }],
+    ['its file does not parse', plain, { 'a.yaml': service('{"') }, {}],
+    ['its chart fails', badValue, { 'web/templates/pod.yaml': '{{ end }}' }, {}],
+    ['only allTemplates finds it', switchedOff, {}, {}],
+    [
+      'its root is not built',
+      root,
+      { 'a/kustomization.yaml': 'resources: [pod.yaml]\npatches: [{path: b.yaml}]' },
+      {},
+    ],
+  ])('stays if %s', async (_case, files, changes, options) => {
+    await adopt({ ...files, 'ok.yaml': valid }, { allTemplates: files === switchedOff });
+    const [entry] = readEntries();
+    for (const [file, text] of Object.entries(changes)) writeFileSync(file, text);
+    expect(await validate(options)).not.toHaveProperty('warnings');
+    await write(options);
+    expect(readEntries()).toContain(entry);
+  });
+});
+
+it.each([
+  ['<<<<<<< HEAD\n', 'line 4'],
+  ['  - {file: a, code: syntax', 'line 4'],
+  ['  - a\n', 'line 4: an entry must be a map'],
+  ['  - {fiel: a}\n', 'line 4: unknown field "fiel"'],
+  ['  - {file: a, code: b}\n', 'line 4: "code" must be'],
+  ['  - {file: a, code: syntax, severity: error, count: 0}\n', 'line 4: "count" must be'],
+  ['  - {code: syntax, severity: error, count: 1}\n', 'line 4: the entry has no "file"'],
+  ['other: 1\n', 'line 4: expected a map with only'],
+  ['accepted: []\n', 'line 4'],
+])(
+  'a baseline that ends with %j is an error, until --no-baseline replaces it',
+  async (text, message) => {
+    await adopt({ 'a.yaml': service() });
+    writeFileSync(baseline, text, { flag: 'a' });
+    for (const flags of [['--write-baseline'], []])
+      expect(await runCli(['validate', '.', ...flags])).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining(message),
+      });
+    await write({ noBaseline: true });
+    expect(await check()).toEqual([]);
+  },
+);
