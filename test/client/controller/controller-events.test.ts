@@ -77,3 +77,22 @@ it.each([
   await skipRetryDelays(planned.length - 1);
   expect([await listEvents(), errors]).toEqual([[], ['cannot record an Event: failed']]);
 });
+
+it('doubles the delay between attempts up to ten seconds', async () => {
+  failures = Array(5).fill(new Error('failed'));
+  record('once');
+  for (const limitMs of [1000, 2000, 4000, 8000, 10_000]) {
+    await new Promise(setImmediate);
+    const [delayMs] = clock.fireBackoffs();
+    expect(delayMs).toBeGreaterThanOrEqual(limitMs / 2);
+    expect(delayMs).toBeLessThanOrEqual(limitMs);
+  }
+  expect([await listEvents(), clock.size]).toEqual([['1 once'], 0]);
+});
+
+it('rejects an object that was not stored', () => {
+  const unsaved = { ...object, metadata: { name: 'a' } };
+  expect(() => events.record(unsaved, { reason: 'A', message: 'a' })).toThrow(
+    'needs a stored object',
+  );
+});

@@ -72,6 +72,50 @@ describe('runController', () => {
     await expectCalls('b1');
   });
 
+  it('matches an owner by its group and kind, in any version', async () => {
+    const [a, b, c] = [await applyWebsite('a'), await applyWebsite('b'), await applyWebsite('c')];
+    void run();
+    await expectCalls('a1', 'b1', 'c1');
+    await applySecret(
+      { ...a, kind: 'Blog' },
+      { ...b, apiVersion: 'example.org/v1' },
+      { ...c, apiVersion: 'example.com/v2' },
+    );
+    await expectCalls('c1');
+    expect(errors).toEqual([]);
+  });
+
+  it.each([
+    ['its reason', (cause) => cause, 0],
+    [
+      'an AbortError',
+      (cause) => Object.assign(new Error('', { cause }), { name: 'AbortError' }),
+      0,
+    ],
+    ['another error', (cause) => new Error('cleanup failed', { cause }), 2],
+  ])(
+    'after the signal, reports only real failures: calls that throw %s',
+    async (_, toError, count) => {
+      await applyWebsite('a');
+      const failAtStop = () =>
+        new Promise((_resolve, reject) => {
+          stop.signal.addEventListener('abort', () => reject(toError(stop.signal.reason)));
+        });
+      const running = run(failAtStop, { onStarted: failAtStop });
+      await expectCalls('a1');
+      stop.abort();
+      await running;
+      expect(errors).toHaveLength(count);
+    },
+  );
+
+  it('ignores a result without requeueAfterMs', async () => {
+    await applyWebsite('a');
+    void run((website) => ({ ...website, noRequeue: true }));
+    await expectCalls('a1');
+    expect([errors, clock.fireBackoffs()]).toEqual([[], []]);
+  });
+
   it('finds a cluster-scoped owner', async () => {
     const namespaces = { apiVersion: 'v1', kind: 'Namespace' };
     void run(undefined, { for: { ...namespaces, fieldSelector: 'metadata.name=default' } });
@@ -218,6 +262,21 @@ describe('onGone', () => {
     expect(errors).toEqual(['onGone failed for Website default/a: not yet']);
   });
 
+  it('is called once, and not for an owned object', async () => {
+    const secret = await applySecret();
+    const website = await applyWebsite('a');
+    const filter = jest.fn(() => true);
+    void run(undefined, { owns: [{ ...secrets, filter }], onGone: (key) => calls.push(key) });
+    await expectCalls('a1');
+    await client.delete(secret);
+    await until(() => filter.mock.calls.some(([{ type }]) => type === 'DELETED'));
+    await client.delete(website);
+    await expectCalls('default/a');
+    await applyWebsite('a', 2);
+    await expectCalls('a2');
+    expect(errors).toEqual([]);
+  });
+
   it('is not called for an object that matches the selector again', async () => {
     const finishers = [];
     const website = await label(await applyWebsite('a'), 'yes');
@@ -313,6 +372,18 @@ describe('watches and filters', () => {
     expect(handle).toHaveBeenCalled();
   });
 
+  it.each([
+    [undefined, 'map must return an array, not undefined'],
+    [['default/a'], "expected an object or { name, namespace }, not 'default/a'"],
+  ])('report a map that returns %j, and reconcile all objects', async (result, message) => {
+    await applyWebsite('a');
+    void run(undefined, { watches: [{ ...secrets, map: () => result }] });
+    await expectCalls('a1');
+    await label('a');
+    await expectCalls('a1');
+    expect(errors).toEqual([`filter or map failed for Secret default/shared: ${message}`]);
+  });
+
   it('reconcile at the start an object that the filter skips, if map returns it', async () => {
     for (const name of ['a', 'b']) await applyWebsite(name);
     await label('b');
@@ -347,6 +418,16 @@ it('recordEvent counts repeats, and writes them before the controller stops', as
   expect((await client.list(kinds.Event, { fieldSelector: 'reason=Seen' })).items).toMatchObject([
     { type: 'Normal', count: 2, source: { component: 'website-controller' } },
   ]);
+});
+
+it('setCondition keeps the other types, and rejects a boolean status', () => {
+  const object = {};
+  const updates = ['Ready', 'Synced'].map((type) => ({ type, status: 'Unknown', reason: 'A' }));
+  for (const update of updates) setCondition(object, update);
+  expect(object.status.conditions).toMatchObject(updates);
+  expect(() => setCondition(object, { ...updates[0], status: true })).toThrow(
+    "'Unknown', not true",
+  );
 });
 
 it('setCondition keeps lastTransitionTime until the status changes', () => {

@@ -1,7 +1,7 @@
 // The safety rules of the election, on a fake clock and the in-process client.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { LeaderElection } from '../../../client/controller/leader-election.js';
-import { kinds } from '../../../client/index.js';
+import { ApiError, kinds } from '../../../client/index.js';
 import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { until } from '../../support/until.js';
@@ -49,6 +49,7 @@ function startReplica(identity, options = {}) {
     replica.isLeader = true;
     return election.keepRenewing(stop.signal);
   });
+  replica.running = running;
   onTestFinished(async () => {
     stop.abort();
     await running.catch(() => undefined);
@@ -167,3 +168,82 @@ it.each([{ leaseDurationMs: 10_000 }, { retryPeriodMs: 10_000 }])(
     );
   },
 );
+
+it.each([{ name: '' }, { name: 'test', identity: '' }])(
+  'the options %j are rejected',
+  (options) => {
+    expect(() => new LeaderElection(options, {})).toThrow('may not be empty');
+  },
+);
+
+const failWith = (code, details) => () =>
+  Promise.reject(new ApiError(code, 'Unknown', 'refused', { details }));
+
+it.each([
+  [400, ''],
+  [401, '; the server does not accept the credentials'],
+  [403, '; leader election needs the verbs get, create and update'],
+  [404, ''],
+  [422, ''],
+])('a first attempt that fails with %i ends the election', async (code, advice) => {
+  const candidate = startReplica('candidate');
+  candidate.beforeResponse = failWith(code);
+  await expect(candidate.running).rejects.toMatchObject({
+    message: `cannot acquire the Lease test: refused${advice}`,
+  });
+});
+
+it('a candidate reports a later failure, and waits as long as the server asks', async () => {
+  const candidate = startReplica('candidate');
+  candidate.beforeResponse = failWith(503);
+  await until(() => candidate.reports.length === 1);
+  candidate.beforeResponse = failWith(403, { retryAfterSeconds: 7 });
+  candidate.clock.fireBackoffs();
+  await until(() => candidate.reports.length === 2);
+  expect(candidate.reports[1]).toBe('cannot acquire the Lease test, and will try again: refused');
+  expect(candidate.clock.fireBackoffs()).toEqual([7000]);
+});
+
+it('a candidate tries again at the moment when the Lease expires', async () => {
+  await giveLeaseTo('other');
+  const candidate = startReplica('candidate');
+  await candidate.attemptAt(14_900);
+  expect(candidate.clock.fireBackoffs()).toEqual([100]);
+});
+
+it('a candidate takes a released Lease at once, and a renewal counts no transition', async () => {
+  await giveLeaseTo('');
+  const leader = startReplica('leader');
+  await leader.attemptAt(2000);
+  expect((await client.get({ ...kinds.Lease, name: 'test' })).spec).toMatchObject({
+    holderIdentity: 'leader',
+    acquireTime: '1970-01-01T00:00:00.000000Z',
+    renewTime: '1970-01-01T00:00:02.000000Z',
+    leaseTransitions: 1,
+  });
+  expect(leader.clock.fire((delayMs) => delayMs <= 2000)).toEqual([2000]);
+});
+
+it('a leader reports a failed renewal and a failed release', async () => {
+  const leader = startReplica('leader');
+  await until(() => leader.isLeader);
+  leader.beforeResponse = failWith(503);
+  await leader.attemptAt(2000);
+  await leader.stopAndRelease();
+  expect(leader.reports).toEqual([
+    'cannot renew the Lease test, and will try again: refused',
+    'cannot release the Lease test: refused',
+  ]);
+});
+
+it('a leader whose Lease was deleted stops without an error or a timer', async () => {
+  const leader = startReplica('leader');
+  await until(() => leader.isLeader);
+  await client.delete({ ...kinds.Lease, name: 'test' });
+  await leader.stopAndRelease();
+  expect([leader.reports, leader.clock.size]).toEqual([[], 0]);
+});
+
+it('a request for the Lease may take half of the renew deadline', () => {
+  expect(startReplica('candidate').clock.fireBackoffs()).toEqual([5000]);
+});

@@ -54,6 +54,38 @@ describe('an informer', () => {
     },
   );
 
+  it.each([
+    [{ fieldSelector: 'type=example.com/a' }, {}],
+    [{}, { fieldSelector: 'type=example.com/a' }],
+    [{ labelSelector: 'app=a' }, {}],
+    [{}, { labelSelector: 'app=a' }],
+    [{ namespace: 'kube-public' }, {}],
+  ])('lists and watches only what the kind %j and the options %j select', async (kind, options) => {
+    async function createPair(name) {
+      await admin.create(secret(`not-${name}`));
+      const metadata = { name, namespace: 'kube-public', labels: { app: 'a' } };
+      await admin.create({ ...secrets, metadata, type: 'example.com/a' });
+    }
+    await createPair('listed');
+    const onEvent = ({ object }) => events.push(object.metadata.name);
+    const informer = await startInformer(client, { ...secrets, ...kind }, { ...options, onEvent });
+    onTestFinished(informer.stop);
+    await createPair('watched');
+    await until(() => events.includes('watched'));
+    expect(events).toEqual(['listed', 'watched']);
+  });
+
+  it('calls no callback after onEvent has stopped it', async () => {
+    for (const name of ['a', 'b']) await admin.create(secret(name));
+    function onEvent({ object }, informer) {
+      events.push(object.metadata.name);
+      informer.stop();
+      throw new Error('too late');
+    }
+    await start({ onEvent });
+    expect([events, errors]).toEqual([['a'], []]);
+  });
+
   it('lists in pages, and in one piece if a continue token has expired', async () => {
     await Promise.all(Array.from({ length: 501 }, (_, index) => admin.create(secret(`s${index}`))));
     expect([(await start()).list().length, countLists()]).toEqual([501, 2]);
@@ -193,6 +225,15 @@ describe('startInformer', () => {
       message:
         'cannot list Website: no matches for kind "Website" in version "example.com/v1"; check both, and for a custom resource, apply its CRD first',
     });
+  });
+
+  it.each([400, 405])('rejects for a first list that fails with %i', async (code) => {
+    const list = () => Promise.reject(new ApiError(code, 'BadRequest', 'refused'));
+    await expect(start({}, { list, watch: client.watch })).rejects.toThrow(/Secret: refused$/);
+  });
+
+  it('rejects a client that was not awaited', async () => {
+    await expect(start({}, Promise.resolve(client))).rejects.toThrow('must be a client');
   });
 
   it('rejects for a user who may not list', async () => {
