@@ -67,10 +67,11 @@ const matchesWildcard = (pattern: string, value: string): boolean =>
 
 /**
  * Returns true if the policy applies to the user. If the policy names both a user and a group, both
- * must match.
+ * must match. As in Kubernetes since 1.6, `*` matches only authenticated users.
  */
 function subjectMatches({ user, group }: Policy, { name, groups }: UserInfo): boolean {
   if (user === '' && group === '') return false;
+  if ((user === '*' || group === '*') && !groups.includes(authenticatedGroup)) return false;
   const isUser = user === '' || matchesWildcard(user, name);
   return isUser && (group === '' || group === '*' || groups.includes(group));
 }
