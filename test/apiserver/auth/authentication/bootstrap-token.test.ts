@@ -69,3 +69,37 @@ it('rejects an expired token and deletes its Secret', async () => {
     await new Promise((resolve) => setImmediate(resolve));
   expect((await fixture.list(secrets)).names).toEqual(['bootstrap-token-bbbbbb']);
 });
+
+it('rejects a token as soon as its Secret begins to terminate', async () => {
+  const body = await createToken('aaaaaa');
+  const secret = { ...secrets, name: body.metadata.name };
+  body.metadata.finalizers = ['example.com/keep'];
+  await fixture.request('update', { ...secret, body });
+  expect(await userOf('aaaaaa')).toMatchObject({ name: 'system:bootstrap:aaaaaa' });
+  await fixture.request('delete', secret);
+  await fixture.settle();
+  expect(await userOf('aaaaaa')).toBeUndefined();
+});
+
+it.each([
+  { 'token-id': 'bbbbbb' },
+  { 'token-secret': 'short' },
+  { expiration: 'tomorrow' },
+  { 'auth-extra-groups': 'system:bootstrappers:a,system:masters' },
+  { 'auth-extra-groups': 'x-system:bootstrappers:a' },
+  { 'auth-extra-groups': 'system:bootstrappers:a!' },
+])('rejects a token whose Secret has %j', async (data) => {
+  await createToken('aaaaaa', data);
+  expect(await userOf('aaaaaa')).toBeUndefined();
+});
+
+it('rejects a token with other text around it, or in a Secret of another type', async () => {
+  const { data } = await createToken('aaaaaa');
+  const metadata = { name: 'bootstrap-token-bbbbbb' };
+  await fixture.create({
+    ...secrets,
+    body: { metadata, data, stringData: { 'token-id': 'bbbbbb' } },
+  });
+  const tries = [userOf('xaaaaaa'), userOf('aaaaaa', '0123456789abcdefx'), userOf('bbbbbb')];
+  expect(await Promise.all(tries)).toEqual([undefined, undefined, undefined]);
+});

@@ -119,3 +119,31 @@ describe('claim mapping fails', () => {
     });
   });
 });
+
+it.each([
+  [{ email: 'a@b' }, emailMapping, { name: 'a@b' }],
+  [{ email: 'a@b', email_verified: true }, emailMapping, { name: 'a@b' }],
+  [{ email_verified: false, jti: '' }, {}, {}],
+  [{ u: '7', jti: 7 }, { uid: { claim: 'u' } }, { uid: '7' }],
+  [{ _claim_names: { other: 'a' } }, { groups: { claim: 'g', prefix: '' } }, {}],
+  [
+    { g: 'a', _claim_names: { g: 'a' } },
+    { groups: { claim: 'g', prefix: 'x:' } },
+    { groups: ['x:a', 'system:authenticated'] },
+  ],
+  [
+    { 'a.b': { c: 1 } },
+    { uid: { expression: 'dyn(claims.a__dot__b).map(k, k)[0] + string(size(claims))' } },
+    { uid: 'c2' },
+  ],
+])('the claims %j with the mappings %j give a user with %j', async (claims, mappings, fields) => {
+  const user = { name: 'x:jane', uid: '', groups: ['system:authenticated'], extra: {}, ...fields };
+  expect(await mapClaims({ sub: 'jane', ...claims }, mappings)).toEqual(user);
+});
+
+it('an extra value must consist of strings only', async () => {
+  const extra = [{ key: 'example.com/a', valueExpression: 'claims.v' }];
+  await expect(mapClaims({ sub: 'jane', v: ['a', 1] }, { extra })).rejects.toThrow(
+    'must return a string or a list of strings',
+  );
+});

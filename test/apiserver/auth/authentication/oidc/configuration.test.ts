@@ -144,3 +144,70 @@ it('reports only the count if there are more than 64 issuers', () => {
     'invalid authentication configuration: anonymous.conditions: Invalid value: [{"Path":"/x"}]: enabled should be set to true when conditions are defined',
   );
 });
+
+/** Returns the error for one authenticator with these changes to a valid one. */
+function errorOfEntry({ issuer, mappings, ...rules }) {
+  const entry = {
+    issuer: { url: 'https://a', audiences: ['a'], ...issuer },
+    claimMappings: { username: { claim: 'sub', prefix: '' }, ...mappings },
+    ...rules,
+  };
+  return validationError(`${header}jwt: [${JSON.stringify(entry)}]`);
+}
+const extraOf = (key, valueExpression = 'claims.a') => [{ key, valueExpression }];
+const email = { expression: 'claims.email' };
+
+it.each([
+  [{ issuer: { url: '' } }, 'issuer.url: Required'],
+  [{ issuer: { url: 'http://a/https:' } }, 'issuer.url: Invalid'],
+  [{ issuer: { audiences: [''] } }, 'issuer.audiences[0]: Required'],
+  [{ issuer: { audienceMatchPolicy: 'MatchAll' } }, 'issuer.audienceMatchPolicy: Invalid'],
+  [{ issuer: { egressSelectorType: 'etcd' } }, 'issuer.egressSelectorType: Invalid'],
+  [{ mappings: { username: {} } }, 'claimMappings.username: Required'],
+  [{ mappings: { groups: { claim: 'a' } } }, 'claimMappings.groups.prefix: Required'],
+  [{ mappings: { uid: { expression: 'user.uid' } } }, 'claimMappings.uid.expression: Invalid'],
+  [{ mappings: { extra: extraOf('example.com/A') } }, 'claimMappings.extra[0].key: Invalid'],
+  [
+    { mappings: { extra: extraOf('authentication.kubernetes.io/node-name') } },
+    'claimMappings.extra[0].key: Invalid',
+  ],
+  [
+    { mappings: { extra: extraOf('example.com/a', '') } },
+    'claimMappings.extra[0].valueExpression: Required',
+  ],
+  [
+    { mappings: { username: email, extra: extraOf('example.com/a', 'claims.a.email_verified') } },
+    'claimMappings.username.expression: Invalid',
+  ],
+  [
+    { claimValidationRules: [{ claim: 'a', expression: 'true' }] },
+    'claimValidationRules[0]: Invalid value: "a"',
+  ],
+  [
+    { claimValidationRules: [{ claim: 'a', message: 'b' }] },
+    'claimValidationRules[0].message: Invalid',
+  ],
+  [
+    { claimValidationRules: [{ expression: 'true', requiredValue: 'b' }] },
+    'claimValidationRules[0].requiredValue: Invalid',
+  ],
+  [{ userValidationRules: [{}] }, 'userValidationRules[0].expression: Required'],
+])('an authenticator with %j has the one error %s', (changes, error) => {
+  expect(errorOfEntry(changes)).toContain(`configuration: jwt[0].${error}`);
+});
+
+it.each([
+  { issuer: { url: 'https://a/b//c@d', audienceMatchPolicy: 'MatchAny' } },
+  { mappings: { extra: extraOf('notk8s.io/a') } },
+  {
+    mappings: { username: email, extra: extraOf('example.com/a', 'string(claims.email_verified)') },
+  },
+  {
+    mappings: { username: email },
+    claimValidationRules: [{ expression: 'claims.?email_verified.orValue(true) == true' }],
+  },
+  { mappings: { username: { expression: 'claims.?name.orValue(claims.a.?email.orValue(""))' } } },
+  { claimValidationRules: [{ claim: 'a', message: '' }] },
+])('an authenticator with %j is valid', (changes) => {
+  expect(errorOfEntry(changes)).toBe('');
+});

@@ -23,13 +23,16 @@ const options = {
   requiredClaims: {},
 };
 
+// Generating an RSA key takes longer than any of these tests.
+const firstKey = await issuerKey('first');
+
 let issuer: TestIssuer;
 let clock: SteppedClock;
 let end: AbortController;
 let errors: unknown[];
 
 beforeEach(async () => {
-  issuer = await TestIssuer.start();
+  issuer = await TestIssuer.start([firstKey]);
   clock = new SteppedClock(systemClock.now());
   end = new AbortController();
   errors = [];
@@ -54,6 +57,39 @@ const authenticates = async (issuers: JwtAuthenticator, token: string): Promise<
   (await issuers.authenticate(token, api))?.type === 'user';
 
 describe('an issuer', () => {
+  it("has its tokens accepted only for the server's audiences and algorithms", async () => {
+    const key = await issuerKey('second', 'ES256');
+    issuer.keys = [...issuer.keys, key];
+    const issuers = open();
+    await issuers.initialize();
+    const token = await issuer.token();
+    for (const _ of ['verified', 'cached'])
+      expect(await issuers.authenticate(token, ['vault', 'api'])).toMatchObject({
+        type: 'user',
+        audiences: api,
+      });
+    expect(await issuers.authenticate(token, ['vault'])).toBeUndefined();
+    for (const other of [
+      'a.b.c',
+      `${token}.d`,
+      await issuer.token({ iss: 'other' }),
+      await issuer.token({ padding: 'x'.repeat(65_536) }),
+    ])
+      expect(await issuers.authenticate(other, api)).toBeUndefined();
+    expect((await issuers.authenticate(await issuer.token({}, { key }), api)).message).toMatch(
+      /^oidc: verify token: .*unsupported algorithm/,
+    );
+  });
+
+  it('whose discovery document names another issuer is not trusted', async () => {
+    const issuers = open();
+    issuer.url += '/other';
+    void issuers.initialize();
+    await until(() => errors.length > 0);
+    expect(errors[0].message).toContain('issuer did not match the issuer returned by provider');
+    expect(issuers.isInitialized).toBe(false);
+  });
+
   it('that is unavailable is retried every ten seconds and reported once', async () => {
     issuer.isUnavailable = true;
     const issuers = open();

@@ -3,6 +3,7 @@
 import { expect, it } from '@jest/globals';
 import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.js';
 import {
+  limitPodCertificateRequests,
   nodeRulesByResource,
   type NodeRequest,
 } from '../../../../../apiserver/auth/authorization/node/rules.js';
@@ -108,3 +109,68 @@ it.each([
 ])('%s: %s', (requestLine, reason) => {
   expect(denialReason(requestLine)).toBe(reason);
 });
+
+graph.setPod('default/n', {
+  metadata: { name: 'n', namespace: 'default' },
+  spec: {
+    nodeName: 'n',
+    serviceAccountName: 'n',
+    resourceClaims: [{ name: 'n', resourceClaimName: 'n' }],
+    volumes: [
+      secret('n'),
+      { configMap: { name: 'n' } },
+      { persistentVolumeClaim: { claimName: 'n' } },
+    ],
+  },
+});
+graph.setVolume('n', { spec: { claimRef: { namespace: 'default', name: 'n' } } });
+for (const plural of ['volumeattachments', 'resourceslices'])
+  graph.setNodeScopedObject(`${plural}/n`, { spec: { nodeName: 'n' } });
+
+const verbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
+const nodeWrites = 'create update patch update/status patch/status';
+const podWrites = 'create delete update/status patch/status create/eviction';
+
+// The NodeRestriction plugin checks the writes that are allowed for any name.
+it.each([
+  ['secrets', 'default/', 'get list watch', ''],
+  ['configmaps', 'default/', 'get list watch', ''],
+  ['persistentvolumes', '', 'get', ''],
+  ['persistentvolumeclaims', 'default/', 'get update/status patch/status', ''],
+  ['resourceclaims.resource.k8s.io', 'default/', 'get', ''],
+  ['volumeattachments.storage.k8s.io', '', 'get', ''],
+  ['serviceaccounts', 'default/', 'get create/token', ''],
+  ['nodes', '', `get list watch ${nodeWrites}`, nodeWrites],
+  ['pods', 'default/', `get list watch ${podWrites}`, podWrites],
+  ['csinodes.storage.k8s.io', '', 'get create update patch delete', 'create'],
+  ['resourceslices.resource.k8s.io', '', 'get create update patch delete', 'create'],
+  ['leases.coordination.k8s.io', 'default/', '', ''],
+])(
+  'of all verbs for %s in %j, a node has %j for its own and %j for others',
+  (plural, prefix, own, others) => {
+    const listAllowed = (name) =>
+      ['', '/status', '/token', '/eviction', '/proxy'].flatMap((subresource) =>
+        verbs
+          .filter(
+            (verb) =>
+              denialReason(`${verb} ${plural}${subresource} ${prefix}${name}`) === undefined,
+          )
+          .map((verb) => verb + subresource),
+      );
+    expect([listAllowed('n').join(' '), listAllowed('m').join(' ')]).toEqual([own, others]);
+  },
+);
+
+it.each([
+  ['create', '', true],
+  ['list', 'spec.nodeName=n', true],
+  ['list', 'spec.nodeName=m', false],
+  ['get', '', false],
+])(
+  '%s of PodCertificateRequests with the selector %j is allowed: %s',
+  (verb, selector, expected) => {
+    const selection = createLazySelectors(verb, selector, '');
+    const request = { node: 'n', plural: 'podcertificaterequests', verb, selection };
+    expect(limitPodCertificateRequests(request) === undefined).toBe(expected);
+  },
+);
