@@ -1,8 +1,11 @@
 // Passes the findings of a run through the rules, and turns the decisions into the report.
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { groupBy, uniqueBy } from '../../runtime/collections.js';
 import { pluralize } from '../../runtime/pluralize.js';
 import { causesFailure } from '../report.js';
+import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { isInside } from '../repository/files/root.js';
 import { hideSecrets } from '../repository/secrets/hide-secrets.js';
 import type { Baseline } from './baseline/baseline-file.js';
@@ -52,7 +55,11 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
   const accepted = list(decisions.endedBy('baseline'));
   const uncheckedFiles = listUncheckedFiles(decisions);
   const ignored = decisions.endedBy('ignore');
-  const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
+  const errors = [
+    ...inputs.errors,
+    ...checked.errors,
+    ...findEmptyGroups(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
+  ];
   const warnings = [
     ...run.warnings,
     ...inputs.warnings,
@@ -230,5 +237,16 @@ function findEmptyGroups({ groups }: Inputs, results: Results): string[] {
     hasObjects(result) || result?.diagnostics.some(isGap) === true;
   return [...groups]
     .filter(([, members]) => !members.some((input) => hasContent(results.get(input))))
-    .map(([name]) => `no Kubernetes objects in ${name}`);
+    .map(([name]) => name);
+}
+
+export function describeEmpty(path: string, notRendered: readonly NotRenderedSource[]): string {
+  // The path may also be a directory of a chart, or a glob.
+  const literal = existsSync(path) ? path : splitPathPattern(path).literal;
+  const gap = notRendered.find(
+    ({ file }) => literal !== '' && (isInside(literal, file) || isInside(dirname(file), literal)),
+  );
+  return gap === undefined
+    ? `no Kubernetes objects in ${path}`
+    : `nothing in ${path} was checked: ${gap.name} was not rendered, because ${gap.reason}`;
 }

@@ -1,5 +1,5 @@
 // The patterns of --ignore, which accept the diagnostics of a code: all of them, those of an
-// object, or those about the kustomizations of a path.
+// object, or those in a file or a directory.
 import { diagnosticCodes, type Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import {
@@ -15,6 +15,8 @@ export interface IgnoreContext {
   /** The directory to which the path of a pattern is relative. */
   readonly directory: string;
   readonly aliasesOf: (kind: string) => string[];
+  /** Whether a word is a kind, or one of kubectl's names for it. */
+  readonly isKind: (word: string) => boolean;
 }
 
 export interface IgnorePattern {
@@ -23,7 +25,7 @@ export interface IgnorePattern {
   matches(diagnostic: Diagnostic, context: IgnoreContext): boolean;
 }
 
-/** These diagnostics have no object, so a pattern names their file or a directory above it. */
+/** These diagnostics have no object, so a pattern always names their file or a directory above it. */
 const codesWithPath: ReadonlySet<string> = new Set([
   'not-built',
   'build-failed',
@@ -43,11 +45,8 @@ export function parseIgnorePattern(text: string): IgnorePattern {
     throw new Error(`unknown code ${JSON.stringify(name)}${advice}`);
   }
   if (path === undefined) return { text, matches: ({ code }) => code === name };
-  const takesPath = codesWithPath.has(name);
-  if (takesPath ? path === '' : !isObjectPath(path))
-    throw new Error(
-      `expected ${takesPath ? `${name}:PATH` : 'CODE, CODE:KIND/NAME or CODE:KIND/NAMESPACE/NAME'}`,
-    );
+  if (path === '')
+    throw new Error('expected CODE, CODE:PATH, CODE:KIND/NAME or CODE:KIND/NAMESPACE/NAME');
   if (path === '.' || path === './')
     return {
       text,
@@ -55,12 +54,22 @@ export function parseIgnorePattern(text: string): IgnorePattern {
     };
   const pattern = compileWildcards(path);
   const listPaths = ({ file, object }: Diagnostic, context: IgnoreContext): string[] => {
-    if (takesPath) return withDirectories(portablePath(context.directory, file));
-    return object === undefined ? [] : pathsOf(object, context.aliasesOf(object.kind));
+    const files = withDirectories(portablePath(context.directory, file));
+    if (codesWithPath.has(name)) return files;
+    const objects = object === undefined ? [] : pathsOf(object, context.aliasesOf(object.kind));
+    return namesObject(path, context) ? objects : [...objects, ...files];
   };
   return {
     text,
     matches: (diagnostic, context) =>
       diagnostic.code === name && listPaths(diagnostic, context).some((it) => pattern.test(it)),
   };
+}
+
+/** `deploy/*` means Deployments, and must not also accept a directory. `./deploy/*` means that. */
+function namesObject(path: string, { isKind }: IgnoreContext): boolean {
+  const [kind = ''] = path.split('/');
+  return (
+    isObjectPath(path) && !/\.(?:ya?ml|json)$/i.test(path) && (kind.includes('*') || isKind(kind))
+  );
 }

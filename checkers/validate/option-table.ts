@@ -53,7 +53,7 @@ export const validateOptionTable = {
   ignore: {
     ...repeatable(
       'CODE[:KIND/NAME]',
-      'Accept the diagnostics of a code, which -o short shows, for all objects or for one.',
+      'Accept the diagnostics of a code, which -o short shows, everywhere, for an object, or as CODE:PATH.',
     ),
     parseEach: (text: string) => text.split(',').map((it) => parseIgnorePattern(it.trim())),
   },

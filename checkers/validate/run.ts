@@ -25,7 +25,7 @@ import { qualifiedKindOf, type Input, type Results, type RunOptions } from './in
 import type { LoadProblems, SchemaSources } from './load-schemas.js';
 import { validateOptionTable } from './option-table.js';
 import { prepareRun, type Run } from './prepare-run.js';
-import { searchPaths, type PathSearch } from './search-paths.js';
+import { countExcludedFiles, searchPaths, type PathSearch } from './search-paths.js';
 import { mergeReports, planBySettings } from './settings-parts.js';
 import { applySettings, applySettingsOf, findFirstDirectory } from './settings.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
@@ -58,22 +58,27 @@ export async function runValidate(
   const named = [...(await Promise.all(paths.map(expandPathPattern))).flat(), ...kustomize];
   const run = prepareRun(await applySettings(given), nameOf, named);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
+  let excludedFiles = await countExcludedFiles(paths, run);
   const plan = planBySettings(searches, { paths, kustomize });
   if (plan.type === 'whole') {
     const result = await checkPaths(withBaseline(run, searches), observer, { searches });
-    return saveBaselines(result.report, [result]);
+    return saveBaselines(withExcluded(result.report, excludedFiles), [result]);
   }
   const results: RunResult[] = [];
   for (const part of plan.parts) {
     const options = { ...given, paths: part.paths, kustomize: part.kustomize };
     const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf, named);
+    excludedFiles += await countExcludedFiles(part.paths, partRun);
     results.push(
       await checkPaths(withBaseline(partRun, searches), observer, { crdRoots: part.roots }),
     );
   }
   const reports = results.map(({ report }) => report);
-  return saveBaselines(mergeReports(reports, searches), results);
+  return saveBaselines(withExcluded(mergeReports(reports, searches), excludedFiles), results);
 }
+
+const withExcluded = (report: ValidateReport, excludedFiles: number): ValidateReport =>
+  excludedFiles === 0 ? report : { ...report, counts: { ...report.counts, excludedFiles } };
 
 /** @throws UsageError if the baseline is damaged. */
 function withBaseline(run: Run, searches: readonly PathSearch[]): Run {

@@ -2,7 +2,8 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/files/find-files.js';
-import type { Host } from './host.js';
+import { createDiskHost, type Host } from './host.js';
+import type { Run } from './prepare-run.js';
 
 export interface PathSearch extends FoundFiles {
   readonly path: string;
@@ -41,3 +42,16 @@ export const describeOutsideLinks = ({ outsideLinks }: FoundFiles): string[] =>
   outsideLinks.map(
     (link) => `the link ${link} leads out of the repository, so it is checked only if you name it`,
   );
+
+/** A search does not enter an excluded directory, so this searches again without the patterns. */
+export async function countExcludedFiles(
+  paths: readonly string[],
+  { settings, matchesExclude }: Run,
+): Promise<number> {
+  if (settings.exclude.length === 0) return 0;
+  const searches = await searchPaths(paths, () => false, createDiskHost());
+  const excluded = searches.flatMap(({ path, files }) =>
+    files.filter((it) => matchesExclude(it, path)),
+  );
+  return new Set(excluded.map((it) => resolve(it))).size;
+}

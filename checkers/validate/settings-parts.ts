@@ -7,6 +7,7 @@ import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/files/root.js';
 import { settingsFileName } from '../repository/files/settings-file.js';
 import { readText } from '../repository/files/source-files.js';
+import { describeEmpty } from './create-report.js';
 import { describeOutsideLinks, type PathSearch } from './search-paths.js';
 import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
 import { realPathOf } from './survey.js';
@@ -82,18 +83,18 @@ export function mergeReports(
   // The objects of a kustomization may all be in a base elsewhere.
   const hasContent = (file: string): boolean =>
     files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
+  const notRendered = all.flatMap((it) => it.notRendered ?? []);
   const errors = [
     ...[...searches, ...all].flatMap((it) => it.errors),
     ...searches
       .filter((it) => it.directory !== undefined && !it.files.some(hasContent))
-      .map(({ path }) => `no Kubernetes objects in ${path}`),
+      .map(({ path }) => describeEmpty(path, notRendered)),
   ];
   const warnings = [
     ...searches.flatMap(describeOutsideLinks),
     ...all.flatMap((it) => it.warnings ?? []),
   ];
   const accepted = withoutRepeats(all.flatMap((it) => it.accepted ?? []));
-  const notRendered = all.flatMap((it) => it.notRendered ?? []);
   const unusedValuesFiles = all.flatMap((it) => it.unusedValuesFiles ?? []);
   const unrenderedTemplates = all.flatMap((it) => it.unrenderedTemplates ?? []);
   const excusedFiles = all.flatMap((it) => it.excusedFiles ?? []);

@@ -41,7 +41,7 @@ export interface ValidateOptions {
   readonly exclude?: Strings;
   /** Whether to disable each pattern of `exclude` that matches a given path. Default: false. */
   readonly checkNamedPaths?: boolean;
-  /** Diagnostics to accept, each as `CODE`, `CODE:KIND/NAME` or `CODE:KIND/NAMESPACE/NAME`. */
+  /** Diagnostics to accept, each as `CODE`, `CODE:PATH`, `CODE:KIND/NAME` or `CODE:KIND/NAMESPACE/NAME`. */
   readonly ignore?: Strings;
   /** Files whose templates and placeholders another tool fills in, as patterns like those of `exclude`. */
   readonly preprocessed?: Strings;
@@ -127,6 +127,8 @@ export interface ValidateCounts {
   readonly unknownValues: number;
   /** Files that hold no manifest, such as workflows and values. */
   readonly otherFiles: number;
+  /** The YAML and JSON files that `exclude` has left out. Absent if none. */
+  readonly excludedFiles?: number;
   /** The templates of the charts that were not rendered. */
   readonly chartTemplates: number;
   /** The charts that were rendered at least once. Absent if none. */

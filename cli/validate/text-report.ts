@@ -3,6 +3,7 @@ import type {
   ValidateOptions,
   ValidateReport,
   UncheckedFile,
+  Diagnostic,
 } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
@@ -18,17 +19,33 @@ export function formatText(
   screen: Screen,
 ): string {
   const { diagnostics, counts, errors } = report;
-  // A repository may have dozens of kinds without a schema, and their excerpts would say nothing.
-  const schemaWarnings = diagnostics.filter(({ code }) => code === 'missing-schema');
   const sections = [
-    schemaWarnings.map((it) => renderDiagnostic({ ...it, excerpt: undefined }, screen)).join(''),
-    ...diagnostics
-      .filter(({ code }) => code !== 'missing-schema')
-      .map((it) => renderDiagnostic(it, screen)),
+    formatMissingSchemas(diagnostics.filter(onlyLacksSchema), screen),
+    ...diagnostics.filter((it) => !onlyLacksSchema(it)).map((it) => renderDiagnostic(it, screen)),
     formatGaps(report, options),
     counts.objects === 0 && errors.length > 0 ? '' : formatVerdict(report),
   ];
   return sections.filter((section) => section !== '').join('\n');
+}
+
+/** A hint names a kind that is spelled almost the same, so that warning may be a mistake. */
+const onlyLacksSchema = ({ code, hint }: Diagnostic): boolean =>
+  code === 'missing-schema' && hint === undefined;
+
+/** A repository may have dozens of kinds without a schema, whose warnings would bury the others. */
+function formatMissingSchemas(warnings: readonly Diagnostic[], screen: Screen): string {
+  const [first] = warnings;
+  if (first === undefined) return '';
+  const kinds = [...new Set(warnings.map(({ object }) => object?.kind))].sort().join(', ');
+  const message =
+    warnings.length === 1
+      ? first.message
+      : `no schema for these kinds, so only their metadata is checked: ${kinds}`;
+  const hint = 'set schemaLocation to ecosystem, or name the CRDs in crds';
+  return renderDiagnostic(
+    { ...first, message, hint, excerpt: undefined, roots: undefined, cases: undefined },
+    screen,
+  );
 }
 
 const gap = (count: number, noun: string, describe: (things: string) => string): string[] =>
@@ -100,6 +117,7 @@ function formatGaps(report: ValidateReport, options: ValidateOptions): string {
     gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
     gap(counts.skippedObjects, 'skipped object', (it) => it),
+    gap(counts.excludedFiles ?? 0, 'excluded file', (it) => it),
     gap(counts.otherFiles, 'file', (it) => `${it} without Kubernetes objects`),
   ].flat();
   const lines = gaps.map((it) => `  ${printable(it)}\n`).join('');

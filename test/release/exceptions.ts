@@ -42,7 +42,7 @@ export const inapplicableTests: KnownFailure[] = [
   },
   {
     title: /has a setting for each option that does not choose the inputs/,
-    message: /Expected {2}- 0\n[^]*\+ +"(?:eachValues|allTemplates)"/,
+    message: /Expected {2}- 0\n[^]*\+ +"(?:eachValues|allTemplates|preprocessed)"/,
     reason: "it compares the release's internal table of options with the current schema",
   },
   {
@@ -197,10 +197,18 @@ const refusesParentPath: Exception = {
   reason: 'Flux keeps a path within its source, so that .. is the root of the repository',
 };
 
+const refusesPathPattern: Exception = {
+  file: 'test/checkers/validate/settings.test.ts',
+  title: /wrong-type:web exits with 2/,
+  message: /\+ +"code": 1/,
+  reason: 'each code of --ignore takes a path, so this pattern is no longer a usage error',
+};
+
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
-  '2d926e4a': [],
+  '2d926e4a': [refusesPathPattern],
   '8d5ad49d': [
+    refusesPathPattern,
     { ...refusesParentPath, file: 'test/checkers/try/gitops/confinement.test.ts' },
     {
       file: 'test/checkers/validate/deployed/deliveries.test.ts',
@@ -222,7 +230,7 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'an invalid values-prod.yaml passed, because it was not rendered',
     },
   ],
-  '12faba05': [refusesParentPath, deletesServiceInVain],
+  '12faba05': [refusesPathPattern, refusesParentPath, deletesServiceInVain],
   '31766d5b': [
     refusesParentPath,
     refusesHelmCharts,

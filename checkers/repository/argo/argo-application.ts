@@ -19,6 +19,7 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { listEntries } from '../files/find-files.js';
+import { locatePinnedChart } from '../helm/locate-pinned-chart.js';
 import { findKustomization } from '../kustomize/program.js';
 import { isSameUrl, type Checkout } from '../model/checkout.js';
 import { applicationFields } from '../model/delivery-fields.js';
@@ -83,7 +84,13 @@ function gitSourceOf(source: JsonObject, context: DeliveryContext): GitSource {
           isSameUrl(url, getString(it, 'repoURL')) &&
           checkout.isDefaultBranch(branchOf(it, checkout)),
       );
-  return { url, isPinned: isPinned(source, checkout), branch, isOtherBranch };
+  return {
+    url,
+    isPinned: isPinned(source, checkout),
+    pinnedTo: getString(source, 'targetRevision'),
+    branch,
+    isOtherBranch,
+  };
 }
 
 /** Argo CD's name for the cluster in which it runs. */
@@ -305,6 +312,20 @@ function requireRelative(path: string): void {
   throw new NotRendered(message, { type: 'missing-path', message, advice, path, isCertain: true });
 }
 
+/** @throws Pinned if the source is pinned, and is not a chart that has all its files. */
+async function locateSource(source: JsonObject, context: DeliveryContext): Promise<Location> {
+  const location = context.repository.locate(
+    gitSourceOf(source, context),
+    getString(source, 'path'),
+  );
+  if (context.omitsPinned !== true || location.isPinned !== true) return location;
+  const leavesChart = getStrings(source, 'helm', 'valueFiles').some((it) => /^\/|\.\.\//.test(it));
+  if (!isSet(source, 'helm') || leavesChart) throw new Pinned();
+  const pinned = await locatePinnedChart(location, context);
+  if (chooseTool(source, pinned.path) !== 'helm') throw new Pinned();
+  return pinned;
+}
+
 async function renderSource(
   source: JsonObject,
   application: KubeObject,
@@ -316,12 +337,8 @@ async function renderSource(
     return { location, ...(await renderHelmSource(source, location, application, context)) };
   }
   requireRelative(getString(source, 'path'));
-  const location = context.repository.locate(
-    gitSourceOf(source, context),
-    getString(source, 'path'),
-  );
+  const location = await locateSource(source, context);
   const { path } = location;
-  if (context.omitsPinned === true && location.isPinned === true) throw new Pinned();
   if (isSet(source, 'plugin')) throw new NotRendered('it needs a plugin');
   if (!statSync(path).isDirectory()) throw new NotRendered('its path is not a directory');
   const overrides = readdirSync(path).find((name) => name.startsWith('.argocd-source'));

@@ -18,6 +18,7 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { locatePinnedChart } from '../helm/locate-pinned-chart.js';
 import { helmReleaseFields } from '../model/delivery-fields.js';
 import { digestOf } from '../model/render-cache.js';
 import {
@@ -113,8 +114,12 @@ async function locateChart(
     context.omitsPinned === true &&
     location.isPinned === true &&
     getString(reference, 'name') !== 'flux-system'
-  )
-    throw new Pinned(location.path);
+  ) {
+    // Those files may be anywhere in the pinned source.
+    if (getStrings(spec, 'valuesFiles').length > 0) throw new Pinned(location.path);
+    const pinned = await locatePinnedChart(location, context);
+    return { repository: context.repository, location: pinned, valuesRoot: pinned.path };
+  }
   const { repository } = location;
   const excludes = (file: string): boolean => isExcluded(file, repository.root, location.ignore);
   const valuesRoot = join(repository.root, location.prefix);

@@ -152,6 +152,7 @@ function findArtifact(
       isBootstrap,
       clusterPath: getString(sync, 'spec', 'path'),
       isPinned,
+      pinnedTo: findPinnedRevision(getObject(source, 'spec', 'ref')),
       isOtherBranch,
       branch: branch === deployedBranch ? '' : branch,
     },
@@ -159,6 +160,11 @@ function findArtifact(
     ignore: getString(source, 'spec', 'ignore'),
   };
 }
+
+/** `commit` takes precedence over `name` and `semver`, and those over `tag`. */
+const findPinnedRevision = (ref: JsonObject | undefined): string =>
+  getString(ref, 'commit') ||
+  (isSet(ref, 'name') || isSet(ref, 'semver') ? '' : getString(ref, 'tag'));
 
 /**
  * An ArtifactGenerator builds an artifact by copying files. It is supported only if all copies keep

@@ -145,7 +145,9 @@ export async function prepareChart(
   const refusal = describeUnsafeChart(charts);
   if (refusal !== undefined) throw new NotRendered(refusal);
   const reader =
-    unpacked === path ? repository : new RepositoryReader(realpathSync.native(unpacked));
+    unpacked === path && pulled === undefined
+      ? repository
+      : new RepositoryReader(realpathSync.native(unpacked));
   const { contents, isEdited } = readChartFiles(unpacked, request, reader);
   const groups = new Set([...contents.values()].flatMap(listCrdGroups));
   const hasArchives = [...contents.keys()].some(isArchive);

@@ -6,7 +6,7 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { append, uniqueBy } from '../../../runtime/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../files/find-files.js';
-import { leadsOut, resolveInside, type Repository } from '../files/root.js';
+import { isInside, leadsOut, resolveInside, type Repository } from '../files/root.js';
 import { readText, SourceFiles, type SourceField } from '../files/source-files.js';
 import { findBase, toKustomization, type Kustomization } from './kustomization.js';
 import { hasKustomization } from './program.js';
@@ -117,6 +117,13 @@ export class KustomizationIndex {
   /** Whether a kustomization lists one of Flux, which builds without the load restrictor. */
   get usesFlux(): boolean {
     return this.#listFluxFiles().length > 0;
+  }
+
+  /** Whether the path of a Kustomization of Flux is the directory, or is above it. */
+  isBelowFluxPath(directory: string): boolean {
+    return this.#listFluxFiles()
+      .flatMap((file) => this.#readFluxKustomizations(file))
+      .some((it) => isInside(it.directory, directory));
   }
 
   /** Whether a Kustomization of Flux applies a directory with a `targetNamespace`. */

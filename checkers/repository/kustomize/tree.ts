@@ -1,10 +1,12 @@
 // Follows a kustomization to all that kustomize would read for it, without running kustomize.
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
 import { quote } from '../../../client/diagnostics/wording.js';
+import { inflect } from '../../../runtime/pluralize.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { isInside, type Repository } from '../files/root.js';
 import {
@@ -12,6 +14,7 @@ import {
   membersOf,
   parseFields,
   readText,
+  selectFields,
   selectString,
   type SourceField,
   type SourceFiles,
@@ -55,6 +58,8 @@ export interface Layer {
 export interface Obstacle {
   readonly at: SourceField;
   readonly reason: string;
+  /** The better reason for a caller that runs Helm itself, if Helm alone would not do. */
+  readonly downloadReason?: string | undefined;
   /** Whether `kubectl apply -k` fails for the same reason. */
   readonly failsPlainBuild?: boolean;
   /** The path that the entry probably means, if it looks like a mistake. */
@@ -182,6 +187,7 @@ class TreeReader {
         this.#obstacles.push({
           at,
           reason: `${fieldNameOf(at)} needs Helm`,
+          downloadReason: describeRemoteCharts(kustomization),
           failsPlainBuild: true,
         });
   }
@@ -308,3 +314,17 @@ class TreeReader {
 
 const strictestRole = (a: TreeRole, b: TreeRole): TreeRole =>
   treeRoles.indexOf(a) <= treeRoles.indexOf(b) ? a : b;
+
+/** Kustomize pulls a chart with a `repo`, unless `chartHome` has it as `NAME` or `NAME-VERSION`. */
+function describeRemoteCharts({ content, directory }: Kustomization): string | undefined {
+  const home = resolve(directory, selectString(content, 'helmGlobals.chartHome') || 'charts');
+  const names = selectFields(content, 'helmCharts').flatMap((entry) => {
+    const name = selectString(entry, 'name');
+    const isLocal = [name, `${name}-${selectString(entry, 'version')}`].some((it) =>
+      existsSync(resolve(home, it)),
+    );
+    return isLocal || selectString(entry, 'repo') === '' ? [] : name;
+  });
+  if (names.length === 0) return undefined;
+  return `the ${inflect(names.length, 'chart')} ${names.join(', ')} ${inflect(names.length, 'is', 'are')} remote`;
+}

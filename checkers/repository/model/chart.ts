@@ -2,7 +2,7 @@
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 
 export interface PulledChart {
-  /** The archive in the cache. */
+  /** The archive in the cache. A chart that is copied from git has its directory here too. */
   readonly archive: string;
   /** A temporary directory with the archive's files. */
   readonly directory: string;

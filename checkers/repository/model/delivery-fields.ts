@@ -51,3 +51,7 @@ export const applicationFields: FieldTable = {
   withoutEffect: 'info revisionHistoryLimit syncPolicy.automated.selfHeal syncPolicy.retry',
   notChecked: 'ignoreDifferences project sourceHydrator syncPolicy.managedNamespaceMetadata',
 };
+
+/** Matches the dotted path of each reference in a Kustomization or a HelmRelease. */
+export const referenceField =
+  /^spec\.(?:(?:chart\.spec\.)?sourceRef|chartRef|(?:dependsOn|valuesFrom|postBuild\.substituteFrom)\.\d+)$/;

@@ -65,7 +65,7 @@ export interface DeliveryContext extends RenderContext {
   readonly localSources: ReadonlyMap<string, string>;
   /** The directory of the repository that stands for the OCIRepository `flux-system`. */
   readonly publishedDirectory?: string | undefined;
-  /** Whether an Application or a chart that is pinned to a tag or a commit is left out. */
+  /** Whether a pinned Application or chart is left out, unless git has its chart at that revision. */
   readonly omitsPinned?: boolean;
   /** Whether a source's URL and ref are compared with those of a base. */
   readonly comparesRevisions: boolean;

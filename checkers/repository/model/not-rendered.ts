@@ -71,7 +71,7 @@ export class Suspended extends NotRendered {
 }
 
 export class Pinned extends NotRendered {
-  /** The real path of a HelmRelease's chart in the work tree. */
+  /** The real path of the delivery's chart in the work tree. */
   readonly chart: string | undefined;
 
   constructor(chart?: string) {

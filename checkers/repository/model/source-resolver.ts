@@ -21,6 +21,8 @@ export interface GitSource extends SourceIdentity {
   readonly clusterPath?: string;
   /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
   readonly isPinned: boolean;
+  /** That tag or commit. It is empty for a range of versions. */
+  readonly pinnedTo?: string;
   /** The source's branch. It is empty if the source is known to track the one that deploys the cluster. */
   readonly branch: string;
   /** Whether another branch is known to deploy the cluster. The work tree stands for that one. */
@@ -33,6 +35,9 @@ export interface Location {
   /** The source's URL, if it is assumed to be this repository although no remote matches it. */
   readonly assumedUrl: string | undefined;
   readonly isPinned?: boolean;
+  readonly pinnedTo?: string | undefined;
+  /** Set if `path` is the copy of a pinned chart. */
+  readonly pathInWorkTree?: string;
   /** Set if `path` is the archive of a remote chart, which is outside the repository. */
   readonly pulled?: PulledChart;
   /** With --base or --source, the URL and the ref of the source that it stands for. */
@@ -106,7 +111,7 @@ export class SourceResolver extends RepositoryReader {
       return {
         path,
         assumedUrl: isAssumed ? url : undefined,
-        ...(source.isPinned && { isPinned: true }),
+        ...(source.isPinned && { isPinned: true, pinnedTo: source.pinnedTo }),
       };
 
     if (!this.checkout.isDefaultBranch(source.branch)) throw branchError();

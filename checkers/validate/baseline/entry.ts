@@ -27,7 +27,7 @@ export type EntryName = Omit<Entry, 'count'>;
 export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 
-/** Of several entries with one key, this keeps the one with the highest count. */
+/** If several entries have the same key, the highest count applies. */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {
   const byKey = new Map<string, Entry>();
   for (const entry of entries) {

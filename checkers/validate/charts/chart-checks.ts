@@ -51,7 +51,7 @@ import {
   atTemplate,
   atValue,
   findLiteralLine,
-  findTrimmedIndent,
+  findMisplacedIndent,
   mistakeKeyOf,
 } from './chart-diagnostics.js';
 import { ChartPlacement } from './chart-placement.js';
@@ -309,9 +309,9 @@ export class ChartChecks {
         withFact(found, 'from-missing-value'),
         ...this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase),
       ];
-    const trimmed = cause.line && findTrimmedIndent(cause.line);
-    if (found.code === 'syntax' && trimmed !== undefined)
-      return [atTemplate({ ...diagnostic, hint: 'did you mean nindent?' }, file, trimmed, nameOf)];
+    const indent = cause.line && findMisplacedIndent(cause.line);
+    if (found.code === 'syntax' && indent !== undefined)
+      return [atTemplate({ ...diagnostic, hint: indent.hint }, file, indent.at, nameOf)];
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
     if (at === undefined) return [atTemplate(diagnostic, file, cause.line, nameOf)];

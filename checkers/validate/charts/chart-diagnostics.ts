@@ -99,8 +99,17 @@ export function findLiteralLine(file: string, output = ''): TemplateLine | undef
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
   [file, code, object?.kind, field.replaceAll(/\[\d+\]/g, '')].join('\n');
 
-/** Returns the action at or below a line whose `{{-` removes the line break that its `indent` needs. */
-export const findTrimmedIndent = ({ template, line }: TemplateLine): TemplateLine | undefined =>
-  [template.at(line), template.at(line + 1)].find((it) =>
-    /^\s*\{\{-.*\| *indent\b/.test(textOf(it)),
-  );
+/** `indent` needs the start of a line. No number cures an action that has any text or `{{-` before it. */
+export function findMisplacedIndent({
+  template,
+  line,
+}: TemplateLine): { at: TemplateLine; hint: string } | undefined {
+  const [own, next] = [template.at(line), template.at(line + 1)];
+  const trimmed = [own, next].find((it) => /^\s*\{\{-(?:.*[|(])? *indent\b/.test(textOf(it)));
+  if (trimmed !== undefined) return { at: trimmed, hint: 'did you mean nindent?' };
+  if (!/^[^{]+\{\{(?:.*[|(])? *indent\b/.test(textOf(own))) return undefined;
+  return {
+    at: own,
+    hint: 'the text or spaces before this action shift only its first line; use "{{-" and nindent',
+  };
+}

@@ -138,9 +138,7 @@ export class ClusterCollector {
         for (const { roles } of trees) for (const file of roles.keys()) files.add(file);
         for (const { position } of all) if (position) files.add(resolve(position.file));
         if (release !== undefined) this.#markChartDelivered(release);
-        for (const reason of delivery.omissions ?? [])
-          if (reason instanceof Pinned && reason.chart !== undefined)
-            charts.markPinned(reason.chart);
+        for (const chart of listPinnedCharts(delivery)) charts.markPinned(chart);
       },
     }).catch((error: unknown) => {
       const owner = error instanceof DeliveryLimitError ? error.parent?.manifest : undefined;
@@ -202,6 +200,12 @@ export class ClusterCollector {
     return trees.some(isSelected) || (owner !== undefined && provenance.isAffected(owner));
   }
 }
+
+/** Returns the charts of the work tree of which a delivery uses another revision. */
+const listPinnedCharts = ({ locations, omissions = [] }: Delivery): string[] => [
+  ...locations.flatMap((it) => it.pathInWorkTree ?? []),
+  ...omissions.flatMap((it) => (it instanceof Pinned ? (it.chart ?? []) : [])),
+];
 
 export const listChartEntries = ({ layers }: Tree): HelmChartEntry[] =>
   layers.flatMap(({ kustomization: { directory, content } }) =>

@@ -236,9 +236,9 @@ export class DeliveryChecks {
 
   /** Reports the parts of a tree that its build has left out. */
   #addGaps({ tree, index }: SelectedTree, { omittedCharts = [] }: Rendering): void {
-    for (const { at, reason } of tree.obstacles) {
+    for (const { at, reason, downloadReason } of tree.obstacles) {
       if (fieldNameOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
-      const message = `built only in part, because ${reason}`;
+      const message = `built only in part, because ${downloadReason ?? reason}`;
       this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
     }
     // The build has succeeded, so it was that of Flux, which drops such a field.

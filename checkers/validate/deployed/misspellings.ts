@@ -1,18 +1,28 @@
-// Finds a misspelled kind or field in a Flux or Argo CD object that has no CRD. Either would turn off
-// the check of what the object delivers. A name that resembles none may be newer than our tables.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+// Finds a misspelled kind or field, or a malformed reference, in a Flux or Argo CD object that has no
+// CRD. Each would turn off the check of what the object delivers or needs.
+// A name that resembles none may be newer than our tables.
+import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { keyPath } from '../../../apiserver/apimachinery/json/util.js';
 import {
   isJsonObject,
   parseApiVersion,
+  type Json,
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { memberAt, setTo } from '../../../client/diagnostics/problem.js';
+import {
+  findPaths,
+  hasPlaceholder,
+  memberAt,
+  setTo,
+  type FieldPath,
+} from '../../../client/diagnostics/problem.js';
 import { isTypoOf } from '../../../client/diagnostics/unknown-kind.js';
 import { findMisspelled, quote } from '../../../client/diagnostics/wording.js';
 import {
   applicationFields,
   fluxKustomizationFields,
   helmReleaseFields,
+  referenceField,
 } from '../../repository/model/delivery-fields.js';
 import { listUncheckedFields, type FieldTable } from '../../repository/model/spec-fields.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
@@ -39,7 +49,8 @@ export function findMisspellings(object: JsonObject): Problem[] {
   const { group } = parseApiVersion(getString(object, 'apiVersion'));
   const knownGroup = groupsByKind.get(kind);
   if (knownGroup === undefined) return checkKind(kind, group);
-  if (knownGroup === group) return checkFields(object, kind);
+  if (knownGroup === group)
+    return [...checkFields(object, kind), ...checkReferenceTypes(object, kind)];
   if (findMisspelled(group, [knownGroup]) === undefined) return [];
   const message = `unknown API group ${quote(group)}`;
   const hint = `did you mean "${knownGroup}"?`;
@@ -77,5 +88,31 @@ function checkFields(object: JsonObject, kind: string): Problem[] {
             changes: [{ type: 'rename', key: intended }],
           },
         ],
+  );
+}
+
+const referenceList = /^spec\.(?:dependsOn|valuesFrom|postBuild\.substituteFrom)$/;
+
+/** In each version of Flux's CRDs, a reference is a map. */
+function checkReferenceTypes(object: JsonObject, kind: string): Problem[] {
+  if (kind !== 'Kustomization' && kind !== 'HelmRelease') return [];
+  const isMalformed = (value: Json | undefined, path: FieldPath): boolean => {
+    if (value === null || hasPlaceholder(value)) return false;
+    const field = path.join('.');
+    return referenceList.test(field)
+      ? !Array.isArray(value)
+      : referenceField.test(field) && !isJsonObject(value);
+  };
+  return findPaths({ ...getObject(object, 'spec'), values: null }, ['spec'], isMalformed).map(
+    (path) => {
+      const isList = referenceList.test(path.join('.'));
+      const reference = path[1] === 'dependsOn' ? '{name: NAME}' : '{kind: KIND, name: NAME}';
+      return {
+        code: 'wrong-type',
+        path,
+        message: `${keyPath(path)} of ${kind} ${getString(object, 'metadata', 'name')} must be a ${isList ? 'list' : 'map'}`,
+        hint: `write ${isList ? `[${reference}]` : reference}`,
+      };
+    },
   );
 }

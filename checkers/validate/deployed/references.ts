@@ -12,6 +12,7 @@ import { describeObject } from '../../report.js';
 import { findStrings, readText } from '../../repository/files/source-files.js';
 import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-sources.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
+import { referenceField } from '../../repository/model/delivery-fields.js';
 import type { Delivery } from '../../repository/model/delivery.js';
 import { hasHiddenValue } from '../../repository/model/hidden-values.js';
 import { MissingSource } from '../../repository/model/not-rendered.js';
@@ -33,9 +34,6 @@ interface Reference {
   readonly target: Target;
   readonly isOptional: boolean;
 }
-
-const referenceField =
-  /^spec\.(?:(?:chart\.spec\.)?sourceRef|chartRef|(?:dependsOn|valuesFrom|postBuild\.substituteFrom)\.\d+)$/;
 
 function listReferences({ manifest }: Delivery): Reference[] {
   const spec = getObject(manifest, 'spec');

@@ -36,10 +36,7 @@ export class RunFacts {
     this.#filesWithSyntaxErrors = new Set(
       diagnostics.filter(({ code }) => code === 'syntax').map(({ file }) => file),
     );
-    this.#ignoreContext = {
-      directory: run.directories.ignore ?? '.',
-      aliasesOf: (kind) => listAliases(kind, run.catalog.resources),
-    };
+    this.#ignoreContext = createIgnoreContext(run, results);
   }
 
   isSelected({ diagnostic }: Finding): boolean {
@@ -130,4 +127,19 @@ export class RunFacts {
       (pattern) => !ignored.some((it) => pattern.matches(it.diagnostic, this.#ignoreContext)),
     );
   }
+}
+
+function createIgnoreContext({ catalog, directories }: Run, results: Results): IgnoreContext {
+  const aliasesOf = (kind: string): string[] => listAliases(kind, catalog.resources);
+  const listKindNames = (): string[] => {
+    const unknown = [...results.values()].flatMap((it) => it.unknownKinds);
+    const kinds = new Set([...catalog.resources, ...unknown].map(({ kind }) => kind));
+    return [...kinds].flatMap((it) => [it.toLowerCase(), ...aliasesOf(it)]);
+  };
+  let kindNames: ReadonlySet<string> | undefined;
+  return {
+    directory: directories.ignore ?? '.',
+    aliasesOf,
+    isKind: (word) => (kindNames ??= new Set(listKindNames())).has(word.toLowerCase()),
+  };
 }

@@ -6,6 +6,7 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { describeFailure } from '../../../client/describe-failure.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
+import { isInside } from '../../repository/files/root.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
@@ -27,6 +28,8 @@ export interface SelectedTree {
   readonly requestedAs?: string;
   /** It is set if a delivery that was not rendered names the tree. */
   readonly findExcuse?: ExcuseFinder | undefined;
+  /** Whether Flux may build the tree, although no delivery that was rendered does. */
+  readonly mayBeBuiltByFlux?: () => boolean;
   /** It is set in place of `delivery` while an editor cannot render the deliveries. */
   readonly deliveryEdits?: DeliveryEdits | undefined;
   /** It is set if a Flux or Argo CD object has built the tree, with settings of its own. */
@@ -97,7 +100,13 @@ export function selectTrees(
         deliveryEdits?.hasUnknownEdits === false
           ? undefined
           : createExcuseFinder(directory, survey, index.sources, deployed);
-      trees.push({ tree, index, deliveryEdits, findExcuse });
+      trees.push({
+        tree,
+        index,
+        deliveryEdits,
+        findExcuse,
+        mayBeBuiltByFlux: () => mayFluxBuild(tree, survey),
+      });
     }
     if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
     if (unlisted.length === 0) continue;
@@ -111,6 +120,17 @@ export function selectTrees(
     for (const file of listLeftovers(unlisted, listed)) leftovers.add(file);
   }
   return { trees, unlistedPatches, unlistedFiles, leftovers, partlyCheckedRoots };
+}
+
+function mayFluxBuild({ top, resources }: Tree, { index, gitOps }: SurveyedRepository): boolean {
+  if (index?.usesFlux !== true) return false;
+  // No `path` names a Component, or the entrypoint of a cluster.
+  if (top.isComponent || resources.some((it) => gitOps.deliveries.has(it))) return true;
+  return (
+    index.isBelowFluxPath(top.directory) ||
+    gitOps.bootstrap.syncedDirectories.some((it) => isInside(it, top.directory)) ||
+    gitOps.listFilesNaming(top.directory, { includesRoot: false }).length > 0
+  );
 }
 
 /** Returns the tree of an argument of `-k`, or the reason why it has none. */

@@ -392,12 +392,12 @@ function isUnresolvedSubject(
 function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[] {
   // A delivery reports the mistakes of its build itself.
   if (delivery !== undefined) return [];
-  const notBuilt = ({ at, reason, intended }: Obstacle): Finding => ({
+  const notBuilt = ({ at, reason, downloadReason, intended }: Obstacle): Finding => ({
     at,
     isAtKey: true,
     severity: 'warning',
     code: 'not-built',
-    message: `not built, because ${reason}`,
+    message: `not built, because ${downloadReason ?? reason}`,
     hint:
       intended === undefined
         ? 'its files are checked alone, so a mistake may go unnoticed'
@@ -416,8 +416,14 @@ function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[
 }
 
 /** The tools of a repository may lift the restriction, but `-k` stands for a plain build. */
-function listRestrictions({ tree, index, requestedAs, delivery }: CheckedTree): Finding[] {
-  if (tree.restricted.length === 0 || delivery !== undefined || index.usesFlux) return [];
+function listRestrictions({
+  tree,
+  requestedAs,
+  delivery,
+  mayBeBuiltByFlux,
+}: CheckedTree): Finding[] {
+  if (tree.restricted.length === 0 || delivery !== undefined || mayBeBuiltByFlux?.() === true)
+    return [];
   return tree.restricted.map(({ at, name }) => ({
     at,
     ...(requestedAs === undefined && { severity: 'warning' }),

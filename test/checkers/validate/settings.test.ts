@@ -163,7 +163,7 @@ describe('--ignore', () => {
     ['syntax,wrong-type', 0],
     ['wrong-type:ConfigMap/other', 1],
     ['invalid-value', 1],
-    ['wrong-type:web', 2],
+    ['wrong-type:web', 1],
   ])('%s exits with %i', async (pattern, code) => {
     useFiles({ 'a.yaml': invalid });
     expect(await validate('a.yaml', '--ignore', pattern)).toMatchObject({ code });

@@ -88,3 +88,17 @@ it.each(['text', 'short', 'sarif', 'github'])(
     expect(stdout + stderr).toContain('--download-from https://charts.invalid');
   },
 );
+
+it('the text has one warning for all kinds without a schema, and counts the excluded files', async () => {
+  const custom = (kind) => `{apiVersion: example.com/v1, kind: ${kind}, metadata: {name: a}}`;
+  useFiles({
+    'a.yaml': custom('Widget'),
+    'b.yaml': custom('Box'),
+    'old/a.yaml': '',
+    'old/b/c.json': '',
+  });
+  const { stdout } = await validate('.', '--exclude=old/');
+  expect(stdout.match(/warning:.*/g)).toEqual([expect.stringContaining('checked: Box, Widget')]);
+  expect(stdout).toContain('set schemaLocation');
+  expect(stdout).toContain('  2 excluded files\n');
+});

@@ -343,3 +343,34 @@ describe('the defaults of a chart', () => {
     expect((await validate({ eachValues: '*-values.yaml' })).unusedValuesFiles).toBeUndefined();
   });
 });
+
+it.each([
+  '\n  {{ toYaml .Values.image | indent 2 }}',
+  '\n  {{ indent 2 (toYaml .Values.image) }}',
+  ' {{ toYaml .Values.image | indent 2 }}',
+])('the advice for data:%j is nindent', async (action) => {
+  useFiles({
+    ...chart,
+    'web/templates/a.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:${action}\n`,
+  });
+  expect((await validate()).diagnostics).toMatchObject([
+    { code: 'syntax', hint: expect.stringContaining('nindent') },
+  ]);
+});
+
+it('a directory whose only chart is not rendered fails with the reason', async () => {
+  useFiles({
+    'web/Chart.yaml': chart['web/Chart.yaml'],
+    'web/templates/a.yaml': '{{ required "a" .Values.a }}',
+  });
+  expect(await check()).toEqual([
+    'nothing in . was checked: web was not rendered, because it needs values',
+  ]);
+});
+
+it('a root with a remote entry of helmCharts says that the chart is remote', async () => {
+  useFiles({ 'kustomization.yaml': 'helmCharts: [{name: wiki, repo: "https://charts.invalid"}]' });
+  expect((await validate()).diagnostics).toMatchObject([
+    { message: 'not built, because the chart wiki is remote' },
+  ]);
+});

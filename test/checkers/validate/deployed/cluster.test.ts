@@ -1,10 +1,11 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { runValidate } from '../../../../checkers/validate/run.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { check, edit, validate } from '../check.js';
+import { chart, check, edit, validate } from '../check.js';
 
 putProgramsOnPath();
 
@@ -628,3 +629,84 @@ describe('an Application with the revision 1.x', () => {
     expect(await validate()).toMatchObject({ ok, errors: [] });
   });
 });
+
+it.each([
+  ['dependsOn: [sources]', ['a.yaml:7 wrong-type']],
+  ['dependsOn: sources', ['a.yaml:7 wrong-type']],
+  ['dependsOn: {name: sources}', ['a.yaml:7 wrong-type']],
+  ['postBuild: {substituteFrom: [settings]}', ['a.yaml:7 wrong-type']],
+  ['dependsOn: ${NEEDS}', []],
+  ['dependsOn:', []],
+])('a Kustomization with %s has %j without its CRD', async (line, expected) => {
+  useFiles({ 'a.yaml': kustomization('web', './web', line), 'web/pod.yaml': pod() });
+  expect(await check()).toEqual(expected);
+});
+
+it('load-restriction applies only to the roots that Flux does not deliver', async () => {
+  useFiles({
+    ...checkout,
+    [sync]: kustomization('flux-system', './prod'),
+    'prod/flux-system/kustomization.yaml': 'resources: [gotk-sync.yaml]',
+    [web]: kustomization('web', './web'),
+    'prod/paused.yaml': kustomization('paused', './paused', 'suspend: true'),
+    'pod.yaml': pod(),
+    'web/kustomization.yaml': 'resources: [../pod.yaml]',
+    'paused/kustomization.yaml': 'resources: [../pod.yaml]',
+    'by-hand/kustomization.yaml': 'resources: [../pod.yaml]',
+  });
+  expect(await check()).toEqual(['by-hand/kustomization.yaml:1 load-restriction warning']);
+});
+
+it.each([
+  [
+    'an Application',
+    8,
+    (values) =>
+      application(
+        'web',
+        '  path: web',
+        `  helm: {valuesObject: ${values}}`,
+        '  targetRevision: v1.0.0',
+      ),
+  ],
+  [
+    'a HelmRelease',
+    5,
+    (values) =>
+      [
+        withSpec('helm.toolkit.fluxcd.io/v2 HelmRelease', 'web', [
+          `values: ${values}`,
+          'chart: {spec: {chart: web, sourceRef: {kind: GitRepository, name: tagged}}}',
+        ]),
+        withSpec('source.toolkit.fluxcd.io/v1 GitRepository', 'tagged', [
+          `url: ${url}`,
+          'ref: {tag: v1.0.0}',
+        ]),
+      ].join('---\n'),
+  ],
+])(
+  'the inline values of %s are checked with the chart of its tag',
+  async (_case, line, deliver) => {
+    useFiles({
+      ...chart,
+      ...checkout,
+      '.git/HEAD': 'ref: refs/heads/main\n',
+      'a.yaml': deliver('{type: Nodeport}'),
+    });
+    const git = (...args) =>
+      execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args]);
+    git('init', '--quiet');
+    git('add', 'web');
+    git('commit', '--quiet', '--message=Add the chart');
+    expect(await validate()).toMatchObject({ ok: true, notRendered: [{ file: 'a.yaml' }] });
+    git('tag', 'v1.0.0');
+    const template = 'web/templates/service.yaml';
+    writeFileSync(
+      template,
+      chart[template].replace('.Values.type', '.Values.mode | default "ClusterIP"'),
+    );
+    expect(await check()).toEqual([`a.yaml:${line} invalid-value`]);
+    writeFileSync('a.yaml', deliver('{mode: fast}'));
+    expect(await check()).toEqual([]);
+  },
+);
