@@ -1,0 +1,58 @@
+// The permissions are from "Certificates and Certificate Signing Requests" in the Kubernetes docs.
+import { describe, expect, it } from '@jest/globals';
+import { certificateApprovalAndSigning } from '../../../../apiserver/admission/plugins/certificate-approval-signing.js';
+import {
+  clusterTrustBundleAttest,
+  podCertificateSigning,
+} from '../../../../apiserver/admission/plugins/certificate-signers.js';
+import { admit, permitting } from './admit.js';
+
+const spec = { signerName: 'example.com/a' };
+const signed = { status: { certificate: 'a' } };
+
+function update(resource, changes, verb = 'get', signer = spec.signerName) {
+  const authorizer = permitting(`${verb} signers.certificates.k8s.io ${signer}`);
+  const plugins = [
+    ...certificateApprovalAndSigning(authorizer),
+    clusterTrustBundleAttest(authorizer),
+    podCertificateSigning(authorizer, { now: () => Date.UTC(2026, 0, 1, 12) }),
+  ];
+  const line = `UPDATE ${resource.replace(/^\w+/, '$&.certificates.k8s.io')}`;
+  return admit(plugins, line, { oldObject: { spec }, object: { spec, ...changes } });
+}
+
+describe('an update of', () => {
+  it.each([
+    ['certificatesigningrequests/approval', {}, 'approve'],
+    ['certificatesigningrequests/status', signed, 'sign'],
+    ['podcertificaterequests/status', signed, 'sign'],
+    ['clustertrustbundles', { spec: { ...spec, trustBundle: 'a' } }, 'attest'],
+    ['clustertrustbundles', { metadata: { labels: { a: 'b' } } }, 'attest'],
+  ])(
+    '%s with %j needs the verb %s for the signer or its domain',
+    async (resource, changes, verb) => {
+      expect(await update(resource, changes, verb)).toBe('admitted');
+      expect(await update(resource, changes, verb, 'example.com/*')).toBe('admitted');
+      expect(await update(resource, changes, verb, 'example.com/b')).toContain('not permitted');
+      expect(await update(resource, changes)).toContain('not permitted');
+    },
+  );
+
+  it.each([
+    ['certificatesigningrequests/status', {}],
+    ['podcertificaterequests/status', {}],
+    ['clustertrustbundles', { metadata: { finalizers: ['a'] } }],
+    ['clustertrustbundles', { spec: {} }],
+  ])('%s with %j needs no permission for a signer', async (resource, changes) => {
+    expect(await update(resource, changes)).toBe('admitted');
+  });
+
+  it.each([
+    ['11:55:00', 'within 5 minutes'],
+    ['12:04:59', 'admitted'],
+    ['12:05:00', 'within 5 minutes'],
+  ])("a Pod's certificate at noon, with notBefore %s: %s", async (time, expected) => {
+    const status = { notBefore: `2026-01-01T${time}Z` };
+    expect(await update('podcertificaterequests/status', { status }, 'sign')).toContain(expected);
+  });
+});

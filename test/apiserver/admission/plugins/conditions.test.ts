@@ -1,0 +1,225 @@
+// The conditions under which the default plugins deny a request, from "Admission Control" in the
+// Kubernetes documentation and the pages that it links to.
+import { describe, expect, it } from '@jest/globals';
+import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.js';
+import {
+  checkMountableSecrets,
+  referencesSecrets,
+} from '../../../../apiserver/admission/plugins/mountable-secrets.js';
+import { persistentVolumeClaimResize } from '../../../../apiserver/admission/plugins/persistent-volume-claim-resize.js';
+import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.js';
+import { priority } from '../../../../apiserver/admission/plugins/priority.js';
+import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.js';
+import { taintNodesByCondition } from '../../../../apiserver/admission/plugins/taint-nodes-by-condition.js';
+import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.js';
+import { admit, lookupsOf, permitting } from './admit.js';
+
+const claim = (storage, storageClassName, annotations) => ({
+  metadata: { annotations },
+  spec: { storageClassName, resources: { requests: storage && { storage } } },
+});
+
+describe('LimitRanger', () => {
+  const open = (...limits) =>
+    limitRanger(
+      lookupsOf({ 'limitranges/shop/a': {}, 'limitranges/shop/b': { spec: { limits } } })
+        .listObjects,
+    );
+
+  it.each([
+    ['min', '2', '2', 'admitted'],
+    ['min', undefined, '2', 'No request is specified'],
+    ['min', '1999m', '2', 'but request is 1999m'],
+    ['min', '2', '1', 'but limit is 1'],
+    ['max', '2', '2', 'admitted'],
+    ['max', undefined, '2', 'admitted'],
+    ['max', '1', undefined, 'No limit is specified'],
+    ['max', '1', '2001m', 'but limit is 2001m'],
+    ['max', '3', '2', 'but request is 3'],
+    ['maxLimitRequestRatio', '2', '4', 'admitted'],
+    ['maxLimitRequestRatio', '2', '5', 'ratio is 2.500000'],
+    ['maxLimitRequestRatio', undefined, '1', 'no request is specified'],
+    ['maxLimitRequestRatio', '1', '0', 'limit is 0'],
+  ])(
+    'with a %s of 2, for the request %s and the limit %s: %s',
+    async (constraint, request, limit, expected) => {
+      const resources = { requests: request && { cpu: request }, limits: limit && { cpu: limit } };
+      for (const type of ['Container', 'Pod'])
+        for (const line of ['CREATE pods', 'UPDATE pods/resize']) {
+          const plugin = open(
+            { type, [constraint]: { cpu: '2' } },
+            { type: 'PersistentVolumeClaim', min: { storage: '1' } },
+          );
+          expect(
+            await admit(plugin, line, { object: { spec: { initContainers: [{ resources }] } } }),
+          ).toContain(expected);
+        }
+    },
+  );
+
+  it.each([
+    ['2', 'admitted'],
+    ['3', 'but request is 3'],
+    [undefined, 'No request is specified'],
+  ])('for a claim that grows to %s of 2: %s', async (size, expected) => {
+    const plugin = open(
+      { type: 'PersistentVolumeClaim', max: { storage: '2' } },
+      { type: 'Pod', min: { cpu: '1' } },
+    );
+    expect(
+      await admit(plugin, 'UPDATE persistentvolumeclaims', {
+        oldObject: claim('1'),
+        object: claim(size),
+      }),
+    ).toContain(expected);
+  });
+});
+
+it.each([
+  [claim('1', 'fixed'), 'admitted'],
+  [claim('2', 'growing'), 'admitted'],
+  ...['fixed', 'gone', ''].map((name) => [claim('2', name), 'must support resize']),
+  [
+    claim('2', 'growing', { 'volume.beta.kubernetes.io/storage-class': 'fixed' }),
+    'must support resize',
+  ],
+])('PersistentVolumeClaimResize, from 1 to %j: %s', async (object, expected) => {
+  const { getEntry } = lookupsOf({
+    'storageclasses/fixed': {},
+    'storageclasses/growing': { allowVolumeExpansion: true },
+  });
+  const oldObject = {
+    ...claim('1', object.spec.storageClassName, object.metadata.annotations),
+    status: { phase: 'Bound' },
+  };
+  expect(
+    await admit(persistentVolumeClaimResize(getEntry), 'UPDATE persistentvolumeclaims', {
+      oldObject,
+      object,
+    }),
+  ).toContain(expected);
+});
+
+it.each([
+  [{ nodeName: 'a' }, 'admitted'],
+  [{}, 'admitted'],
+  [{ nodeName: 'a', overhead: { memory: '1' } }, 'memory, requested: 3, allocatable: 2'],
+  [{ nodeName: 'gone' }, 'node "gone" not found'],
+  [{ nodeName: 'windows' }, 'only supported on linux nodes'],
+])('PodResizeValidator, for a Pod with %j: %s', async (spec, expected) => {
+  const { getEntry } = lookupsOf({
+    'nodes/a': { status: { allocatable: { memory: '2' } } },
+    'nodes/windows': { metadata: { labels: { 'kubernetes.io/os': 'windows' } } },
+  });
+  const object = {
+    metadata: { generation: 2 },
+    spec: { containers: [{ resources: { requests: { memory: '2' } } }], ...spec },
+  };
+  const resize = (generation) =>
+    admit(podResizeValidator(getEntry), 'UPDATE pods/resize', {
+      object,
+      oldObject: { metadata: { generation } },
+    });
+  expect(await resize(1)).toContain(expected);
+  expect(await resize(2)).toBe('admitted');
+});
+
+it.each([
+  [{ priority: 1, preemptionPolicy: 'Never' }, 'admitted'],
+  [{ priority: 2 }, 'computed 1'],
+  [{ preemptionPolicy: 'PreemptLowerPriority' }, 'computed Never'],
+])('Priority takes the lower of two default classes, and for %j: %s', async (spec, expected) => {
+  const { getEntry, listObjects } = lookupsOf({
+    'priorityclasses/a': { globalDefault: true, value: 2 },
+    'priorityclasses/b': { globalDefault: true, value: 1, preemptionPolicy: 'Never' },
+  });
+  expect(
+    await admit(priority(getEntry, listObjects), 'CREATE pods', { object: { spec } }),
+  ).toContain(expected);
+});
+
+it('TaintNodesByCondition adds its taint once, beside similar ones', async () => {
+  const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
+  const taints = [
+    { ...taint, key: 'a' },
+    { ...taint, effect: 'NoExecute' },
+  ];
+  const object = { spec: { taints } };
+  await admit([taintNodesByCondition, taintNodesByCondition], 'CREATE nodes', { object });
+  expect(object.spec.taints).toEqual([...taints, taint]);
+});
+
+describe('the Secrets of a Pod', () => {
+  const account = {
+    metadata: { name: 'a' },
+    secrets: [{ name: 'mount' }],
+    imagePullSecrets: [{ name: 'pull' }],
+  };
+
+  it.each([
+    ['imagePullSecrets[0]', 'pull', 'mount', (name) => ({ imagePullSecrets: [{ name }] })],
+    [
+      'init container c with envFrom',
+      'mount',
+      'pull',
+      (name) => ({
+        initContainers: [{ name: 'c', env: [{}], envFrom: [{}, { secretRef: { name } }] }],
+      }),
+    ],
+  ])('must be listed in the ServiceAccount for %s', (place, listed, other, specOf) => {
+    const check = (name) =>
+      checkMountableSecrets(account, specOf(name), ['initContainers', 'containers']);
+    expect([check(listed), check(other)]).toEqual([undefined, expect.stringContaining(place)]);
+    expect(referencesSecrets(specOf(listed))).toBe(true);
+  });
+
+  it.each([
+    [{ projected: { sources: [{}, { secret: {} }] } }, true],
+    [{ azureFile: { secretName: 'a' } }, true],
+    [{ rbd: { secretRef: {} } }, true],
+    [{ csi: { nodePublishSecretRef: {} } }, true],
+    [{ csi: {} }, false],
+  ])('include one from the volume %j: %s', (volume, expected) => {
+    expect(referencesSecrets({ volumes: [{ name: 'a' }, { name: 'b', ...volume }] })).toBe(
+      expected,
+    );
+  });
+});
+
+describe('a user without RBAC rules', () => {
+  const group = 'rbac.authorization.k8s.io';
+  const rbac = {
+    effectiveRules: () => ({ rules: [], missing: [] }),
+    rulesOfRole: ({ name }) => (name === 'admin' ? fullAuthority : undefined),
+  };
+  const plugin = rbacEscalationCheck(
+    permitting(`bind roles.${group} shop/admin`, `escalate roles.${group} shop/b`),
+    rbac,
+  );
+  const binding = (kind, name) => ({ object: { roleRef: { kind, name } } });
+  const change = (metadata) => ({
+    oldObject: { rules: fullAuthority },
+    object: { rules: fullAuthority, metadata },
+  });
+
+  it.each([
+    ['CREATE rolebindings', binding('Role', 'admin'), 'admitted'],
+    ['CREATE rolebindings', binding('ClusterRole', 'admin'), 'not currently held'],
+    ['CREATE rolebindings', binding('Role', 'future'), '"future" not found'],
+    [
+      'UPDATE roles',
+      change({ finalizers: [], ownerReferences: [], managedFields: [], resourceVersion: '2' }),
+      'admitted',
+    ],
+    ['UPDATE roles', change({ labels: { a: 'b' } }), 'not currently held'],
+    ['UPDATE roles', { ...change({ labels: { a: 'b' } }), name: 'b' }, 'admitted'],
+    ['CREATE roles', { object: { rules: fullAuthority }, name: 'b' }, 'not currently held'],
+    [
+      'UPDATE clusterroles',
+      { oldObject: { aggregationRule: { clusterRoleSelectors: [{}] } }, object: {} },
+      'must have cluster-admin',
+    ],
+  ])('who may bind one Role and escalate another: %s, case %#', async (line, fields, expected) => {
+    expect(await admit(plugin, `${line}.${group}`, fields)).toContain(expected);
+  });
+});

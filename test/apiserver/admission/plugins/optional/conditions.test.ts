@@ -1,0 +1,301 @@
+// The conditions and settings of the optional plugins, from "Admission Control" in the Kubernetes
+// documentation. optional-plugins.test.ts tests them in a server.
+import { describe, expect, it } from '@jest/globals';
+import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.js';
+import { userOf } from '../../../auth/attributes.js';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
+import { admit, lookupsOf } from '../admit.js';
+
+const open = (name, configuration, { annotations, ...deps } = {}) =>
+  optionalPlugins[name](
+    {
+      ...lookupsOf({ 'namespaces/shop': { metadata: { annotations } } }),
+      clock: new SteppedClock(),
+      ...deps,
+    },
+    configuration,
+  );
+/** A webhook can undo a mutation, so the validation must hold without it. */
+const withoutMutation = (plugin) => ({ ...plugin, mutate: undefined });
+const antiAffinity = (topologyKey) => ({
+  object: {
+    spec: {
+      affinity: {
+        podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey }] },
+      },
+    },
+  },
+});
+const addresses = (...externalIPs) => ({ spec: { externalIPs } });
+
+it.each([
+  ['AlwaysAdmit', 'DELETE pods', {}, 'admitted'],
+  ['AlwaysDeny', 'DELETE pods', {}, 'denying all modifications'],
+  ['NamespaceExists', 'DELETE pods', {}, 'admitted'],
+  ['NamespaceExists', 'CREATE nodes', { namespace: undefined }, 'admitted'],
+  ['NamespaceExists', 'CONNECT pods/exec', { namespace: 'gone' }, 'admitted'],
+  ['NamespaceExists', 'DELETE pods', { namespace: 'gone' }, 'namespaces "gone" not found'],
+  [
+    'PodNodeSelector',
+    'CREATE pods',
+    { namespace: 'gone', object: {} },
+    'namespaces "gone" not found',
+  ],
+  [
+    'LimitPodHardAntiAffinityTopology',
+    'CREATE pods',
+    antiAffinity('kubernetes.io/hostname'),
+    'admitted',
+  ],
+  ['LimitPodHardAntiAffinityTopology', 'UPDATE pods', antiAffinity('zone'), 'has TopologyKey zone'],
+  ['LimitPodHardAntiAffinityTopology', 'UPDATE pods/status', antiAffinity('zone'), 'admitted'],
+  ['LimitPodHardAntiAffinityTopology', 'CREATE pods.example.com', antiAffinity('zone'), 'admitted'],
+  [
+    'DenyServiceExternalIPs',
+    'UPDATE services',
+    { oldObject: addresses('a', 'b'), object: addresses('a') },
+    'admitted',
+  ],
+  [
+    'DenyServiceExternalIPs',
+    'UPDATE services',
+    { oldObject: addresses('a'), object: addresses('a', 'b') },
+    'is denied',
+  ],
+])('%s, for %s with %j: %s', async (name, line, fields, expected) => {
+  expect(await admit(open(name), line, fields)).toContain(expected);
+});
+
+describe('AlwaysPullImages', () => {
+  const validation = withoutMutation(open('AlwaysPullImages'));
+
+  it.each(['initContainers', 'containers', 'ephemeralContainers'])(
+    'checks an update only if %s have a new image',
+    async (list) => {
+      const podOf = (...images) => ({ spec: { [list]: images.map((image) => ({ image })) } });
+      const update = (object) =>
+        admit(validation, 'UPDATE pods', { oldObject: podOf('a', 'b'), object });
+      expect(await update(podOf('b', 'a'))).toBe('admitted');
+      expect(await update(podOf('a', 'c'))).toContain(
+        `spec.${list}[0].imagePullPolicy: Unsupported value`,
+      );
+    },
+  );
+
+  it('covers image volumes', async () => {
+    const object = { spec: { volumes: [{ image: { pullPolicy: 'Never' } }] } };
+    expect(await admit(validation, 'CREATE pods', { object })).toContain(
+      'spec.volumes[0].image.pullPolicy',
+    );
+    expect(await admit(open('AlwaysPullImages'), 'CREATE pods', { object })).toBe('admitted');
+  });
+});
+
+describe('EventRateLimit', () => {
+  const typeMeta = {
+    apiVersion: 'eventratelimit.admission.k8s.io/v1alpha1',
+    kind: 'Configuration',
+  };
+  const limitOf = (fields) => ({
+    ...typeMeta,
+    limits: [{ type: 'Server', qps: 2, burst: 1, ...fields }],
+  });
+  const send = (plugin, fields) => admit(plugin, 'UPDATE events', { object: {}, ...fields });
+
+  it.each([
+    ['Namespace', { namespace: 'blog' }],
+    ['User', { user: userOf('o'.repeat(200)) }],
+    ...['component', 'host'].map((field) => [
+      'SourceAndObject',
+      { object: { source: { [field]: 'b' } } },
+    ]),
+    ...['kind', 'namespace', 'name', 'uid', 'apiVersion'].map((field) => [
+      'SourceAndObject',
+      { object: { involvedObject: { [field]: 'b' } } },
+    ]),
+  ])('of the type %s has a bucket for each key, case %#', async (type, other) => {
+    const plugin = open('EventRateLimit', limitOf({ type }));
+    expect([await send(plugin), await send(plugin, other)]).toEqual(['admitted', 'admitted']);
+    expect(await send(plugin)).toContain(`limit reached on type ${type}`);
+  });
+
+  it('refills at its rate up to the burst, and ignores a dry run', async () => {
+    const clock = new SteppedClock(5000);
+    const plugin = open('EventRateLimit', limitOf(), { clock });
+    for (const [delayMs, isAdmitted] of [
+      [0, true],
+      [250, false],
+      [250, true],
+      [9000, true],
+      [0, false],
+    ]) {
+      clock.advance(delayMs);
+      expect(await send(plugin, { isDryRun: true })).toBe('admitted');
+      expect((await send(plugin)) === 'admitted').toBe(isAdmitted);
+    }
+  });
+
+  it.each([
+    [{ ...limitOf(), kind: 'Other' }, 'expected a Configuration'],
+    [{ ...limitOf(), apiVersion: 'v1' }, 'expected a Configuration'],
+    [typeMeta, 'must not be empty'],
+    ...[{ type: 'Pod' }, { burst: 0 }, { qps: 0 }, { cacheSize: -1 }, { cacheSize: 1e7 }].map(
+      (fields) => [limitOf(fields), `limits[0].${Object.keys(fields)[0]}`],
+    ),
+  ])('rejects the configuration %j', (configuration, message) => {
+    expect(() => open('EventRateLimit', configuration)).toThrow(message);
+  });
+});
+
+it.each([
+  [{ disk: 'ssd' }, undefined, 'admitted'],
+  [{ disk: 'hdd' }, undefined, 'namespace whitelist'],
+  [{ zone: 'b' }, undefined, 'conflicts with its namespace node label selector'],
+  [{ zone: 'b' }, '', 'namespace whitelist'],
+  [{}, 'a=b=c', 'invalid selector'],
+  [{}, 'a=!', 'invalid selector'],
+])(
+  'PodNodeSelector, for %j and the annotation %j: %s',
+  async (nodeSelector, annotation, expected) => {
+    const podNodeSelectorPluginConfig = {
+      clusterDefaultNodeSelector: 'zone=a',
+      shop: 'zone=a, disk = ssd',
+    };
+    const annotations = { 'scheduler.alpha.kubernetes.io/node-selector': annotation };
+    const plugin = open('PodNodeSelector', { podNodeSelectorPluginConfig }, { annotations });
+    expect(await admit(plugin, 'CREATE pods', { object: { spec: { nodeSelector } } })).toContain(
+      expected,
+    );
+  },
+);
+
+describe('PodTolerationRestriction', () => {
+  const typeMeta = {
+    apiVersion: 'podtolerationrestriction.admission.k8s.io/v1alpha1',
+    kind: 'Configuration',
+  };
+  const tolerate = (keys) => [...keys].map((key) => ({ key, operator: 'Exists' }));
+
+  it.each([
+    ['a', undefined, 'admitted'],
+    ['ac', undefined, 'cluster whitelist'],
+    ['c', '', 'admitted'],
+    ['a', JSON.stringify(tolerate('c')), 'namespace whitelist'],
+    ['a', '{}', 'expected a list of tolerations'],
+    ['a', '[{}, {"key": 1}]', 'expected a list of tolerations'],
+    ['a'.repeat(251), undefined, 'at most 250'],
+  ])('checks the tolerations of an update, case %#', async (keys, annotation, expected) => {
+    const annotations = { 'scheduler.alpha.kubernetes.io/tolerationsWhitelist': annotation };
+    const plugin = open(
+      'PodTolerationRestriction',
+      { ...typeMeta, whitelist: tolerate('ab') },
+      { annotations },
+    );
+    const object = { spec: { tolerations: tolerate(keys) } };
+    expect(await admit(withoutMutation(plugin), 'UPDATE pods', { object })).toContain(expected);
+  });
+
+  it.each([
+    ['CREATE', 'a'],
+    ['UPDATE', ''],
+  ])('on %s, adds the defaults %j and tolerates memory pressure', async (operation, keys) => {
+    const object = { spec: { containers: [{ resources: { requests: { cpu: '1' } } }] } };
+    await admit(
+      open('PodTolerationRestriction', { ...typeMeta, default: tolerate('a') }),
+      `${operation} pods`,
+      { object },
+    );
+    expect(object.spec.tolerations).toEqual([
+      ...tolerate(keys),
+      { key: 'node.kubernetes.io/memory-pressure', operator: 'Exists', effect: 'NoSchedule' },
+    ]);
+  });
+});
+
+it('ExtendedResourceToleration adds each missing toleration once', async () => {
+  const [a, b] = ['example.com/a', 'example.com/b'].map((key) => ({
+    key,
+    operator: 'Exists',
+    effect: 'NoSchedule',
+  }));
+  const tolerations = [a, { ...b, effect: 'NoExecute' }, { ...b, operator: 'Equal' }];
+  const object = {
+    spec: {
+      tolerations,
+      initContainers: [{ resources: { requests: { [a.key]: '1', [b.key]: '1', cpu: '1' } } }],
+    },
+  };
+  await admit(open('ExtendedResourceToleration'), 'UPDATE pods', { object });
+  expect(object.spec.tolerations).toEqual([...tolerations, b]);
+});
+
+describe('ImagePolicyWebhook', () => {
+  const annotations = { 'a.image-policy.k8s.io/ticket': '1' };
+  const object = {
+    metadata: { annotations: { ...annotations, other: '2' } },
+    spec: {
+      containers: [{ image: 'a' }],
+      initContainers: [{ image: 'b' }],
+      ephemeralContainers: [{ image: 'c' }],
+    },
+  };
+  function openWebhook(allowed, imagePolicy) {
+    const [specs, clock] = [[], new SteppedClock()];
+    async function call(_endpoint, body) {
+      specs.push(JSON.parse(body).spec);
+      return { status: { allowed, auditAnnotations: { scan: 'done' } } };
+    }
+    return {
+      specs,
+      clock,
+      plugin: open(
+        'ImagePolicyWebhook',
+        { imagePolicy },
+        { clock, webhooks: { call }, imagePolicy: {} },
+      ),
+    };
+  }
+
+  it.each([
+    ['UPDATE pods', ['a', 'b']],
+    ['UPDATE pods/ephemeralcontainers', ['c']],
+  ])('reviews %s with the images %j', async (line, images) => {
+    const [{ plugin, specs }, audit] = [openWebhook(false), []];
+    expect(
+      await admit(plugin, line, { object, annotate: (...pair) => audit.push(pair) }),
+    ).toContain('rejected by webhook backend');
+    expect(specs).toEqual([
+      { annotations, namespace: 'shop', containers: images.map((image) => ({ image })) },
+    ]);
+    expect(audit).toEqual([['imagepolicywebhook.image-policy.k8s.io/scan', 'done']]);
+  });
+
+  it.each(['UPDATE pods/status', 'DELETE pods', 'CREATE secrets', 'CREATE pods.example.com'])(
+    'ignores %s',
+    async (line) => {
+      expect(await admit(openWebhook(false).plugin, line, { object })).toBe('admitted');
+    },
+  );
+
+  it.each([
+    [true, {}, 300],
+    [false, {}, 30],
+    [true, { allowTTL: 5 }, 5],
+    [false, { denyTTL: 1800 }, 1800],
+  ])('caches allowed: %s with %j for %i seconds', async (allowed, settings, seconds) => {
+    const { plugin, specs, clock } = openWebhook(allowed, settings);
+    for (const [delayMs, count] of [
+      [0, 1],
+      [seconds * 1000 - 1, 1],
+      [2, 2],
+    ]) {
+      clock.advance(delayMs);
+      await admit(plugin, 'CREATE pods', { object });
+      expect(specs).toHaveLength(count);
+    }
+  });
+
+  it.each([-2, 1801])('rejects a TTL of %i', (allowTTL) => {
+    expect(() => openWebhook(true, { allowTTL })).toThrow('is out of range');
+  });
+});

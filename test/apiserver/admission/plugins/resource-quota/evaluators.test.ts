@@ -1,0 +1,122 @@
+// What each kind is charged, according to "Resource Quotas" in the Kubernetes documentation.
+import { describe, expect, it } from '@jest/globals';
+import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.js';
+import { admit, lookupsOf } from '../admit.js';
+
+const quotaOf = (name, limit, used = { [name]: '0' }, limited = []) =>
+  resourceQuota(
+    lookupsOf({ 'resourcequotas/shop/a': { status: { hard: { [name]: String(limit) }, used } } })
+      .listObjects,
+    limited,
+  );
+
+const service = (type, more) => ({
+  spec: { type, ports: [{ nodePort: 30_000 }, {}, {}], ...more },
+});
+const claim = (storage, allocated) => ({
+  spec: { storageClassName: 'gold', resources: { requests: { storage } } },
+  status: { allocatedResources: { storage: allocated } },
+});
+const gpus = (count) => ({
+  deviceClassName: 'gpu',
+  allocationMode: count ? 'ExactCount' : 'All',
+  count,
+});
+const devices = (...requests) => ({ spec: { devices: { requests } } });
+const pod = (requests, limits) => ({ spec: { containers: [{ resources: { requests, limits } }] } });
+const [claims, gpuQuota] = [
+  'resourceclaims.resource.k8s.io',
+  'gpu.deviceclass.resource.k8s.io/devices',
+];
+
+describe('a quota', () => {
+  it.each([
+    ...[
+      'configmaps',
+      'secrets',
+      'resourcequotas',
+      'replicationcontrollers',
+      'services',
+      'persistentvolumeclaims',
+      'pods',
+    ].flatMap((plural) => [
+      [plural, 1, plural, {}],
+      [`count/${plural}`, 1, plural, {}],
+    ]),
+    ['services.loadbalancers', 1, 'services', service('LoadBalancer')],
+    ['services.nodeports', 3, 'services', service('LoadBalancer')],
+    [
+      'services.nodeports',
+      1,
+      'services',
+      service('LoadBalancer', { allocateLoadBalancerNodePorts: false }),
+    ],
+    ['requests.storage', 5, 'persistentvolumeclaims', claim('3', '5')],
+    [
+      'gold.storageclass.storage.k8s.io/requests.storage',
+      5,
+      'persistentvolumeclaims',
+      claim('4500m', '3'),
+    ],
+    [`count/${claims}`, 1, claims, {}],
+    [gpuQuota, 32, claims, devices({ exactly: gpus() })],
+    [gpuQuota, 5, claims, devices({ exactly: gpus(2) }, { firstAvailable: [gpus(3), gpus(1)] })],
+    ['limits.ephemeral-storage', 2, 'pods', pod({}, { 'ephemeral-storage': '2' })],
+    ['hugepages-2Mi', 2, 'pods', pod({ 'hugepages-2Mi': '2' })],
+    ...['memory', 'hugepages-2Mi', 'example.com/gpu', 'deviceclass.resource.kubernetes.io/gpu'].map(
+      (name) => [`requests.${name}`, 2, 'pods', pod({ [name]: '2' })],
+    ),
+    ['cpu', 2, 'pods', { spec: { containers: [{}], resources: { requests: { cpu: '2' } } } }],
+  ])('for %s must be at least %i to create %s with %j', async (name, amount, resource, object) => {
+    const create = (quota) => admit(quota, `CREATE ${resource}`, { object });
+    expect(await create(quotaOf(name, amount))).toBe('admitted');
+    expect(await create(quotaOf(name, amount - 1))).toContain(`requested: ${name}=${amount},`);
+    expect(await create(quotaOf(name, amount, {}))).toContain('status unknown for quota');
+    expect(await create(quotaOf('count/others', 0, {}))).toBe('admitted');
+  });
+
+  it.each(['cpu', 'memory'].flatMap((name) => [name, `requests.${name}`, `limits.${name}`]))(
+    'for %s makes each container specify it',
+    async (name) => {
+      const spec = {
+        containers: [{ name: 'b' }],
+        initContainers: [{ name: 'a' }],
+        resources: { limits: {} },
+      };
+      expect(await admit(quotaOf(name, 1), 'CREATE pods', { object: { spec } })).toContain(
+        `must specify ${name} for: a,b`,
+      );
+    },
+  );
+
+  it.each([
+    ['services', 'services.loadbalancers', service('NodePort'), service('LoadBalancer')],
+    ['persistentvolumeclaims', 'requests.storage', claim('1'), claim('2')],
+    ['pods/resize', 'cpu', pod({ cpu: '1' }), pod({ cpu: '2' })],
+  ])(
+    'that is exceeded stops an update of %s only if it needs more %s',
+    async (resource, name, small, large) => {
+      const update = (oldObject, object) =>
+        admit(quotaOf(name, 1, { [name]: '9' }), `UPDATE ${resource}`, { oldObject, object });
+      expect(await update(small, large)).toContain(`requested: ${name}=1,`);
+      expect([await update(large, small), await update(large, large)]).toEqual([
+        'admitted',
+        'admitted',
+      ]);
+    },
+  );
+
+  it('must cover each limited resource that an object consumes', async () => {
+    const limited = [
+      { kind: 'services', names: ['other', 'loadbalancers'], scopes: [] },
+      { kind: 'pods', names: ['services'], scopes: [] },
+    ];
+    const create = (name, type) =>
+      admit(quotaOf(name, 1, undefined, limited), 'CREATE services', { object: service(type) });
+    expect(await create('pods', 'LoadBalancer')).toContain(
+      'insufficient quota to consume: services.loadbalancers',
+    );
+    expect(await create('pods', 'NodePort')).toBe('admitted');
+    expect(await create('services.loadbalancers', 'LoadBalancer')).toBe('admitted');
+  });
+});

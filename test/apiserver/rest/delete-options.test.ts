@@ -1,0 +1,47 @@
+import { describe, expect, it } from '@jest/globals';
+import { deleteOptions, toAdmissionDeleteOptions } from '../../../apiserver/rest/delete-options.js';
+
+const typeMeta = { kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1' };
+const read = (value, query) =>
+  deleteOptions({ value, query: new URLSearchParams(query), body: new Uint8Array() });
+
+describe('DeleteOptions', () => {
+  it.each([
+    {},
+    { dryRun: ['All'] },
+    { gracePeriodSeconds: 0 },
+    { orphanDependents: false },
+    { propagationPolicy: 'Orphan' },
+  ])('%j reach admission from the body, or else from the query', async (options) => {
+    for (const parsed of [
+      await read(options, 'gracePeriodSeconds=9'),
+      await read(undefined, options),
+    ])
+      expect(toAdmissionDeleteOptions(parsed)).toStrictEqual({ ...typeMeta, ...options });
+  });
+
+  it.each([{ uid: '1' }, { resourceVersion: '2' }])(
+    'keep the precondition %j',
+    async (preconditions) => {
+      const parsed = await read({ ...typeMeta, preconditions, dryRun: null });
+      expect(toAdmissionDeleteOptions(parsed)).toStrictEqual({ ...typeMeta, preconditions });
+    },
+  );
+
+  it.each([
+    [{ orphanDependents: true, propagationPolicy: 'Orphan' }, 422, 'cannot be both set'],
+    [{ propagationPolicy: 'orphan' }, 422, 'propagationPolicy: Unsupported value'],
+    [{ dryRun: ['All', 'true'] }, 422, 'dryRun: Unsupported value'],
+    [{ kind: 'Pod' }, 400, 'Pod cannot be handled as a DeleteOptions'],
+    [{ dryRun: ['All', 1] }, 400, 'DeleteOptions.dryRun'],
+    [{ gracePeriodSeconds: 1.5 }, 400, 'of type int64'],
+    [{ gracePeriodSeconds: 2n ** 63n }, 400, 'of type int64'],
+    [{ orphanDependents: 'true' }, 400, 'of type bool'],
+    [{ preconditions: { uid: 1 } }, 400, 'uid of type string'],
+  ])('%p are rejected with %i', async (options, code, text) => {
+    await expect(read(options)).rejects.toMatchObject({
+      code,
+      message: expect.stringContaining(text),
+    });
+  });
+});
