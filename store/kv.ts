@@ -253,6 +253,8 @@ export interface KeyValueStore {
    * other members. Otherwise, call `range` to get it.
    */
   readonly currentRevision?: Revision | undefined;
+  /** True if the store is in another process, so that each watch transfers its own events. */
+  readonly isRemote?: true | undefined;
   /** True for a read-only view of a past revision, which never changes. */
   readonly isHistorical?: true | undefined;
   /** @deprecated Use {@link KeyValueStore.isHistorical}, which has the same value. */

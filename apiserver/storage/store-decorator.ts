@@ -25,6 +25,10 @@ export abstract class StoreDecorator implements KeyValueStore {
     return this.store.currentRevision;
   }
 
+  get isRemote(): true | undefined {
+    return this.store.isRemote;
+  }
+
   get isHistorical(): true | undefined {
     return this.store.isHistorical;
   }

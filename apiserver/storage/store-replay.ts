@@ -14,10 +14,10 @@ export interface ReplaySource {
 }
 
 /** Receives whole revisions. Every change up to `reached` has been delivered. */
-export type ReplayVisitor = (
-  changes: readonly Change[],
-  reached: number,
-) => Promise<'go-on' | 'stop'>;
+type ReplayVisitor = (changes: readonly Change[], reached: number) => Promise<'go-on' | 'stop'>;
+
+/** Passes changes after a revision to `visit`. It may end before `visit` has asked it to stop. */
+export type Replay = (after: number, signal: AbortSignal, visit: ReplayVisitor) => Promise<void>;
 
 export async function replayFromStore(
   source: ReplaySource,

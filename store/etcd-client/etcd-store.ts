@@ -46,6 +46,7 @@ type MemberStatus = HeaderOnly &
   };
 
 export class EtcdStore implements KeyValueStore {
+  readonly isRemote = true;
   readonly #client: RetryingClient;
   readonly #watches: Watches;
   /** A key that the user may read. It need not exist. */

@@ -30,7 +30,7 @@
 // eviction. `#cursor` is a revision, from which the store can replay. It also has a path, because
 // one transaction can change several objects and the sink can fill up between them.
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
-import type { ReplayVisitor } from '../store-replay.js';
+import type { Replay } from '../store-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { Equality } from './attribute.js';
 import {
@@ -71,7 +71,7 @@ export interface CacheWatcherSource {
   readonly isNamespaced: boolean;
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent;
   /** Changes after a revision, from the store. */
-  replay(after: number, signal: AbortSignal, visit: ReplayVisitor): Promise<void>;
+  readonly replay: Replay;
   detach(watcher: CacheWatcher): void;
 }
 
@@ -409,6 +409,8 @@ export class CacheWatcher {
   /** Only sent while live, because a bookmark promises that all earlier events were sent. */
   #sendBookmark(): void {
     const { revision } = this.#cache;
+    // A watch can start from a revision that this server has not reached, and must not move back.
+    if (revision < this.#cursor.revision) return;
     if (this.#isLive) this.#sendLive(this.#cache.bookmark(revision, false), { revision });
   }
 }

@@ -1,4 +1,4 @@
-// Holds a kind's indexes or snapshots until they have been unused for a while, or memory is short.
+// Holds a kind's indexes, snapshots or replayed pages until they expire, or memory is short.
 import type { Clock } from '../../../runtime/clock.js';
 import { Reclaimable } from '../../../runtime/reclaimable.js';
 import type { Stop } from './watch-cache-types.js';

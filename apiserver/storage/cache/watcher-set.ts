@@ -1,6 +1,7 @@
 // The open watches of one kind, and the event history from which they start or catch up.
+import { SharedReplay } from '../shared-replay.js';
 import type { Codec } from '../codec.js';
-import { replayFromStore, type ReplayVisitor } from '../store-replay.js';
+import { replayFromStore, type Replay } from '../store-replay.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
 import { Change, createWatchEvent, EventHistory } from './event-history.js';
@@ -35,11 +36,10 @@ export interface WatchedCache {
 
 export class WatcherSet implements CacheWatcherSource {
   readonly #cache: WatchedCache;
-  readonly #reader: EntryReader;
   readonly #limits: CacheLimits;
   readonly #watchers: WatcherIndex;
-  /** Shares replayed changes between watches for as long as their events are referenced. */
-  readonly #replayed = new WeakMap<WatchEvent, Change>();
+  readonly #sharedReplay: SharedReplay | undefined;
+  readonly replay: Replay;
   readonly fanOut = new FanOut();
   history: EventHistory;
   /** A watch cannot resume from an earlier revision, although the store may have its changes. */
@@ -47,13 +47,23 @@ export class WatcherSet implements CacheWatcherSource {
 
   constructor(cache: WatchedCache, reader: EntryReader, limits: CacheLimits) {
     this.#cache = cache;
-    this.#reader = reader;
     this.#limits = limits;
     this.#watchers = new WatcherIndex(cache.kind.isNamespaced);
     // On a historical store, earlier changes are replayed from the store.
     const { isHistorical, currentRevision = 0 } = cache.store;
     const start = isHistorical === true ? currentRevision : 0;
     this.history = new EventHistory(start, limits.maxHistoryCount, limits.maxHistoryBytes);
+    const { store, kind } = cache;
+    const source = {
+      store,
+      prefix: kind.prefix,
+      reader,
+      shared: new WeakMap<WatchEvent, Change>(),
+    };
+    const replayAlone: Replay = (after, signal, visit) =>
+      replayFromStore(source, after, signal, visit);
+    this.#sharedReplay = store.isRemote && new SharedReplay(replayAlone, cache);
+    this.replay = this.#sharedReplay?.replay ?? replayAlone;
   }
 
   get trace(): Tracer {
@@ -134,6 +144,7 @@ export class WatcherSet implements CacheWatcherSource {
 
   endAll(): void {
     for (const watcher of this.#watchers.allWatchers()) watcher.end();
+    this.#sharedReplay?.clear();
   }
 
   /** Detaches all watchers. Each ends once it has sent the changes up to now. */
@@ -166,16 +177,6 @@ export class WatcherSet implements CacheWatcherSource {
     };
     const event = createWatchEvent('BOOKMARK', { bytes: Buffer.from(JSON.stringify(object)) });
     return endsInitialEvents ? { ...event, endsInitialEvents } : event;
-  }
-
-  async replay(after: number, signal: AbortSignal, visit: ReplayVisitor): Promise<void> {
-    const { store, kind } = this.#cache;
-    await replayFromStore(
-      { store, prefix: kind.prefix, reader: this.#reader, shared: this.#replayed },
-      after,
-      signal,
-      visit,
-    );
   }
 }
 

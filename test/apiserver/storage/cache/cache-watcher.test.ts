@@ -1,6 +1,7 @@
 // Checks that watchers with slow clients receive every change once and in order.
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { openCachedPods, putPod, RemoteClient } from './cached-pods.js';
 import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.js';
 import {
   WatchCacheManager,
@@ -213,4 +214,16 @@ describe('a watch', () => {
     expect(maxPerIteration).toBeLessThan(100);
     for (const { lines } of clients) expect(lines).toEqual([`ADDED a ${revision}`]);
   });
+});
+
+it('sends no bookmark before the revision from which a watch started', async () => {
+  const { cache, clock, write } = await openCachedPods();
+  const revision = (await write([putPod('a/a')])) + 1;
+  const client = new RemoteClient();
+  (await cache.prepareWatch({ type: 'after', revision }, { bookmarks: true })).start(client);
+  await turn();
+  clock.advance(60_000);
+  await write([putPod('a/a')]);
+  clock.advance(60_000);
+  expect(client.lines).toEqual([`BOOKMARK undefined/undefined@${revision}`]);
 });

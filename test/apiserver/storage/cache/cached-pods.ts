@@ -109,9 +109,12 @@ export interface CachedPods {
   readonly removeKind: () => void;
 }
 
-export async function openCachedPods(maxHistoryCount = 1000): Promise<CachedPods> {
+export async function openCachedPods(
+  maxHistoryCount = 1000,
+  storeFields = {},
+): Promise<CachedPods> {
   const clock = new SteppedClock();
-  const store = openInMemoryStore(new SteppedClock());
+  const store = Object.assign(openInMemoryStore(new SteppedClock()), storeFields);
   const stop = new AbortController();
   onTestFinished(() => {
     stop.abort();

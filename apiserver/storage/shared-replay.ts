@@ -1,0 +1,136 @@
+// Lets the watchers of one kind share their replays from an external etcd. Each etcd watch
+// transfers every change of the kind, so hundreds of them would starve the watch that feeds the cache.
+//
+// One read runs at a time. It fetches a page of revisions, which goes to every watcher that is
+// waiting for one of them. The latest pages are kept briefly for watchers that are slower or
+// arrive later, so no read waits for a watcher.
+import type { Clock } from '../../runtime/clock.js';
+import { StoreError } from '../../store/index.js';
+import type { Change } from './cache/event-history.js';
+import { ExpiringMap } from './cache/expiring-map.js';
+import type { Replay } from './store-replay.js';
+
+/** In `Change.sizeBytes`, which is twice what etcd sends. */
+const maxPageBytes = 16 * 2 ** 20;
+const maxRecentPages = 4;
+const recentPageTtlMs = 10_000;
+
+interface ReplayedRevision {
+  readonly changes: readonly Change[];
+  readonly reached: number;
+}
+
+type Page = readonly ReplayedRevision[];
+
+/** A page that has every change after `start`, up to and including `end`. */
+interface RecentPage {
+  readonly start: number;
+  readonly end: number;
+  readonly page: Page;
+}
+
+interface SharedReplayDeps {
+  readonly clock: Clock;
+  /** The cache's revision, at which a page ends at the latest. */
+  readonly revision: number;
+}
+
+interface Waiter {
+  readonly after: number;
+  readonly resolve: (page: Page) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class SharedReplay {
+  readonly #replayAlone: Replay;
+  readonly #cache: SharedReplayDeps;
+  readonly #recentPages: ExpiringMap<number, RecentPage>;
+  readonly #waiters = new Set<Waiter>();
+  /** It is set while pages are read, and ends a read for which no watcher waits any more. */
+  #aborter: AbortController | undefined;
+
+  constructor(replayAlone: Replay, cache: SharedReplayDeps) {
+    this.#replayAlone = replayAlone;
+    this.#cache = cache;
+    this.#recentPages = new ExpiringMap(cache.clock, recentPageTtlMs);
+  }
+
+  /** Forgets the pages, because etcd may have been restored to another history. */
+  clear(): void {
+    this.#recentPages.clear();
+  }
+
+  /** Replays one page. The watcher calls this again if it needs more. */
+  readonly replay: Replay = async (after, signal, visit) => {
+    const recent = [...this.#recentPages.values()].find(
+      ({ start, end }) => start <= after && after < end,
+    );
+    for (const { changes, reached } of recent?.page ?? (await this.#waitForPage(after, signal)))
+      if (reached > after && (await visit(changes, reached)) === 'stop') return;
+  };
+
+  async #waitForPage(after: number, signal: AbortSignal): Promise<Page> {
+    let leave = (): void => undefined;
+    try {
+      return await new Promise((resolve, reject) => {
+        const waiter = { after, resolve, reject };
+        leave = () => {
+          this.#waiters.delete(waiter);
+          if (this.#waiters.size === 0) this.#aborter?.abort();
+          resolve([]);
+        };
+        signal.addEventListener('abort', leave);
+        this.#waiters.add(waiter);
+        if (this.#aborter === undefined) void this.#serveWaiters();
+      });
+    } finally {
+      signal.removeEventListener('abort', leave);
+    }
+  }
+
+  /** Serves the waiters in order of revision and then starts again, so that none waits forever. */
+  async #serveWaiters(): Promise<void> {
+    let start = 0;
+    while (this.#waiters.size > 0) {
+      const wanted = [...this.#waiters].map(({ after }) => after).sort((a, b) => a - b);
+      start = wanted.find((after) => after > start) ?? wanted[0] ?? 0;
+      this.#aborter = new AbortController();
+      await this.#servePage(start, this.#aborter.signal);
+    }
+    this.#aborter = undefined;
+  }
+
+  async #servePage(start: number, signal: AbortSignal): Promise<void> {
+    try {
+      const page = await this.#readPage(start, signal);
+      const end = page.at(-1)?.reached ?? start;
+      if (this.#recentPages.size >= maxRecentPages) this.#recentPages.deleteOldest();
+      if (!signal.aborted) this.#recentPages.set(start, { start, end, page });
+      for (const { resolve } of this.#takeWaiters(start, end)) resolve(page);
+    } catch (error) {
+      const oldestRevision = error instanceof StoreError ? error.compactRevision : undefined;
+      for (const { reject } of this.#takeWaiters(start, (oldestRevision ?? 0) - 1)) reject(error);
+    }
+  }
+
+  async #readPage(start: number, signal: AbortSignal): Promise<Page> {
+    const lastRevision = this.#cache.revision;
+    const page: ReplayedRevision[] = [];
+    let sizeBytes = 0;
+    await this.#replayAlone(start, signal, (changes, reached) => {
+      page.push({ changes, reached });
+      for (const change of changes) sizeBytes += change.sizeBytes;
+      return Promise.resolve(reached < lastRevision && sizeBytes < maxPageBytes ? 'go-on' : 'stop');
+    });
+    return page;
+  }
+
+  /** Removes the waiters at `start`, and those between `start` and `end`. */
+  #takeWaiters(start: number, end: number): Waiter[] {
+    const taken = [...this.#waiters].filter(
+      ({ after }) => after === start || (start < after && after < end),
+    );
+    for (const waiter of taken) this.#waiters.delete(waiter);
+    return taken;
+  }
+}
