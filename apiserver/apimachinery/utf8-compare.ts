@@ -18,6 +18,12 @@ export function isInByteOrder(texts: readonly string[]): boolean {
   return true;
 }
 
+const highUnits = /[\ud800-\uffff]/g;
+
+/** Returns a string that `<`, which is much faster, orders as `compareUtf8` orders the text. */
+export const toUtf8SortKey = (text: string): string =>
+  text.replace(highUnits, (unit) => String.fromCharCode(codePointRank(unit.charCodeAt(0))));
+
 /** Moves surrogates above all other code units, because their code points are larger. */
 const codePointRank = (unit: number): number =>
   unit >= 0xe000 ? unit - 0x800 : unit >= 0xd800 ? unit + 0x2000 : unit;

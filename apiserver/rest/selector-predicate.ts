@@ -22,6 +22,8 @@ import {
 
 /** One long selector must not take all of a kind's indexes. */
 const maxEqualities = 4;
+/** A list merges one range of an index for each value of `in`. */
+const maxIndexedValues = 16;
 
 export interface Selection extends WatchFilter {
   /** True if the selectors contradict each other or the URL, so that nothing matches. */
@@ -80,10 +82,12 @@ function equalitiesOf(
 ): readonly Equality[] {
   const ofFields = fields
     .filter(({ operator }) => operator === '=')
-    .map(({ path, value }) => ({ attribute: fieldAttribute(path), value }));
+    .map(({ path, value }) => ({ attribute: fieldAttribute(path), values: [value] }));
   const ofLabels = labels
-    .filter(({ operator, values }) => ['=', 'in'].includes(operator) && values.length === 1)
-    .map(({ key, values: [value = ''] }) => ({ attribute: labelAttribute(key), value }));
+    .filter(
+      ({ operator, values }) => ['=', 'in'].includes(operator) && values.length <= maxIndexedValues,
+    )
+    .map(({ key, values }) => ({ attribute: labelAttribute(key), values: [...new Set(values)] }));
   return [...ofFields, ...ofLabels].slice(0, maxEqualities);
 }
 

@@ -15,7 +15,7 @@ const eventMs = 5;
 /** Object and watcher counts, as far as they are available synchronously. */
 export interface WorkStats {
   /** Returns the number of objects that a list would scan, up to `max`, or 0 if it is unknown. */
-  readonly objects: (info: ResourceInfo, max: number) => number;
+  readonly objects: (info: ResourceInfo, max: number, query: string) => number;
   readonly watchers: (info: ResourceInfo) => number;
 }
 
@@ -31,9 +31,9 @@ export function estimateSeats(
   const query = search.includes('%') ? normalizeQuery(search) : search;
   const isList = info.verb === 'list' || (info.verb === 'watch' && query.includes('sendInitial'));
   if (!isList || info.name !== '') return 1;
-  // A list with a selector may scan every object regardless of its limit.
+  // A list with a selector may scan all of its candidates regardless of its limit.
   const limit = query.includes('Selector=') ? Infinity : limitOf(query);
-  const objects = stats.objects(info, Math.min(limit, seatLimit * objectsPerSeat));
+  const objects = stats.objects(info, Math.min(limit, seatLimit * objectsPerSeat), query);
   return Math.max(1, Math.ceil(objects / objectsPerSeat));
 }
 

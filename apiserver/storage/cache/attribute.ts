@@ -10,10 +10,11 @@ export interface Attribute {
   readonly read: (entry: CacheEntry) => string | undefined;
 }
 
-/** A requirement such as `app=web`, which every selected object meets. */
+/** A requirement such as `app=web` or `app in (web,db)`, which every selected object meets. */
 export interface Equality {
   readonly attribute: Attribute;
-  readonly value: string;
+  /** The attribute has one of these values, which are distinct. */
+  readonly values: readonly string[];
 }
 
 export const labelAttribute = (key: string): Attribute => ({

@@ -2,7 +2,7 @@
 // (KEP-4988). A snapshot costs memory only for what has changed since it was taken.
 import type { WatchFilter } from './cache-watcher.js';
 import { indexPrefixOf } from './entry-indexes.js';
-import { EntryRange, type EntryTree } from './entry-range.js';
+import { EntryRange, MergedRanges, type EntryTree, type OrderedEntries } from './entry-range.js';
 
 /** Indexes are compared by counting up to this many of their candidates. */
 const maxCountedCandidates = 2_000;
@@ -35,12 +35,16 @@ export class CacheSnapshot {
   }
 
   /** Returns the shortest known range that has every object that the filter selects, in key order. */
-  candidates(filter: WatchFilter, start = ''): EntryRange {
-    const ranges = (filter.equalities ?? []).flatMap(({ attribute, value }) => {
+  candidates(filter: WatchFilter, start = ''): OrderedEntries {
+    const ranges = (filter.equalities ?? []).flatMap(({ attribute, values }): OrderedEntries[] => {
       const tree = this.#indexes.get(attribute.id);
-      return tree ? [new EntryRange(tree, indexPrefixOf(value) + pathPrefixOf(filter), start)] : [];
+      if (tree === undefined) return [];
+      const parts = values.map(
+        (value) => new EntryRange(tree, indexPrefixOf(value) + pathPrefixOf(filter), start),
+      );
+      return parts.length === 1 ? parts : [new MergedRanges(parts)];
     });
-    const sizeOf = (range: EntryRange): number => range.take(maxCountedCandidates).length;
+    const sizeOf = (range: OrderedEntries): number => range.take(maxCountedCandidates).length;
     return ranges.sort((a, b) => sizeOf(a) - sizeOf(b))[0] ?? this.inScope(filter, start);
   }
 

@@ -1,5 +1,6 @@
 // Indexes the objects of one kind by the attributes that clients select. An index is built when a
 // request first needs it, so a kind that is never selected has none.
+import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { isMemoryShort } from '../../../runtime/heap.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
@@ -56,8 +57,9 @@ class EntryIndex {
 
   #keyOf(entry: StoredEntry): string | undefined {
     const value = this.attribute.read(entry);
+    if (value === undefined) return undefined;
     // Unlike `+`, `join` returns a flat string, which is smaller and faster to compare.
-    return value === undefined ? undefined : [indexPrefixOf(value), entry.path].join('');
+    return toUtf8SortKey([indexPrefixOf(value), entry.path].join(''));
   }
 }
 

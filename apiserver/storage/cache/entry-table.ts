@@ -1,6 +1,7 @@
 // The objects of one kind by path (`namespace/name` or `name`). A B-tree keeps them in key order
 // for lists. A Map serves single lookups, because comparing long similar keys took 5% of a GET.
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
+import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { createEntryTree, EntryRange, type EntryTree } from './entry-range.js';
 import type { StoredEntry } from './entry.js';
@@ -22,8 +23,8 @@ export class EntryTable {
 
   /** Adds one page of entries. An empty table is bulk-loaded, which is five times faster. */
   load(entries: readonly StoredEntry[]): void {
-    const paths = entries.map(({ path }) => path);
-    // The store's byte order can differ from JavaScript's for keys that are not valid names.
+    const paths = entries.map(({ path }) => toUtf8SortKey(path));
+    // The store's byte order can differ from the tree's for keys that are not valid UTF-8.
     const isInOrder = paths.every((path, at) => at === 0 || (paths[at - 1] ?? '') < path);
     if (this.#byPath.size > 0 || !isInOrder) {
       for (const entry of entries) this.set(entry.path, entry);
@@ -39,11 +40,11 @@ export class EntryTable {
 
   set(path: string, entry: StoredEntry): void {
     this.#byPath.set(path, entry);
-    this.#inOrder.set(path, entry);
+    this.#inOrder.set(toUtf8SortKey(path), entry);
   }
 
   delete(path: string): void {
-    if (this.#byPath.delete(path)) this.#inOrder.delete(path);
+    if (this.#byPath.delete(path)) this.#inOrder.delete(toUtf8SortKey(path));
   }
 
   /** Counts the objects in a namespace, stopping at `max`. */

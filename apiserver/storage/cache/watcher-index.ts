@@ -1,6 +1,6 @@
 // Indexes the watchers of one kind by their scope (an object, a namespace or the cluster), and then
 // by one equality of their selector, so that a change visits only the watchers that may match it.
-import type { Attribute, Equality } from './attribute.js';
+import type { Attribute } from './attribute.js';
 import type { CacheWatcher } from './cache-watcher.js';
 import { namespaceOf } from './entry.js';
 import type { Change } from './event-history.js';
@@ -40,7 +40,7 @@ class ScopeWatchers {
 
   delete(watcher: CacheWatcher): void {
     if (this.#unindexed.delete(watcher)) return;
-    for (const { attribute, value } of watcher.options.equalities ?? []) {
+    for (const { attribute, value } of singleValuesOf(watcher)) {
       const byValue = this.#byAttribute.get(attribute.id)?.byValue;
       const watchers = byValue?.get(value);
       watchers?.delete(watcher);
@@ -56,15 +56,26 @@ class ScopeWatchers {
   }
 
   /** Prefers the equality that the fewest watchers share, which is likely the most selective. */
-  #chooseEquality({ options: { equalities = [] } }: CacheWatcher): Equality | undefined {
+  #chooseEquality(watcher: CacheWatcher): SingleValue | undefined {
     const groups = this.#byAttribute;
-    const countWatchers = ({ attribute, value }: Equality): number =>
+    const countWatchers = ({ attribute, value }: SingleValue): number =>
       groups.get(attribute.id)?.byValue.get(value)?.size ?? 0;
-    return equalities
+    return singleValuesOf(watcher)
       .filter(({ attribute }) => groups.size < maxAttributesPerScope || groups.has(attribute.id))
       .sort((a, b) => countWatchers(a) - countWatchers(b))[0];
   }
 }
+
+interface SingleValue {
+  readonly attribute: Attribute;
+  readonly value: string;
+}
+
+/** A watcher under two values would be visited twice for an object that changes between them. */
+const singleValuesOf = ({ options: { equalities = [] } }: CacheWatcher): SingleValue[] =>
+  equalities
+    .filter(({ values }) => values.length === 1)
+    .map(({ attribute, values: [value = ''] }) => ({ attribute, value }));
 
 /** Returns the attribute's old and new value, without duplicates. */
 function affectedValues(

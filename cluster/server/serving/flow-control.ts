@@ -1,5 +1,6 @@
 // Sets up API Priority and Fairness (APF), with the object and watcher counts that it uses to
 // estimate the cost of a request.
+import { countCandidates } from '../../../apiserver/http/flow-control/count-candidates.js';
 import { bootstrapFlowControlObjects } from '../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import type { Config } from '../../flags/config.js';
 import { FlowController } from '../../../apiserver/http/flow-control/controller.js';
@@ -8,26 +9,18 @@ import type { ApiDeps } from '../../../apiserver/api-deps.js';
 
 export function createFlowControl(
   { inFlight, isApfEnabled }: Config,
-  {
-    resources,
-    caches,
-    admission,
-    clock,
-  }: Pick<ApiDeps, 'resources' | 'caches' | 'admission' | 'clock'>,
+  deps: Pick<ApiDeps, 'resources' | 'caches' | 'admission' | 'clock' | 'release'>,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {
+  const { resources, caches, admission, clock } = deps;
   const flowControl = new FlowController({
     ...inFlight,
     isApfEnabled,
     bootstrap: bootstrapFlowControlObjects(''),
     pendingExternalCalls: () => admission.pendingExternalCalls,
     workStats: {
-      objects: ({ group, version, plural, namespace }, max) => {
-        const resource = resources.find(group, version, plural);
-        if (resource === undefined || resource.virtual) return 0;
-        return caches.for(resource).count(namespace === '' ? undefined : namespace, max);
-      },
+      objects: (info, max, query) => countCandidates(deps, info, max, query),
       watchers: ({ group, version, plural }) =>
         longRunning.size === 0 ? 0 : (longRunning.get(`${group}/${version}/${plural}`) ?? 0),
     },

@@ -31,11 +31,11 @@ describe('EntryTable', () => {
     expect(loaded.get('default/p-1001')?.revision).toBe(2);
   });
 
-  it('accepts keys that the store orders differently, and keys that decode to the same string', () => {
+  it('sorts keys by their UTF-8 bytes, and accepts keys that decode to the same string', () => {
     const table = new EntryTable();
     // The second key sorts last by UTF-8 bytes but first by UTF-16 code units.
     const paths = ['x/\uffee', 'x/\u{1f600}', 'x/\ufffd', 'x/\ufffd'];
     table.load(paths.map((path) => entry(path)));
-    expect(table.values().map(({ path }) => path)).toEqual([...new Set(paths)].sort());
+    expect(table.values().map(({ path }) => path)).toEqual(['x/\uffee', 'x/\ufffd', 'x/\u{1f600}']);
   });
 });

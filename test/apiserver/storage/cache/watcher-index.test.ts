@@ -7,7 +7,7 @@ const watcherOf = (labels, scope) => ({
     ...scope,
     equalities: Object.entries(labels).map(([key, value]) => ({
       attribute: labelAttribute(key),
-      value,
+      values: [value],
     })),
   },
 });
