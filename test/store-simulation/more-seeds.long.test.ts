@@ -3,9 +3,5 @@ import { describe, it } from '@jest/globals';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 
 describe('a cluster under faults', () => {
-  it.each(firstSeeds(101, 4))(
-    'satisfies every invariant for seeds starting at %d',
-    runFixedSeeds,
-    60_000,
-  );
+  it.each(firstSeeds(101, 4))('satisfies every invariant for seeds starting at %d', runFixedSeeds);
 });

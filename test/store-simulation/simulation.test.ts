@@ -8,11 +8,7 @@ import { runSimulation, shortRun } from './run.js';
 import { openInMemoryStore } from '../support/stores/in-memory-store.js';
 
 describe('a cluster under faults', () => {
-  it.each(firstSeeds(1, 4))(
-    'satisfies every invariant for seeds starting at %d',
-    runFixedSeeds,
-    60_000,
-  );
+  it.each(firstSeeds(1, 4))('satisfies every invariant for seeds starting at %d', runFixedSeeds);
 
   it('keeps the survivors apart from a wiped majority, with their data intact', async () => {
     const outcomes = new Set();

@@ -1,6 +1,7 @@
 // Tests admission webhooks end to end, with a real webhook server and a cluster.
 import { Socket } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { holdTimeouts } from '../../support/clocks/hold-timeouts.js';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { configMap } from '../../support/objects/objects.js';
 import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
@@ -89,6 +90,7 @@ it('does not call a webhook if a delete precondition fails', async () => {
 });
 
 it('queues webhook calls fairly between users', async () => {
+  holdTimeouts(0);
   const admin = cluster.client();
   await admin.create({
     apiVersion: 'rbac.authorization.k8s.io/v1',

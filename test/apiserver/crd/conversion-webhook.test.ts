@@ -1,5 +1,6 @@
 // Tests a custom resource with two versions and a conversion webhook.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { holdTimeouts } from '../../support/clocks/hold-timeouts.js';
 import {
   startCluster,
   type Cluster,
@@ -26,6 +27,7 @@ afterAll(async () => {
 });
 
 it('queues conversions fairly, so that one user cannot starve others', async () => {
+  holdTimeouts(0);
   const before = hook.reviews.length;
   const admin = cluster.client();
   const rules = [{ apiGroups: ['example.com'], resources: ['hosts'], verbs: ['create', 'delete'] }];

@@ -1,4 +1,5 @@
 // Runs an informer under random writes and faults. Set PROPERTY_SEED for other sequences.
+import { isDeepStrictEqual } from 'node:util';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -111,6 +112,8 @@ it('after random faults, the cache equals a list and the replay of its events', 
       clock.fireBackoffs();
       return informer.get('last')?.metadata.resourceVersion === resourceVersion;
     });
+    // The handlers get their events in time slices, after the cache has changed.
+    await until(() => isDeepStrictEqual(replay(events), byName(informer.list())));
     const { items } = await cluster.client().list(secrets, { labelSelector });
     expect(byName(informer.list())).toEqual(byName(items));
     expect(replay(events)).toEqual(byName(items));

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { holdTimeouts } from '../../../support/clocks/hold-timeouts.js';
 import { startCluster, type Cluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/clients/api-client.js';
 import { startWebhook, type WebhookServer } from '../../../support/mock-servers/webhook-server.js';
@@ -44,6 +45,9 @@ describe('a slow webhook', () => {
       ],
     });
   });
+
+  // The wait in the queue ends, but the webhook's own timeout does not.
+  beforeEach(() => holdTimeouts(8000));
 
   it('calls the webhook even when the same user has many slow calls in flight', async () => {
     const admin = cluster.client();

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { exportSPKI } from 'jose';
+import { frozenClock } from '../../../support/clocks/frozen-clock.js';
 import { issuerKey, TestIssuer } from '../../../support/mock-servers/issuer.js';
 import { TestServer } from '../../../support/servers/running-server.js';
 import { systemClock } from '../../../../runtime/clock.js';
@@ -56,8 +57,8 @@ afterAll(async () => {
   await rm(dir, { recursive: true });
 });
 
-async function start(flags: readonly string[]): Promise<TestServer> {
-  const server = await TestServer.start(flags);
+async function start(flags: readonly string[], overrides = {}): Promise<TestServer> {
+  const server = await TestServer.start(flags, overrides);
   running.push(server);
   return server;
 }
@@ -182,7 +183,8 @@ describe('a token', () => {
   });
 
   it('signed with an unknown key does not trigger a JWKS fetch on every request', async () => {
-    const server = await start(flags());
+    const clock = { ...frozenClock(), monotonic: () => 0 };
+    const server = await start(flags(), { clock });
     const unknownKey = await issuerKey('stranger');
     const token = await issuer.token({}, { key: unknownKey });
     await review(server, token);

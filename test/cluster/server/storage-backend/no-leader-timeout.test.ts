@@ -101,7 +101,10 @@ it('a write that was only queued when it failed is not proposed to the next lead
   ]);
   await nodes.stop('b');
   await nodes.stop('c');
-  await until(() => !a.hasLeader);
+  await until(() => {
+    nodes.clock.advance(1_000);
+    return !a.hasLeader;
+  });
   const clock = new SteppedClock(0);
   const store = new ReadRetryStore(a.store, new NoLeaderTimeout(a, clock, 1_000));
   const success = [{ type: 'put', key: bytes('late'), value: bytes('v') }];
@@ -115,7 +118,7 @@ it('a write that was only queued when it failed is not proposed to the next lead
   await Promise.all([nodes.start('b'), nodes.start('c')]);
   await control;
   expect(await valueOf(a, 'late')).toBeUndefined();
-}, 30_000);
+});
 
 it('each loss of the leader aborts the requests before it, and no later one', async () => {
   const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
