@@ -31,9 +31,9 @@ const projectOf = (tier, files) => ({
   testRunner: '<rootDir>/test/support/jest/native-runner.mjs',
   transform: {},
 });
-const withBundle = (project) => ({
+const withBundle = (project, setup = 'build-bundle') => ({
   ...project,
-  globalSetup: '<rootDir>/test/support/jest/build-bundle.mjs',
+  globalSetup: `<rootDir>/test/support/jest/${setup}.mjs`,
 });
 
 const { quick, gate, full } = groupTestFiles();
@@ -43,7 +43,7 @@ const inProcessTests = quick.filter((file) => file !== smokeTest);
 export default {
   projects: [
     projectOf('quick', inProcessTests),
-    withBundle(projectOf('quick', [smokeTest])),
+    withBundle(projectOf('quick', [smokeTest]), 'build-program'),
     withBundle(projectOf('gate', gate)),
     withBundle(projectOf('full', full)),
   ],
@@ -60,5 +60,7 @@ export default {
   // Each concurrent test starts a cluster and its clients. With Jest's default of five on two
   // cores, Helm's requests time out.
   maxConcurrency: Math.min(availableParallelism() + 1, 5),
+  // A busy machine needs more than the default of half a second to end a worker.
+  workerGracefulExitTimeout: 5000,
   workerIdleMemoryLimit: '1GB',
 };

@@ -2,7 +2,7 @@
 # because the npm scripts install and build what they need. The GitHub workflow runs each stage as a
 # job.
 
-# The gate takes at most 30 minutes on two cores. It uses fixed seeds, so that only a change can
+# The gate takes at most 40 minutes on two cores. It uses fixed seeds, so that only a change can
 # make it fail. test/tiers.mjs says which test files it has.
 gate_stages=(lint tests gate-tests first-start browser-sample release-sample examples-sample)
 

@@ -114,7 +114,9 @@ async function runJest() {
   // Jest turns a repeated flag into an array, with which every asynchronous test times out.
   const timeout = startsProcesses && testTimeout === undefined ? ['--testTimeout=120000'] : [];
   if (!startsProcesses) keepTemporaryFilesInMemory();
-  await run([...timeout, ...jestArgs, '--selectProjects', ...tiers]);
+  // A run of selected tests shows all output, because it is often for debugging.
+  const quiet = args.length === 0 && !startsProcesses ? ['--silent'] : [];
+  await run([...timeout, ...quiet, ...jestArgs, '--selectProjects', ...tiers]);
   // A failed test can leave a server open, which would keep this process alive.
   void sleep(5000, undefined, { ref: false }).then(() => process.exit());
 }

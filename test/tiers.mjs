@@ -1,8 +1,8 @@
 // The table that says which tier runs each test file. Each tier includes those above it:
 //
-//   quick   `npm test`. It needs only Node.js, and takes at most three minutes on two cores.
-//   gate    `.ci/run`, which each change must pass. It takes at most 30 minutes.
-//   full    `.ci/run --full`, every night and before a release.
+//   quick   `npm test`. It needs only Node.js, and takes at most two minutes on two cores.
+//   gate    `.ci/run`, which each change must pass. It takes at most 40 minutes.
+//   full    `.ci/run --full`, before a release.
 //
 // A new file is in the gate unless a row says otherwise. Tests of data safety, fencing,
 // confinement, access control and the hiding of Secrets stay there, however long they take.
@@ -84,7 +84,7 @@ export const tierTable = [
   },
   {
     tier: 'gate',
-    reason: 'They would take `npm test` beyond three minutes.',
+    reason: 'They would take `npm test` beyond two minutes.',
     patterns: [
       '**/*.long',
       'apiserver/{auth/authentication/oidc,releases}/*',
@@ -97,6 +97,40 @@ export const tierTable = [
       'runtime/net/download',
       'store/{backend/file-check,backup/bbolt,member/cluster*}',
       'store-simulation/simulation',
+    ],
+  },
+  {
+    tier: 'gate',
+    reason: 'They replay or generate thousands of cases, of which quick tests have examples.',
+    patterns: [
+      'apiserver/{apimachinery/yaml/writer,auth/authorization/rbac/policy-rule}',
+      'apiserver/{cel/environment,cel/types,crd/validation/schema,kinds/built-in-kinds}',
+      'apiserver/{patch/managed-fields/field-set-cache,storage/cache/equivalence}',
+      'apiserver/schema/{defaults,protobuf/encode,regex/re2}',
+      'client/{diagnostics/check-file,manifests/manifest-errors}',
+      'contracts/{client,key-value-store}',
+      'differential/rules/rules',
+      'store/etcd-server/codec',
+    ],
+  },
+  {
+    tier: 'gate',
+    reason: 'They send bursts or large bodies, or start a server for each of many tests.',
+    patterns: [
+      'apiserver/admission/{policies,webhooks,webhooks/dispatcher}',
+      'apiserver/auth/authentication/{oidc,request-header,service-account}',
+      'apiserver/http/{lists,metrics/endpoint,openapi,openapi/openapi-v2,response,watch}',
+      'apiserver/http/{filters/impersonate,filters/limits,transport/http2}',
+      'apiserver/{rest/local-client,storage/cache/cache-watcher}',
+      'checkers/test-controller/input/read-scenario',
+      'client/{api-client,controller/run-controllers}',
+      'cluster/{server/options,server/simulated-addresses,start-cluster}',
+      'cluster/server/{auth/service-account-keys,storage-backend/no-leader-timeout}',
+      'controllers/garbage-collector/{aggregated-informers,garbage-collector}',
+      'runtime/net/tls-options',
+      'store/{auth/admin,auth/cluster,state/long-writes,windows}',
+      'store/etcd-server/{http/gateway,pipelining,server,services/range-stream,stream-gate}',
+      'store/member/{health,heap-alarm,reset}',
     ],
   },
   {

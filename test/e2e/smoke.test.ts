@@ -1,5 +1,10 @@
-// The one end-to-end test in `npm test`: the bundled program serves a real kubectl.
+// The end-to-end tests in `npm test`, of the bundled program and a real kubectl.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { onTestFinished } from '../support/cleanup.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.js';
 import { KubectlFixture } from './kubectl-fixture.js';
 
 let fixture: KubectlFixture;
@@ -16,6 +21,12 @@ const manifest = (color: string) =>
     data: { color },
   });
 
+async function createDirectory() {
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-smoke-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  return directory;
+}
+
 it('kubectl applies, watches, reads and deletes an object', async () => {
   const { ok, fails, feed, follow } = await fixture.namespace();
   expect(await feed(manifest('red')).ok`apply -f -`).toBe('configmap/settings created\n');
@@ -29,4 +40,25 @@ it('kubectl applies, watches, reads and deletes an object', async () => {
   expect(await ok`get configmap settings`).toMatch(/^NAME +DATA +AGE\nsettings +1 /);
   await ok`delete configmap settings`;
   expect(await fails`get configmap settings`).toContain('configmaps "settings" not found');
+});
+
+it('the server has its objects again after it is killed', async () => {
+  const directory = await createDirectory();
+  const path = '/api/v1/namespaces/default/configmaps';
+  const first = await ServerProcess.start([], directory);
+  onTestFinished(() => first.kill());
+  const created = await first.api.post(path, JSON.parse(manifest('red')));
+  await first.kill();
+  const second = await ServerProcess.start([], directory);
+  onTestFinished(() => second.kill());
+  expect((await second.api.get(`${path}/settings`)).json).toEqual(created.json);
+});
+
+it('validate passes a correct manifest, and names the mistake in another', async () => {
+  const file = join(await createDirectory(), 'settings.json');
+  await writeFile(file, manifest('red'));
+  expect(await runCommand(['validate', file])).toMatchObject({ code: 0 });
+  await writeFile(file, manifest('red').replace('"data"', '"date"'));
+  const { code, stdout, stderr } = await runCommand(['validate', file]);
+  expect([code, stdout + stderr]).toEqual([1, expect.stringMatching(/unknown field.*date/)]);
 });

@@ -11,6 +11,7 @@ import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';
 import { fromRoot, root } from '../../../scripts/project.mjs';
+import { holdOutput } from './hold-output.mjs';
 import { requireAssertions } from './require-assertions.mjs';
 import { skipAfterTimeout } from './skip-after-timeout.mjs';
 
@@ -69,8 +70,10 @@ export default async function runFile(globalConfig, config, environment, _runtim
   globalThis.console = environment.global.console;
   globalThis.jest = createJestObject(mocker, timers);
   if (environment.handleTestEvent) eventHandlers.push(environment.handleTestEvent);
+  const releaseOutput = globalConfig.silent ? holdOutput() : () => '';
+  let result;
   try {
-    return await runWithCircus.default(
+    result = await runWithCircus.default(
       globalConfig,
       config,
       nativeEnvironment,
@@ -78,11 +81,16 @@ export default async function runFile(globalConfig, config, environment, _runtim
       path,
       send,
     );
+    return result;
   } finally {
     resetCircus();
     timers.dispose();
     mocker.restoreAllMocks();
     restoreProcess();
+    const output = releaseOutput();
+    if (result === undefined) process.stderr.write(output);
+    else if (result.failureMessage && output !== '')
+      result.failureMessage += `\n  The file printed:\n\n${output}`;
   }
 }
 

@@ -36,18 +36,20 @@ describe('a timeout', () => {
   it('skips the next test', assert);
 });`;
 
+function runJest(rootDir, flag) {
+  const testRunner = packagePath('test/support/jest/native-runner.mjs');
+  const config = JSON.stringify({ rootDir, testRunner, transform: {} });
+  const args = [packagePath('node_modules/jest/bin/jest.js'), '-i', flag, '--config', config];
+  return promisify(execFile)(process.execPath, args).catch((error) => error);
+}
+
 it('reports each kind of failure, in every file of a worker', async () => {
   const rootDir = await mkdtemp(join(tmpdir(), 'frontdesk-runner-'));
   onTestFinished(() => rm(rootDir, { recursive: true }));
   await writeFile(join(rootDir, 'a.test.js'), failures);
   await writeFile(join(rootDir, 'b.test.js'), failures);
   await writeFile(join(rootDir, 'c.test.js'), `it('is defined', () => {}); throw new Error();`);
-  const testRunner = packagePath('test/support/jest/native-runner.mjs');
-  const config = JSON.stringify({ rootDir, testRunner, transform: {} });
-  const args = [packagePath('node_modules/jest/bin/jest.js'), '-i', '--json', '--config', config];
-  const { code, stdout } = await promisify(execFile)(process.execPath, args).catch(
-    (error) => error,
-  );
+  const { code, stdout } = await runJest(rootDir, '--json');
 
   expect(code).toBe(1);
   const files = JSON.parse(stdout).testResults.sort((a, b) => a.name.localeCompare(b.name));
@@ -61,4 +63,15 @@ it('reports each kind of failure, in every file of a worker', async () => {
   expect(files[0].assertionResults.at(-3).failureMessages).toEqual([
     expect.stringContaining('The test made no assertion'),
   ]);
+});
+
+it('shows the output of a file with --silent only if the file fails', async () => {
+  const rootDir = await mkdtemp(join(tmpdir(), 'frontdesk-runner-'));
+  onTestFinished(() => rm(rootDir, { recursive: true }));
+  const fileThatLogs = (number) =>
+    `it('logs', () => { console.log('a' + ${number}); process.stderr.write('b' + ${number}); expect(${number}).toBe(1); });`;
+  for (const number of [1, 2])
+    await writeFile(join(rootDir, `${number}.test.js`), fileThatLogs(number));
+  const { stdout, stderr } = await runJest(rootDir, '--silent');
+  expect((stdout + stderr).match(/^[ab]\d/gm)).toEqual(['a2', 'b2']);
 });

@@ -7,8 +7,8 @@ import { hasPassed } from './passed-files.mjs';
 const slowest =
   /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade|recovery|cluster-recovery|leader-election|apply)\.long\./;
 
-/** The contracts and the smoke test are small files, but the slowest ones of `npm test`. */
-const slow = /\.long\.|\/test\/(contracts\/|e2e\/smoke\.)/;
+/** The contracts, the comparisons and the smoke test are small files, but slow ones. */
+const slow = /\.long\.|\/test\/(contracts\/|differential\/|e2e\/smoke\.)/;
 
 const rankOf = ({ path }) => Number(slowest.test(path)) + Number(slow.test(path));
 
