@@ -105,15 +105,19 @@ function normalize(object, { uids }) {
   return JSON.parse(text, (key, value) => (generatedFields.test(key) ? key : value));
 }
 
+/** After a conflict, kube-controller-manager finalizes a namespace without updating its conditions. */
+const hasOutdatedConditions = ({ spec, status }) =>
+  spec.finalizers === undefined &&
+  (status.conditions?.some((condition) => condition.status === 'True') ?? true);
+
 /** Returns an object that stays unequal. A namespace's conditions can lag by several seconds. */
 async function findUnequal(sides, graphs, differing) {
   const differingIds = differing.map(({ id }) => `${id}`);
   function isComparable(object, other) {
     if (other === undefined || !isDeepStrictEqual(toNode(object), toNode(other))) return false;
+    if (object.status?.phase !== 'Terminating') return true;
     // The status of a terminating namespace describes the rest of its graph.
-    return (
-      object.status?.phase !== 'Terminating' || !differingIds.includes(object.metadata.labels.graph)
-    );
+    return !differingIds.includes(object.metadata.labels.graph) && !hasOutdatedConditions(other);
   }
   for (let poll = 0; ; poll++) {
     const [ours, reference] = await Promise.all(sides.map((side) => listObjects(side, graphs)));
