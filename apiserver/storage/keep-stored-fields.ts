@@ -2,9 +2,12 @@
 // version. A controller that changes only metadata must not lose data in that way.
 import { encodeUnpooled } from '../../runtime/unpooled.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { goJson } from '../apimachinery/json/go-json.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
+import { markLegacyMembers, printMembers } from '../apimachinery/json/legacy-members.js';
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { parseStored } from './codec.js';
+import { retryDecryption } from './decryption-state.js';
 import type { StorageVersion } from './storage-version.js';
 
 /**
@@ -24,7 +27,12 @@ export async function keepStoredFields(
   if (usesWebhook && before.apiVersion !== after.apiVersion) return next;
   before.metadata = after.metadata;
   await yieldBeforeItem(previous.length);
-  return hasFieldsOf(before, after) ? next : encodeUnpooled(stringifyJson(before));
+  if (hasFieldsOf(before, after)) return next;
+  // Operators hash the bytes of the content, so those must stay too.
+  markLegacyMembers(before, retryDecryption(previous));
+  const head = { kind: before.kind, apiVersion: before.apiVersion, metadata: after.metadata };
+  const members = [stringifyJson(head).slice(0, -1), ...printMembers(before, goJson, head)];
+  return encodeUnpooled(`${members.join(',')}}`);
 }
 
 function hasFieldsOf(before: Json | undefined, after: Json | undefined): boolean {

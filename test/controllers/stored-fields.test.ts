@@ -125,3 +125,20 @@ it.each([
     );
   },
 );
+
+it.each([
+  ["Go's form", String.raw`[{"10":"a\u0026b","9":"c"}]`],
+  ['the form of 0.8.0', '[{"size":"a&b","backup":"daily"}]'],
+])('orphaning keeps the bytes of unknown fields in %s', async (_, text) => {
+  const { fixture, client, owner, readStored } = await open(newStorageVersion);
+  const path = 'example.com/widgets/shop/a';
+  await fixture.writeKey(
+    path,
+    JSON.stringify(await readStored()).replace(JSON.stringify(disks), text),
+  );
+  await client.delete(owner, { propagationPolicy: 'Orphan' });
+  await fixture.settle(0);
+  const { kvs } = await fixture.rest.store.range({ key: Buffer.from(`/registry/${path}`) });
+  expect(Buffer.from(kvs[0].value).toString()).toContain(`"disks":${text}}`);
+  expect((await readStored()).metadata).not.toHaveProperty('ownerReferences');
+});
