@@ -14,7 +14,7 @@ import { listObjects, openOurs, openReference } from './garbage-collection/sides
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const itWithServer = existsSync(realBinary) || process.env['CI'] === 'true' ? it : it.skip;
 const maxPolls = 60;
-const pollsBeforeRestart = 20;
+const pollsBeforeRestart = 12;
 
 function stateOf(graph, objects) {
   const existing = graph.objects.flatMap(({ metadata }) => objects.get(metadata.name) ?? []);
@@ -32,19 +32,16 @@ const rulesOf = ({ isReference, served }, objects) => ({
   },
 });
 
-/** Returns the objects once they are unchanged and the model has no step left, or at a timeout. */
+/** Returns the objects once they are unchanged and the model has no step left, or they are stuck. */
 async function settle(side, graphs, rules) {
   let objects;
-  for (let poll = 0; poll < maxPolls; poll++) {
+  for (let idlePolls = 0; idlePolls < maxPolls;) {
     const previous = objects;
     objects = await listObjects(side, graphs);
-    if (
-      isDeepStrictEqual(objects, previous) &&
-      graphs.every((graph) => isSettled(stateOf(graph, objects), rules))
-    )
-      break;
+    idlePolls = isDeepStrictEqual(objects, previous) ? idlePolls + 1 : 0;
+    if (idlePolls > 0 && graphs.every((graph) => isSettled(stateOf(graph, objects), rules))) break;
     // kube-controller-manager overlooks a new dependent of a foreground deletion until it restarts.
-    if (side.isReference && poll === pollsBeforeRestart) await side.restart();
+    if (side.isReference && idlePolls === pollsBeforeRestart) await side.restart();
     await sleep(1_000);
   }
   return objects;
