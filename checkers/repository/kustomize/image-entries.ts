@@ -49,11 +49,13 @@ export function findUnappliedImages(
   const all = [...own, ...inherited];
   const images = all.length === 0 ? [] : objects.flatMap((object) => listImages(object));
   const visible = all.filter((entry) => images.some((image) => isResultOf(entry, image)));
-  // A later entry may have changed the result again.
-  const applied = closureOf(visible, (later) =>
-    all
-      .filter((it) => own.indexOf(it) <= own.indexOf(later))
-      .filter((it) => resultingNameOf(it) === getString(later, 'name')),
-  );
+  // The inherited entries all have the rank -1, because their order is not known.
+  const rankOf = (entry: JsonObject): number => own.indexOf(entry);
+  // If one entry renames `a` to `b`, and a later one `b` to `c`, the image `c` shows that both applied.
+  const listPredecessors = (later: JsonObject): JsonObject[] =>
+    all.filter(
+      (it) => rankOf(it) <= rankOf(later) && resultingNameOf(it) === getString(later, 'name'),
+    );
+  const applied = closureOf(visible, listPredecessors);
   return new Set(all.filter((entry) => !applied.has(entry)));
 }

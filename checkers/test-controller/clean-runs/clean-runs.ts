@@ -279,23 +279,32 @@ export class CleanRuns {
         }
         if (!(error instanceof InconclusiveError)) throw error;
         pool.keepFailed(run, cleanRunId);
-        const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
-        const message = `without any fault${place}: ${error.message}`;
-        if (error instanceof SampleError)
-          throw new DiagnosisError({
-            message,
-            details: error.details,
-            requests: [],
-            log: error.log,
-          });
-        if (error instanceof SetupError && error.line !== undefined) {
-          const { details, line } = error;
-          throw new DiagnosisError({ message, details, ...collectEvidence(run), log: [line] });
-        }
-        const cause = failedStep && (await findCause(run, failedStep));
-        const details = [...(cause ? describeSigns(cause) : []), ...error.details];
-        throw new DiagnosisError({ message, details, ...collectEvidence(run) });
+        throw await diagnose(error, run, failedStep);
       }
     });
   }
+}
+
+/** Explains why a run without a fault has failed, with the evidence that fits the kind of error. */
+async function diagnose(
+  error: InconclusiveError,
+  run: Run,
+  failedStep: Step | undefined,
+): Promise<DiagnosisError> {
+  const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
+  const message = `without any fault${place}: ${error.message}`;
+  if (error instanceof SampleError)
+    return new DiagnosisError({
+      message,
+      details: error.details,
+      requests: [],
+      log: error.log,
+    });
+  if (error instanceof SetupError && error.line !== undefined) {
+    const { details, line } = error;
+    return new DiagnosisError({ message, details, ...collectEvidence(run), log: [line] });
+  }
+  const cause = failedStep && (await findCause(run, failedStep));
+  const details = [...(cause ? describeSigns(cause) : []), ...error.details];
+  return new DiagnosisError({ message, details, ...collectEvidence(run) });
 }

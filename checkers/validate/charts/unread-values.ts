@@ -1,8 +1,11 @@
 // Finds a key of a case's values that the chart cannot read, and that resembles one that it can.
+// A key is a suspect if the defaults lack it and no template mentions it. Helm then confirms that
+// changing its value leaves the output as it is.
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { isWithin, parentOf, type FieldPath } from '../../../client/diagnostics/problem.js';
 import { findMisspelled } from '../../../client/diagnostics/wording.js';
+import type { SourceField } from '../../repository/files/source-files.js';
 import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
 import { listChartFiles } from '../../repository/helm/chart-files.js';
 import { runHelmTemplate } from '../../repository/helm/helm-template.js';
@@ -10,7 +13,7 @@ import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import type { CaseValues } from './case-values.js';
 import type { ChartChecksDeps } from './chart-checks.js';
-import { atValue } from './chart-diagnostics.js';
+import { atValue, type Namer } from './chart-diagnostics.js';
 import { listValuePaths, readTemplates } from './template-text.js';
 
 /** Each costs up to two renderings. */
@@ -36,6 +39,11 @@ export async function findUnreadValues(
     (it) => isArchive(it) || it.startsWith('files'),
   );
   const dependencies = dependenciesOf(run.chart).map(({ name, alias }) => alias || name);
+  // A template that is switched off may copy the whole map without naming the key.
+  const mayBeCopied = (path: FieldPath): boolean =>
+    hasUnreadText ||
+    ['global', ...dependencies].includes(String(path[0])) ||
+    listValuePaths(text).some((it) => isWithin(path, it));
   const changesOutput = async (path: FieldPath): Promise<boolean> => {
     const changed = await runHelmTemplate(values.withValue(path, probe), context);
     // Random values differ in each rendering, but keep their length.
@@ -49,28 +57,28 @@ export async function findUnreadValues(
   } of unread.slice(0, maxSuspects)) {
     const at = locate();
     if (at === undefined || (await changesOutput(path))) continue;
-    // A template that is switched off may copy the whole map, unless the intended key has an effect.
-    const mayBeCopied =
-      hasUnreadText ||
-      ['global', ...dependencies].includes(String(path[0])) ||
-      listValuePaths(text).some((it) => isWithin(path, it));
-    if (mayBeCopied && !(await changesOutput([...parentOf(path), intended]))) continue;
-    const mistake = {
-      code: 'no-effect',
-      message: `no template reads ${path.join('.')}`,
-      hint: `did you mean "${intended}"?`,
-    } as const;
-    const warning = atValue(
-      { ...mistake, file: at.file, severity: 'warning' },
-      { ...mistake, path, isAtKey: true },
-      at,
-      undefined,
-      selected.nameOf,
-    );
-    // A misspelled key, such as `pasword`, does not show that its value is a credential.
-    warnings.push({ ...warning, excerpt: undefined });
+    // If the intended key has an effect, the template that reads the map is switched on.
+    if (mayBeCopied(path) && !(await changesOutput([...parentOf(path), intended]))) continue;
+    warnings.push(toWarning(path, intended, at, selected.nameOf));
   }
   return warnings;
+}
+
+function toWarning(path: FieldPath, intended: string, at: SourceField, nameOf: Namer): Diagnostic {
+  const mistake = {
+    code: 'no-effect',
+    message: `no template reads ${path.join('.')}`,
+    hint: `did you mean "${intended}"?`,
+  } as const;
+  const warning = atValue(
+    { ...mistake, file: at.file, severity: 'warning' },
+    { ...mistake, path, isAtKey: true },
+    at,
+    undefined,
+    nameOf,
+  );
+  // A misspelled key, such as `pasword`, does not show that its value is a credential.
+  return { ...warning, excerpt: undefined };
 }
 
 /** Returns a similar key of the defaults that the case does not set, if the defaults lack the path. */

@@ -22,8 +22,9 @@ import type { ChartRenderer } from '../charts/chart-renderer.js';
 import type { Survey } from '../host.js';
 import { usesRemoteCharts, type Run } from '../prepare-run.js';
 import { Unaffected, type Cluster } from './cluster.js';
+import { DataFiles } from './data-files.js';
 import type { DeliveryChecks } from './delivery-checks.js';
-import { DataFiles, listSharedSources, type Entrypoint } from './entrypoints.js';
+import { listSharedSources, type Entrypoint } from './entrypoints.js';
 import { findSkippedSuppliers, hasAffectedReferences } from './references.js';
 import { noRemoteCharts } from './remote-charts.js';
 

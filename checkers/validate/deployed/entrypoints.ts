@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append, getOrCompute, groupBy } from '../../../runtime/collections.js';
+import { append, groupBy } from '../../../runtime/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
 import { isInside } from '../../repository/files/root.js';
@@ -19,6 +19,7 @@ import { portableNameOf } from '../../repository/files/working-directory.js';
 import { FileRoles, listChartsAround } from '../file-roles.js';
 import type { Survey } from '../host.js';
 import { realPathOf } from '../survey.js';
+import type { DataFiles } from './data-files.js';
 
 export type Entrypoint = {
   /** A real path. */
@@ -37,46 +38,62 @@ export type Entrypoint = {
 
 /** Returns all that may be an entrypoint. Only the rendering of the others shows whether one is. */
 export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint[] {
-  const { index, gitOps, files } = survey;
+  const { index, gitOps } = survey;
   const declaring = new Set([...gitOps.deliveries, ...gitOps.releases]);
   const synced = gitOps.bootstrap.syncedDirectories.map((it) => toSyncedEntrypoint(it, survey));
   if (declaring.size === 0) return synced;
   const trees = index?.listTrees() ?? [];
-  const roots = trees
-    .filter(({ top, resources }) => !top.isComponent && resources.some((it) => declaring.has(it)))
-    .map((tree): Entrypoint => {
-      const { directory, file: mainFile } = tree.top;
-      return { type: 'root', tree, directory, mainFile, files: [...tree.roles.keys()] };
-    });
-
-  const listed = new Set(trees.flatMap(({ roles }) => [...roles.keys()]));
+  const roots = trees.filter(
+    ({ top, resources }) => !top.isComponent && resources.some((it) => declaring.has(it)),
+  );
   const roles = new FileRoles();
-  const filesByDirectory = groupBy(files.map(realPathOf), (file) => dirname(file));
-  const plain = new Map<string, string[]>();
-  const templates = new Map<string, string[]>();
-  for (const file of declaring) {
-    const role = roles.of(file);
-    if (role === 'manifest' && !listed.has(file)) append(plain, dirname(file), file);
-    if (role === 'chart-template') append(templates, listChartsAround(dirname(file)).at(-1), file);
-  }
-  const directories = [...plain].map(([directory, own]): Entrypoint => {
-    const inputs = (filesByDirectory.get(directory) ?? []).filter(
-      (file) =>
-        !listed.has(file) &&
-        (gitOps.sources.has(file) ||
-          dataFiles.has(file) ||
-          /\b(?:Helm|OCI)Repository\b/.test(readText(file))),
+  const byRole = groupBy([...declaring], (file) => roles.of(file));
+  return [
+    ...synced,
+    ...roots.map(toRootEntrypoint),
+    ...listPlainDirectories(byRole.get('manifest') ?? [], survey, dataFiles),
+    ...listCharts(byRole.get('chart-template') ?? []),
+  ];
+}
+
+function toRootEntrypoint(tree: Tree): Entrypoint {
+  const { directory, file: mainFile } = tree.top;
+  return { type: 'root', tree, directory, mainFile, files: [...tree.roles.keys()] };
+}
+
+/** Groups the deliveries that no kustomization lists by directory, with the sources and data beside them. */
+function listPlainDirectories(
+  declaring: readonly string[],
+  { index, gitOps, files }: Survey,
+  dataFiles: DataFiles,
+): Entrypoint[] {
+  const groupUnlisted = (all: readonly string[]): Map<string, string[]> =>
+    groupBy(
+      all.filter((file) => index?.treesByFile.has(file) !== true),
+      dirname,
     );
+  const isInput = (file: string): boolean =>
+    gitOps.sources.has(file) ||
+    dataFiles.has(file) ||
+    /\b(?:Helm|OCI)Repository\b/.test(readText(file));
+  const filesByDirectory = groupUnlisted(files.map(realPathOf));
+  return [...groupUnlisted(declaring)].map(([directory, own]) => {
+    const inputs = (filesByDirectory.get(directory) ?? []).filter(isInput);
     const all = [...new Set([...own, ...inputs])];
     return { type: 'files', directory, mainFile: own[0] ?? directory, files: all };
   });
-  const charts = [...templates].map(([directory, own]): Entrypoint => ({
+}
+
+/** A subchart is rendered through its parent, so a template belongs to the outermost chart. */
+function listCharts(templates: readonly string[]): Entrypoint[] {
+  const byChart = new Map<string, string[]>();
+  for (const file of templates) append(byChart, listChartsAround(dirname(file)).at(-1), file);
+  return [...byChart].map(([directory, files]) => ({
     type: 'chart',
     directory,
     mainFile: join(directory, 'Chart.yaml'),
-    files: own,
+    files,
   }));
-  return [...synced, ...roots, ...directories, ...charts];
 }
 
 /** Without a kustomization, Flux applies the files and the kustomizations at every depth. */
@@ -111,34 +128,6 @@ export function chooseTopmost(
   const byCount = groupBy(candidates, countNamers);
   return byCount.get(Math.min(...byCount.keys())) ?? [];
 }
-
-/** Finds the files that may define a ConfigMap or a Secret from which a delivery takes values. */
-export class DataFiles {
-  readonly #names: readonly string[];
-  readonly #results = new Map<string, boolean>();
-
-  /** @param rendersReleases Whether any chart is at hand. Otherwise, no rendering needs values. */
-  constructor({ gitOps }: Survey, sources: SourceFiles, rendersReleases: boolean) {
-    const declaring = [...gitOps.deliveries, ...(rendersReleases ? gitOps.releases : [])];
-    const names = declaring
-      .filter((file) => /substituteFrom|valuesFrom/.test(readText(file)))
-      .flatMap((file) => sources.documentsOf(file))
-      // The reference may be in a patch, which is a string.
-      .flatMap(({ document }) => document.text.match(/(?<=\bname["']?:\s*["']?)[\w.-]+/g) ?? []);
-    this.#names = [...new Set(names)];
-  }
-
-  has(file: string): boolean {
-    if (this.#names.length === 0) return false;
-    return getOrCompute(this.#results, file, () => {
-      const text = readText(file);
-      return definesData.test(text) && this.#names.some((name) => text.includes(name));
-    });
-  }
-}
-
-const definesData =
-  /^kind:\s*["']?(?:ConfigMap|Secret)\b|"kind":\s*"(?:ConfigMap|Secret)"|^\w+Generator:/m;
 
 /**
  * Returns the GitRepositories that have one URL throughout the repository. Something other than an
