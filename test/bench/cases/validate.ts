@@ -205,10 +205,37 @@ const deployedCase: Case = {
   },
 };
 
+/** Compares a run that accepts 10,000 findings with one that reports them. */
+const baselineCase: Case = {
+  ...validateCase('validate-baseline', 1, 5),
+  needsCurrentBuild: true,
+  programs: ['time'],
+  prepare: (server, scale) => {
+    const directory = mkdtempSync(join(dirname(server.writeFile('empty', '')), 'findings-'));
+    writeFileSync(join(directory, '.frontdesk.yaml'), 'validate: {}\n');
+    for (let file = 0; file < scale(1000); file++) {
+      const services = Array.from(
+        { length: 10 },
+        (_, index) =>
+          `apiVersion: v1\nkind: Service\nmetadata:\n  name: web-${file}-${index}\nspec:\n  ports:\n    - port: 80\n      scheme: HTTP\n`,
+      );
+      writeFileSync(join(directory, `${file}.yaml`), services.join('---\n'));
+    }
+    const command = [process.execPath, inBuild(server, 'main.js'), 'validate', directory];
+    measure([...command, '--write-baseline']);
+    return Promise.resolve(() => {
+      const value = measure(command).cpuMs / measure([...command, '--no-baseline']).cpuMs;
+      const label = 'validate with a baseline: CPU relative to --no-baseline';
+      return Promise.resolve([{ label, value, unit: 'times' }]);
+    });
+  },
+};
+
 export const validateCases: readonly Case[] = [
   validateCase('validate', 1, 7),
   validateCase('validate-10x', 10, 3),
   validateCase('validate-100x', 100, 1),
   kustomizeCase,
   deployedCase,
+  baselineCase,
 ];
