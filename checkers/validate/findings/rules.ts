@@ -3,7 +3,7 @@ import { isError } from '../../../client/diagnostics/problem.js';
 import type { Finding } from './finding.js';
 import type { RunFacts } from './run-facts.js';
 
-export interface Rule {
+interface Rule {
   readonly name: string;
   /** `error` and `warning` set the severity, and the later rules still apply. The others are final. */
   readonly outcome: 'error' | 'warning' | 'accepted' | 'not checked' | 'dropped';
