@@ -29,6 +29,7 @@ import {
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
 import { replaceFields } from '../plugin-helpers.js';
+import { countsAsChange } from './patch-effect.js';
 import type { Webhook } from './configurations.js';
 import {
   webhookDenialError,
@@ -221,7 +222,7 @@ async function mutate(
     // The matchConditions can also fail in the second pass, for a webhook that is not reinvoked.
     const invocation = await matchWebhook(deps, hook, request);
     if (invocation === undefined || !reinvocation.shouldInvoke(hook)) continue;
-    if (await applyWebhook(deps, invocation, request)) reinvocation.recordMutation();
+    if (await applyWebhook(deps, invocation, request, reinvocation)) reinvocation.recordMutation();
     // Record the generation after mutating, so that a webhook's own change does not reinvoke it.
     if (hook.isReinvoked) reinvocation.markReinvocable(hook);
   }
@@ -232,6 +233,7 @@ async function applyWebhook(
   deps: WebhookPluginDeps,
   invocation: WebhookInvocation,
   request: AdmissionRequest,
+  reinvocation: ReinvocationContext,
 ): Promise<boolean> {
   const { hook, resource } = invocation;
   const response = await callWebhook(deps, invocation, request, true);
@@ -243,23 +245,25 @@ async function applyWebhook(
     throw internalError(
       `admission webhook ${JSON.stringify(hook.name)} attempted to modify the object, which is not supported for this operation`,
     );
-  const defaulted = await applyPatch(deps, resource, invocation.object, response.patch);
-  const isChanged = !equalJson(invocation.object, defaulted);
+  const before = invocation.object;
+  const after = await withPatchErrors(() =>
+    runIncrementally(applyJsonPatch(before, [...response.patch])),
+  );
+  const counts = countsAsChange(request, { before, after, isFirst: !reinvocation.isChanged });
+  // Safe because `pruneAndDefault` throws if the result is not an object.
+  const defaulted = await withPatchErrors(() =>
+    deps.pruneAndDefault(resource, after as JsonObject),
+  );
+  const isChanged =
+    counts || !equalJson(request.operation === 'CONNECT' ? object : before, defaulted);
   replaceFields(object, await convertForAdmission(defaulted, resource, request.resource, request));
   return isChanged;
 }
 
 /** A patch that cannot be applied fails the request under any failurePolicy. */
-async function applyPatch(
-  deps: WebhookPluginDeps,
-  resource: Resource,
-  object: KubeObject,
-  patch: readonly Json[],
-): Promise<KubeObject> {
+async function withPatchErrors<T>(step: () => MaybePromise<T>): Promise<T> {
   try {
-    const value = await runIncrementally(applyJsonPatch(object, [...patch]));
-    // Safe because `pruneAndDefault` throws if the result is not an object.
-    return deps.pruneAndDefault(resource, value as JsonObject);
+    return await step();
   } catch (error) {
     // The cause has the details that are withheld from errors about a client's own patch.
     const { message, cause } = error instanceof Error ? error : new Error(String(error));

@@ -33,6 +33,7 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type {
   GroupVersionKind,
   Json,
+  JsonObject,
   KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -160,8 +161,7 @@ const createMutationDecoder =
   ({ types, validator }: AdmissionSetupDeps): WebhookPluginDeps['pruneAndDefault'] =>
   (resource, value) => {
     const { gvk, schema } = kindAndSchemaOf(resource, value['kind']);
-    // Safe because these are connect options, which have no schema.
-    if (schema === undefined) return { ...value, metadata: {} } as KubeObject;
+    if (schema === undefined) return pruneConnectOptions(gvk.kind, value);
     const options = {
       gvk,
       schemaName: schema,
@@ -174,6 +174,14 @@ const createMutationDecoder =
     if (schema === resource.schema) resource.strategy.applyDefaults?.(object);
     return object;
   };
+
+const connectFields = ['stdin', 'stdout', 'stderr', 'tty', 'container', 'command', 'ports', 'path'];
+
+/** The options of a connection, such as PodExecOptions, have no schema. */
+function pruneConnectOptions(kind: string, value: JsonObject): KubeObject {
+  const fields = Object.entries(value).filter(([name]) => connectFields.includes(name));
+  return { kind, apiVersion: 'v1', metadata: {}, ...Object.fromEntries(fields) };
+}
 
 /** Strips the prefix of a decoding error that blames the client, which did not send this object. */
 function withMutationErrors(read: () => KubeObject): KubeObject {

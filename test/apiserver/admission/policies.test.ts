@@ -337,3 +337,47 @@ it('skips a JSONPatch whose test fails and denies a request if a patch is invali
       'Internal error occurred: json: cannot unmarshal number into Go struct field ConfigMap.data of type string',
   });
 });
+
+const guarded = (name) => ({ ...configMap(name), metadata: { name, labels: { guarded: 'true' } } });
+
+async function denyGuarded(admin, operations) {
+  const [rule] = matchResource('configmaps').resourceRules;
+  const matchConstraints = {
+    resourceRules: [{ ...rule, operations }],
+    objectSelector: { matchLabels: { guarded: 'true' } },
+  };
+  await admin.create(policy({ matchConstraints, validations: [{ expression: 'false' }] }));
+  await admin.create(binding());
+}
+
+it('matches an objectSelector against both the old and the new object', async () => {
+  const admin = cluster.client();
+  await admin.create(guarded('a'));
+  await admin.create(configMap('plain'));
+  await denyGuarded(admin, ['UPDATE', 'DELETE']);
+  await expect(admin.update(configMap('a'))).rejects.toThrow(denied);
+  await expect(admin.delete(configMap('a'))).rejects.toThrow(denied);
+  await expect(admin.update(guarded('plain'))).rejects.toThrow('denied request');
+  expect((await admin.update(configMap('plain', { b: 'c' }))).data).toEqual({ b: 'c' });
+});
+
+it('fails a deletecollection if one of its objects is denied, and keeps that object', async () => {
+  const admin = cluster.client();
+  for (const object of [configMap('a'), guarded('b'), configMap('c')]) await admin.create(object);
+  await denyGuarded(admin, ['DELETE']);
+  const all = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' };
+  await expect(admin.deleteCollection(all)).rejects.toMatchObject({ code: 422 });
+  expect((await admin.get(configMap('b'))).metadata).toMatchObject(guarded('b').metadata);
+});
+
+it('applies to webhook configurations, but not to policies and their bindings', async () => {
+  const admin = cluster.client();
+  const matchConstraints = matchResource('*', 'admissionregistration.k8s.io');
+  await admin.create(policy({ matchConstraints, validations: [{ expression: 'false' }] }));
+  await admin.create(binding());
+  const metadata = { name: 'other' };
+  for (const kind of ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration'])
+    await expect(admin.create({ ...admission, kind, metadata })).rejects.toThrow('denied request');
+  for (const object of [binding(), policy({ validations: [{ expression: 'true' }] })])
+    expect(await admin.create({ ...object, metadata })).toMatchObject({ metadata });
+});

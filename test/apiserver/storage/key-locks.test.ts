@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { KeyLocks, LockHandle } from '../../../apiserver/storage/key-locks.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 it('a lock passes to its waiters in order, and a handle holds only one', async () => {
   const locks = new KeyLocks();
@@ -25,4 +26,16 @@ it('a lock has at most 10,000 waiters', () => {
   const locks = new KeyLocks();
   for (let count = 0; count <= 10_000; count++) void locks.acquire('a');
   expect(() => locks.acquire('a')).toThrow('too many concurrent writes');
+});
+
+it('a handle gives up its lock if its work waits too long for another writer', async () => {
+  const [locks, clock] = [new KeyLocks(), new SteppedClock()];
+  const [holder, other] = [1, 2].map(() => new LockHandle(locks));
+  await holder.acquire('a');
+  await holder.holdDuring(Promise.resolve(), clock, 10);
+  clock.advance(10);
+  expect(other.isHeldByOthers('a')).toBe(true);
+  const work = holder.holdDuring(other.acquire('a'), clock, 10);
+  clock.advance(10);
+  expect([await work, holder.isHeldByOthers('a')]).toEqual([true, true]);
 });

@@ -56,6 +56,20 @@ export const knownDifferences = [
   { input: /create \S+csinodes/, real: /drivers = null/, ours: /drivers = null/ },
   { input: /create \S+daemonsets/, real: /template\.generation = "0"/ },
   { input: /early serviceAccountName/, ours: /\.serviceAccount = / },
+  {
+    input: /token default/,
+    real: /expirationSeconds = 3600/,
+    ours: /expirationSeconds = (null|3600)/,
+  },
+  // A custom resource's metadata is pruned after each patch, and not only after admission.
+  { input: /widgets/, real: /^(?!stored).*\.metadata\.(unknown|finalizers) = (1|\[\]|undefined)$/ },
+  { input: /widgets\/scale/, real: /^(?!stored).* \.unknown = / },
+  // The JSON in an annotation of an autoscaling/v1 HPA has its keys in another order.
+  {
+    input: /horizontalpodautoscalers\/status/,
+    real: /io\/conditions = "/,
+    ours: /io\/conditions = "/,
+  },
   // A CRD's status has another manager.
   { input: /customresourcedefinitions /, real: /managedFields.*kube-apiserver/, ours: /crd-names/ },
 ];

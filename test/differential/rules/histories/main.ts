@@ -21,6 +21,7 @@ for (const topic of histories.filter(({ title }) => new RegExp(pattern).test(tit
   );
   for (const difference of differences) console.log(JSON.stringify(difference));
   const verdicts = real.filter((it, index) => isAllowed(it) !== isAllowed(ours[index]));
+  for (const { input } of verdicts) console.log(`another verdict: ${input}`);
   console.log(
     `${topic.title}: ${real.length} requests, ${real.filter(isAllowed).length} allowed, ` +
       `${verdicts.length} with another verdict, ${differences.length} with an unlisted difference`,

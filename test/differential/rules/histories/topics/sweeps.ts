@@ -111,6 +111,26 @@ const metadataChanges = {
 const writePaths =
   /^(v1\/(bindings|configmaps|nodes$|pods|serviceaccounts\/)|apps\/v1\/deployments|example.com\/v1)/;
 
+const isWritePath = ({ id, isConnect }, verb) =>
+  writePaths.test(id) && !isConnect && !verb.startsWith('delete');
+
+const defaultedFields = {
+  Pod: 'dnsPolicy',
+  Deployment: 'revisionHistoryLimit',
+  TokenRequest: 'expirationSeconds',
+};
+const smallPatches = {
+  same: ({ metadata }) => [add('/metadata/name', metadata.name)],
+  repeated: (object) => smallPatches.same(object),
+  'default-after-patch': (object) => smallPatches.default(object),
+  label: () => [add('/metadata/labels/changed', 'true')],
+  unknown: () => [add('/unknown', 1)],
+  'unknown-metadata': () => [add('/metadata/unknown', 1)],
+  empty: () => [add('/metadata/finalizers', [])],
+  default: ({ kind }) =>
+    kind in defaultedFields ? [{ op: 'remove', path: `/spec/${defaultedFields[kind]}` }] : [],
+};
+
 const mask = (line) =>
   line
     .replace(/(web-|fd00::)\d+/g, '$1N')
@@ -178,6 +198,28 @@ export const sweepTopics = [
     },
   },
   {
+    title: 'a patch that may or may not reinvoke an earlier webhook',
+    mask,
+    run(session) {
+      session.handlers.first = ({ object }) =>
+        patchWith(
+          /repeated|after/.test(object.metadata.labels.tier) ? smallPatches.same(object) : [],
+        );
+      session.handlers.second = ({ object }) =>
+        patchWith(smallPatches[object.metadata.labels.tier](object));
+      const first = { ...forEverything('first')[0], reinvocationPolicy: 'IfNeeded' };
+      const second = { ...first, name: 'second' };
+      return sweep(
+        session,
+        { mutatingWebhooks: [first, second] },
+        {
+          isIncluded: (endpoint, verb) => isWritePath(endpoint, verb) && verb !== 'apply',
+          variants: Object.keys(smallPatches),
+        },
+      );
+    },
+  },
+  {
     title: 'a webhook that changes the metadata that the server manages',
     mask,
     run(session) {
@@ -186,8 +228,7 @@ export const sweepTopics = [
           add('/metadata', metadataChanges[metadata.labels?.tier]?.(metadata) ?? metadata),
         ]);
       return sweep(session, bothWebhooks, {
-        isIncluded: ({ id, isConnect }, verb) =>
-          writePaths.test(id) && !isConnect && !verb.startsWith('delete'),
+        isIncluded: isWritePath,
         variants: Object.keys(metadataChanges),
       });
     },

@@ -1,0 +1,45 @@
+// Decides whether a webhook's patch counts as a change, and so reinvokes earlier webhooks, although
+// pruning and defaulting undo it. kube-apiserver compares the decoded result before it does either.
+import { equalJson, ownValue } from '../../apimachinery/json/json.js';
+import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.js';
+import type { AdmissionRequest } from '../chain.js';
+
+interface AppliedPatch {
+  readonly before: KubeObject;
+  /** The result, before pruning and defaulting. */
+  readonly after: Json;
+  /** True if no webhook or policy has changed the request's object yet. */
+  readonly isFirst: boolean;
+}
+
+export function countsAsChange(
+  request: AdmissionRequest,
+  { before, after, isFirst }: AppliedPatch,
+): boolean {
+  const { isCustom, kind } = request.resource;
+  if (isCustom === true && before.kind === kind) return !equalJson(before, after);
+  // Go's decoder drops the unknown fields of a built-in kind, and the fraction of a second in a time.
+  return !contains(after, before) || (isFirst && hasNewManagerTime(request));
+}
+
+/** Returns true if the write has put the present time into managedFields. */
+function hasNewManagerTime({
+  operation,
+  subresource,
+  object,
+  oldObject,
+}: AdmissionRequest): boolean {
+  if (operation !== 'UPDATE') return operation === 'CREATE';
+  // kube-apiserver also has an entry for a Scale, and for the fields that a resize ignores.
+  if (subresource === 'scale' || subresource === 'resize') return true;
+  return !equalJson(object?.metadata.managedFields, oldObject?.metadata.managedFields);
+}
+
+/** Returns true if `whole` has each field of `part`, with the same value. */
+function contains(whole: Json | undefined, part: Json | undefined): boolean {
+  if (whole === part) return true;
+  if (Array.isArray(whole) && Array.isArray(part))
+    return part.every((item, index) => contains(whole[index], item));
+  if (!isJsonObject(whole) || !isJsonObject(part)) return false;
+  return Object.entries(part).every(([name, value]) => contains(ownValue(whole, name), value));
+}
