@@ -9,7 +9,7 @@ import {
   readRecordings,
   writeRecordings,
 } from './answers.js';
-import { observeRealServer } from './histories/servers.js';
+import { observeRealServer } from './histories/real-server.js';
 import { histories, historiesByFile } from './histories/topics.js';
 import { observe, servers, warningsOf } from './observe.js';
 import { readTopics, topicFiles } from './topics.js';

@@ -2,7 +2,8 @@
 // The arguments are a seed, the number of rounds, and optionally a pattern for the titles.
 import assert from 'node:assert/strict';
 import { findDifferences } from './replay.js';
-import { observeOurServer, observeRealServer } from './servers.js';
+import { observeRealServer } from './real-server.js';
+import { observeOurServer } from './servers.js';
 import { histories } from './topics.js';
 
 const [seed = '1', rounds, pattern = ''] = process.argv.slice(2);

@@ -1,28 +1,15 @@
-// Runs a history on a new kube-apiserver, or on a new frontdesk in this process. Neither has the
-// controllers of kube-controller-manager.
-import assert from 'node:assert/strict';
+// The flags of both servers, and a history's run on a new frontdesk in this process. Neither server
+// has the controllers of kube-controller-manager.
 import { TestServer } from '../../../support/servers/running-server.js';
-import { withRealServer } from '../../fields/servers.js';
 import { observeHistory } from './session.js';
 
-const sharedFlags = {
+export const sharedFlags = {
   'service-cluster-ip-range': '10.0.0.0/16',
   'service-account-issuer': 'https://kubernetes.default.svc',
   'authorization-mode': 'Node,RBAC',
   'enable-admission-plugins': 'NodeRestriction',
   'allow-privileged': true,
 };
-
-export async function observeRealServer(topic, options) {
-  // With its watch cache, kube-apiserver may first run admission on a stale object.
-  const flags = { ...sharedFlags, 'watch-cache': false, ...topic.realFlags };
-  let cases;
-  await withRealServer(async (api, release) => {
-    assert.equal(release, '1.34');
-    cases = await observeHistory(topic, api, options);
-  }, flags);
-  return cases;
-}
 
 export async function observeOurServer(topic, options) {
   const flags = {
