@@ -1,7 +1,7 @@
 /**
  * The areas whose scores docs/internals/verification.md reports. `sources` are files or folders.
- * `tests` are patterns as in test/tiers.mjs, and select only files of the quick tier. A surviving
- * mutant costs every test that reaches it, so list the tests that are about the area.
+ * `tests` are patterns as in test/tiers.mjs for the tests that are about the area, which the first
+ * pass uses. The second pass uses all tests.
  *
  * @type {Record<string, { sources: string[], tests: string[] }>}
  */
@@ -41,5 +41,21 @@ export const areas = {
   collector: {
     sources: ['controllers/garbage-collector', 'client/apply'],
     tests: ['controllers/garbage-collector/*', 'client/apply/*'],
+  },
+  auth: {
+    sources: ['apiserver/auth'],
+    tests: ['apiserver/auth/**', 'apiserver/http/filters/{authenticate,impersonate}'],
+  },
+  admission: {
+    sources: ['apiserver/admission'],
+    tests: ['apiserver/admission/**'],
+  },
+  rest: {
+    sources: ['apiserver/rest', 'apiserver/patch'],
+    tests: ['apiserver/{rest,patch}/**'],
+  },
+  controller: {
+    sources: ['client/list-watch', 'client/controller'],
+    tests: ['client/{list-watch,controller}/*'],
   },
 };

@@ -8,7 +8,7 @@ import { fromRoot } from '../../scripts/project.mjs';
 
 /**
  * @typedef {object} Mutant
- * @property {number} id The number of its switch in this run.
+ * @property {number} id The number of its switch in this run, and its index among all mutants.
  * @property {string} key Identifies it across runs, even if other lines of its file change.
  * @property {string} file
  * @property {string} fileHash
@@ -69,6 +69,14 @@ export async function instrument(paths) {
   return { files, mutants: mutants.map(describe) };
 }
 
+/** A thread that a test starts has no switches, and runs the original code. */
+const switchOf = (id) => `globalThis.isMutantActive?.(${id})`;
+
+/** Returns code that wraps an arrow function, so that its switch is read at each call. */
+const functionSwitchOf = (id) => `((_, original) => new Proxy(original, {
+  apply: (...args) => (${switchOf(id)} ? undefined : Reflect.apply(...args)),
+}))`;
+
 /**
  * Connects the switches of the selected mutants to worker.mjs, and turns off the others. Stryker's
  * own switches and counters look up strings, which is slow in the loops of a simulation.
@@ -76,10 +84,17 @@ export async function instrument(paths) {
  * @param {string} instrumented
  * @param {Set<number>} ids
  */
-export const connectSwitches = (instrumented, ids) =>
-  instrumented
+export function connectSwitches(instrumented, ids) {
+  const connected = instrumented
+    // Stryker replaces an arrow function where it is defined, which would often need a new process.
+    .replaceAll(/stryMutAct_9fa48\("(\d+)"\) \? \(\) => undefined : (?=\(stryCov)/g, (code, id) =>
+      ids.has(Number(id)) ? functionSwitchOf(id) : code,
+    )
+    // The counters of blocks stay, to show which tests are about the file.
+    .replaceAll(/stryCov_9fa48\("(\d+)"\);/g, (_call, id) => `${switchOf(id)};`)
     .replaceAll(/stryCov_9fa48\("[^)]*\)/g, '0')
     .replaceAll(/stryMutAct_9fa48\("(\d+)"\)/g, (_call, id) =>
-      // A thread or process that a test starts has no switches, and runs the original code.
-      ids.has(Number(id)) ? `globalThis.isMutantActive?.(${id})` : 'false',
+      ids.has(Number(id)) ? switchOf(id) : 'false',
     );
+  return `globalThis.isModuleLoading = true;\n${connected}\nglobalThis.isModuleLoading = false;`;
+}

@@ -13,14 +13,15 @@ const abbreviate = (code) => code.replaceAll(/\s+/g, ' ').replace(/^(.{70}).+/, 
 export class Results {
   #path;
   #statuses = new Map();
+  /** For each test file, the mutants with which it has passed in the second pass. */
+  #survivorsByFile = new Map();
 
   /** @param {string} path */
   constructor(path) {
     this.#path = path;
     mkdirSync(dirname(path), { recursive: true });
     const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').filter(Boolean) : [];
-    for (const result of lines.map((line) => JSON.parse(line)))
-      this.#statuses.set(versionOf(result), result.status);
+    for (const line of lines) this.#apply(JSON.parse(line));
   }
 
   /** @param {Mutant} mutant */
@@ -38,8 +39,23 @@ export class Results {
    * @param {import('./mutant-tester.mjs').Verdict} verdict
    */
   add(mutant, verdict) {
-    this.#statuses.set(versionOf(mutant), verdict.status);
-    appendFileSync(this.#path, `${JSON.stringify({ ...mutant, ...verdict })}\n`);
+    if (verdict.status !== this.statusOf(mutant)) this.#append({ ...mutant, ...verdict });
+  }
+
+  /**
+   * @param {string} testFile
+   * @param {Mutant[]} mutants
+   */
+  addSurvivors(testFile, mutants) {
+    this.#append({ testFile, survivors: mutants.map(versionOf) });
+  }
+
+  /**
+   * @param {string} testFile
+   * @param {Mutant[]} mutants
+   */
+  haveSurvived(testFile, mutants) {
+    return mutants.every((mutant) => this.#survivorsByFile.get(testFile)?.has(versionOf(mutant)));
   }
 
   /** @param {Mutant} mutant */
@@ -57,5 +73,19 @@ export class Results {
     );
     const percent = (100 * (count('killed') + count('timeout'))) / mutants.length;
     return `${mutants.length} mutants: ${counts.join(', ')}. Detected: ${percent.toFixed(1)}%.`;
+  }
+
+  #append(record) {
+    this.#apply(record);
+    appendFileSync(this.#path, `${JSON.stringify(record)}\n`);
+  }
+
+  #apply(record) {
+    if (record.testFile === undefined) {
+      this.#statuses.set(versionOf(record), record.status);
+    } else {
+      const earlier = this.#survivorsByFile.get(record.testFile) ?? [];
+      this.#survivorsByFile.set(record.testFile, new Set([...earlier, ...record.survivors]));
+    }
   }
 }

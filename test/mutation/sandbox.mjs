@@ -13,6 +13,8 @@ import { transformSync } from 'esbuild';
 import { fromRoot, root } from '../../scripts/project.mjs';
 import { connectSwitches } from './instrument.mjs';
 
+/** @typedef {{ path: string, switchCount: number }} Sandbox */
+
 const copiedNames = ['dist', 'test', 'scripts', 'package.json'];
 
 /**
@@ -21,9 +23,10 @@ const copiedNames = ['dist', 'test', 'scripts', 'package.json'];
  *
  * @param {import('./instrument.mjs').SourceFile[]} files
  * @param {Set<number>} ids
- * @returns {string} The root of the copy.
+ * @param {number} switchCount
+ * @returns {Sandbox}
  */
-export function createSandbox(files, ids) {
+export function createSandbox(files, ids, switchCount) {
   // The tests' data directories are in the copy, and an fsync on tmpfs takes no time.
   const parent = process.env.TMPDIR ?? (existsSync('/dev/shm') ? '/dev/shm' : tmpdir());
   const sandbox = mkdtempSync(join(parent, 'mutation-'));
@@ -40,5 +43,5 @@ export function createSandbox(files, ids) {
     const { code } = transformSync(connectSwitches(content, ids), options);
     writeFileSync(join(sandbox, 'dist', name.replace(/ts$/, 'js')), code);
   }
-  return sandbox;
+  return { path: sandbox, switchCount };
 }

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
+import { ImportGraph } from '../../scripts/import-graph.mjs';
 import { fromRoot, root } from '../../scripts/project.mjs';
 import { groupTestFiles, matcherOf } from '../tiers.mjs';
 import { areas } from './areas.mjs';
@@ -65,18 +66,31 @@ function toTierPatterns(pattern) {
 }
 
 /**
+ * Returns the test files of any tier that import one of the sources, directly or not. `all` has the
+ * nearest first, and `nearby` has those for the first pass.
+ *
  * @param {string[]} sources
- * @param {string[]} [patterns] Replace the quick tests of the sources, and may match any tier.
+ * @param {string[]} [patterns] Only files that match one are used.
  */
-export function listTests(sources, patterns) {
-  const tiers = groupTestFiles();
-  const files = patterns
-    ? Object.values(tiers)
-        .flat()
-        .filter(matcherOf(patterns.flatMap(toTierPatterns)))
-    : tiers.quick.filter(matcherOf([...new Set(sources.flatMap(testPatternsOf))]));
-  if (files.length === 0) throw new Error('found no tests; select some with --tests=PATTERN');
-  return files;
+export function listTests(sources, patterns = ['**']) {
+  const graph = new ImportGraph(root, ['static', 'dynamic']);
+  const files = Object.values(groupTestFiles())
+    .flat()
+    .filter(matcherOf(patterns.flatMap(toTierPatterns)))
+    .filter((file) => {
+      const modules = graph.modulesOf(file);
+      return sources.some((source) => modules.has(source));
+    })
+    .sort();
+  if (files.length === 0) throw new Error('found no test that imports the mutated files');
+
+  const isInArea = matcherOf([...new Set(sources.flatMap(testPatternsOf))]);
+  const layers = new Set(sources.map((source) => source.split('/')[0]));
+  const isInLayer = (file) => layers.has(file.split('/')[1]);
+  const shortFiles = files.filter((file) => !file.endsWith('.long.test.ts'));
+  const nearby = shortFiles.filter(isInArea);
+  const groups = [nearby, files.filter(isInArea), shortFiles.filter(isInLayer), shortFiles, files];
+  return { nearby, all: [...new Set(groups.flat())] };
 }
 
 /**

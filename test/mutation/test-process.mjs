@@ -8,34 +8,45 @@ import { join } from 'node:path';
  *
  * @typedef {object} Request
  * @property {string} file
- * @property {Map<number, number>} [limitsMs] The tests to run, by index. The default measures all.
- * @property {{ id: number, maxHits: number }} [mutant]
+ * @property {Map<number, number>} [limitsMs] The tests to run, by index.
+ * @property {number} [firstIndex] Without `limitsMs`, a range of tests runs. The default is all.
+ * @property {number} [lastIndex]
+ * @property {number} [maxTestMs] The limit of each test in the range.
+ * @property {number} [limitFactor] Multiplies all time limits.
+ * @property {number[]} [ids] The mutants to switch on.
+ * @property {number} [maxHits]
  *
  * @typedef {object} Report
  * @property {'passed' | 'failed' | 'timeout'} outcome
  * @property {number} [started] The index of the last test that started.
  * @property {string} [error]
- * @property {Test[]} [tests]
- * @property {Hits} [loadHits] Hits while modules were loading.
- * @property {Hits} [hookHits] Hits between tests, as in `beforeAll`.
+ * @property {Test[]} [tests] The tests that passed, if no mutant was switched on.
+ * @property {number[]} [reachedIds] The mutants that were switched on and reached.
+ * @property {number} [delayMs] For how long other programs kept the tests from running.
  */
+
+/**
+ * @param {Test[]} tests Tests of one file.
+ * @returns {Request}
+ */
+export const requestFor = (tests) => ({
+  file: tests[0].file,
+  limitsMs: new Map(tests.map(({ index, costMs }) => [index, 1500 + 4 * costMs])),
+});
 
 /** Each run leaks a copy of its test file's module. */
 const maxRssBytes = 1.5 * 2 ** 30;
 
 /** Runs worker.mjs, and starts it again after it has ended. */
 export class TestProcess {
+  /** Stryker calls a mutant static if it runs while a module loads. It needs a new process. */
+  staticIds = new Set();
   #sandbox;
-  #switchCount;
   #child;
 
-  /**
-   * @param {string} sandbox
-   * @param {number} switchCount
-   */
-  constructor(sandbox, switchCount) {
+  /** @param {import('./sandbox.mjs').Sandbox} sandbox */
+  constructor(sandbox) {
     this.#sandbox = sandbox;
-    this.#switchCount = switchCount;
     process.prependListener('exit', () => this.stop());
   }
 
@@ -59,7 +70,10 @@ export class TestProcess {
       child.send(request, () => {});
     });
     child.removeAllListeners('message').removeAllListeners('close');
-    if (report.rssBytes > maxRssBytes) this.stop();
+    for (const id of report.staticIds ?? []) this.staticIds.add(id);
+    // A failure without a mutant can be due to what an earlier mutant left behind.
+    const isSuspect = report.outcome !== 'passed' && request.ids === undefined;
+    if (isSuspect || report.rssBytes > maxRssBytes) this.stop();
     return { ...progress, ...report };
   }
 
@@ -69,9 +83,12 @@ export class TestProcess {
   }
 
   #start() {
-    return fork(join(this.#sandbox, 'test/mutation/worker.mjs'), [String(this.#switchCount)], {
-      cwd: this.#sandbox,
-      env: { ...process.env, NODE_ENV: 'test', TMPDIR: mkdtempSync(join(this.#sandbox, 'tmp-')) },
+    const { path, switchCount } = this.#sandbox;
+    return fork(join(path, 'test/mutation/worker.mjs'), [String(switchCount)], {
+      cwd: path,
+      env: { ...process.env, NODE_ENV: 'test', TMPDIR: mkdtempSync(join(path, 'tmp-')) },
+      // jest.config.js explains these flags.
+      execArgv: ['--no-turbo-inlining', '--min-semi-space-size=16'],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
