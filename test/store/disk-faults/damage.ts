@@ -50,6 +50,8 @@ export class DamageTrial {
     } finally {
       await store.stop('SIGKILL');
     }
+    // A damaged etcd often hangs, which must not take most of the run.
+    if (etcd) store.maxLifetimeMs = 45_000;
     return trial;
   }
 
@@ -137,6 +139,7 @@ export class DamageTrial {
   #judgeFailure(file) {
     const { exit, log } = this.store;
     if (exit === null) return 'failed requests';
+    if (exit === 'SIGKILL') return 'hung';
     if (exit !== 1) return 'crashed';
     const lastLine = log.trimEnd().split('\n').at(-1);
     // Nothing records the name of a segment that is missing.

@@ -15,11 +15,10 @@ export const base64 = (text) => Buffer.from(text).toString('base64');
 /** strace does not see io_uring's operations, and extra certificates only slow the start down. */
 export const env = { ...process.env, UV_USE_IO_URING: '0', NODE_EXTRA_CA_CERTS: undefined };
 
-/** Only a process that hangs reaches this limit. */
-const maxLifetimeMs = 180_000;
-
 export class StoreProcess {
   log = '';
+  /** Only a process that hangs reaches this limit, and is killed. */
+  maxLifetimeMs = 180_000;
   #child;
   #closed;
 
@@ -59,7 +58,7 @@ export class StoreProcess {
     if (this.hasApi) args.push(`--secure-port=${this.apiPort}`);
     else args.push(`--listen-peer-urls=${this.peerUrl}`, ...this.memberFlags);
     this.log = '';
-    this.#child = spawn(file, args, { env, timeout: maxLifetimeMs, killSignal: 'SIGKILL' });
+    this.#child = spawn(file, args, { env, timeout: this.maxLifetimeMs, killSignal: 'SIGKILL' });
     this.#closed = once(this.#child, 'close');
     const readyText = this.hasApi ? 'is ready: ' : 'serving client traffic';
     const ready = new Promise((resolve) => {
