@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../support/until.js';
 import { FileTrace } from './file-trace.js';
 import { frontdesk, run, StoreProcess, Workload } from './store-process.js';
 
@@ -60,27 +59,16 @@ export const scenarios = {
     async record(trial) {
       const { store, workload, directory } = trial;
       const peers = [await trial.addPeer('a'), await trial.addPeer('b')];
-      const waitForLeader = (member) =>
-        until(
-          () =>
-            workload.countStoredSteps(member).then(
-              () => true,
-              () => false,
-            ),
-          120_000,
-        );
       const starts = peers.map((peer) => peer.start(join(directory, peer.name)));
       await Promise.all([...starts, store.start(trial.dataDir)]);
       await store.stop();
       trial.beginTrace();
-      await waitForLeader(peers[0]);
       for (let i = 0; i < 15; i++) {
         await workload.step(peers[0], 3_000, megabyte);
         await Promise.all(peers.map((peer) => peer.commit()));
       }
       await trial.startTraced();
       await peers[1].stop();
-      await waitForLeader(store);
       await trial.write(3);
     },
   },

@@ -86,8 +86,20 @@ export class StoreProcess {
       body: JSON.stringify(body),
     });
     const text = await response.text();
-    assert(response.ok, `${path}: ${text}`);
+    if (!response.ok)
+      throw Object.assign(new Error(`${path}: ${text}`), { status: response.status });
     return JSON.parse(text);
+  }
+
+  async callUntilAvailable(path, body) {
+    for (;;) {
+      try {
+        return await this.call(path, body);
+      } catch (error) {
+        if (error.status !== 503) throw error;
+      }
+      await delay(100);
+    }
   }
 
   /** Resolves when the database has every write, which a hash requires. */
@@ -147,18 +159,27 @@ export class Workload {
     const key = base64(`w/${this.steps % keyCount}`);
     const hash = createHash('shake128', { outputLength: valueBytes });
     const value = hash.update(String(this.steps)).digest('base64');
-    const { header } = await store.call('kv/txn', {
-      success: [{ request_put: { key, value } }],
-      failure: [{ request_put: { key, value: base64('x'.repeat(logBytes)) } }],
-    });
-    this.revision = header.revision;
     const before = this.#states.at(-1);
+    const version = Number(before[key]?.version ?? 0);
+    const padding = { key: base64('padding'), value: base64('x'.repeat(logBytes)) };
+    const read = { request_range: { key, keys_only: true } };
+    // The comparison makes it safe to send the write again if the leader changes.
+    const { responses } = await store.callUntilAvailable('kv/txn', {
+      compare: [{ key, target: 'VERSION', result: 'EQUAL', version }],
+      success: [
+        { request_put: { key, value } },
+        { request_txn: { failure: [{ request_put: padding }] } },
+        read,
+      ],
+      failure: [read],
+    });
+    this.revision = responses.at(-1).response_range.kvs[0].mod_revision;
     const kv = {
       key,
       value,
-      create_revision: before[key]?.create_revision ?? header.revision,
-      mod_revision: header.revision,
-      version: String(Number(before[key]?.version ?? 0) + 1),
+      create_revision: before[key]?.create_revision ?? this.revision,
+      mod_revision: this.revision,
+      version: String(version + 1),
     };
     this.#states.push({ ...before, [key]: kv });
   }
