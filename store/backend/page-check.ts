@@ -109,7 +109,7 @@ export class PageCheck {
    */
   #checkFreePages(list: Buffer): number {
     const end = list.length < numberBytes ? Infinity : (readNumber(list, 0) + 1) * numberBytes;
-    let isValid = end <= list.length;
+    let isValid = end <= list.length && list.length % numberBytes === 0;
     let count = 0;
     let runLength = 1;
     for (let at = numberBytes; isValid && at < end; at += numberBytes) {
@@ -118,7 +118,7 @@ export class PageCheck {
         const isUsed = this.#usedPages.subarray(item, item + runLength).includes(1);
         isValid = !isUsed && item + runLength - 1 <= this.#file.lastPage;
         count += runLength;
-      }
+      } else isValid = -item <= this.#file.lastPage;
       runLength = item < 0 ? -item : 1;
     }
     if (!isValid) this.writeHazard ??= 'the list of free pages is invalid';

@@ -61,6 +61,10 @@ it.each([
     (file, at) => file.copy(file, at.freePages + 8, at.leaf, at.leaf + 8),
   ],
   ['a list of free pages with a wrong length', (file, at) => (file[at.freePages + 2] = 1)],
+  [
+    'a list of free pages that ends in an overlong run',
+    (file, at) => (file[at.freePages + 8 * file[at.freePages] + 7] = 0x80),
+  ],
 ])('checkBackendFile rejects %s', (_case, damage) => {
   const file = readFileSync(join(dir, 'db'));
   damage(file, locateParts(file));
