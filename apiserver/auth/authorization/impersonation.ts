@@ -218,7 +218,6 @@ function identityAttributes({ name, uid, groups, extra }: UserInfo): readonly Id
   return [
     account === undefined ? { plural: 'users', name } : { plural: 'serviceaccounts', ...account },
     ...groups.map((group): IdentityAttribute => ({ plural: 'groups', name: group })),
-    ...(uid === '' ? [] : [{ plural: 'uids', name: uid } as const]),
     ...Object.entries(extra).flatMap(([key, values]) =>
       values.map((value): IdentityAttribute => ({
         plural: 'userextras',
@@ -226,6 +225,7 @@ function identityAttributes({ name, uid, groups, extra }: UserInfo): readonly Id
         subresource: key,
       })),
     ),
+    ...(uid === '' ? [] : [{ plural: 'uids', name: uid } as const]),
   ];
 }
 

@@ -42,6 +42,7 @@ export interface ServiceAccountTokenOptions {
 const leewaySeconds = 60;
 const maxTokenLength = 64 * 1024;
 const cacheTtlMs = 10_000;
+const invalidated = 'service account token has been invalidated';
 
 export class ServiceAccountTokens implements AudienceAwareAuthenticator {
   readonly rules: ServiceAccountTokenOptions;
@@ -144,10 +145,10 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
     const entry = await this.#find('serviceaccounts', `${namespace}/${account.name}`);
     if (entry === undefined) return `serviceaccounts ${JSON.stringify(account.name)} not found`;
     const { uid, deletionTimestamp } = getBoundObjectState(entry);
-    if (this.#isDeletedBeyondLeeway(deletionTimestamp))
-      return `service account ${namespace}/${account.name} has been deleted`;
     if (uid !== account.uid)
       return `service account UID (${uid}) does not match claim (${account.uid})`;
+    if (this.#isDeletedBeyondLeeway(deletionTimestamp))
+      return `service account ${namespace}/${account.name} has been deleted`;
     // The Secret of a legacy token has already been checked by LegacyTokenValidator.
     return (
       (issuer === legacyIssuer
@@ -166,12 +167,11 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
   ): Promise<string | undefined> {
     if (bound === undefined) return undefined;
     const entry = await this.#find(`${kind}s`, `${pathPrefix}${bound.name}`);
-    const state = entry && getBoundObjectState(entry);
-    if (state === undefined || this.#isDeletedBeyondLeeway(state.deletionTimestamp))
-      return 'service account token has been invalidated';
-    const { uid } = state;
-    if (uid === bound.uid) return undefined;
-    return `${kind} UID (${uid}) does not match service account ${kind} ref claim (${bound.uid})`;
+    if (entry === undefined) return invalidated;
+    const { uid, deletionTimestamp } = getBoundObjectState(entry);
+    if (uid !== bound.uid)
+      return `${kind} UID (${uid}) does not match service account ${kind} ref claim (${bound.uid})`;
+    return this.#isDeletedBeyondLeeway(deletionTimestamp) ? invalidated : undefined;
   }
 
   /**
