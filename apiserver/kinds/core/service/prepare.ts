@@ -3,6 +3,7 @@
 // sends back the fields of the old type, so those are dropped.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
+  getObject,
   getObjects,
   copyField,
   getInt,
@@ -33,7 +34,8 @@ export function prepareServiceUpdate(service: KubeObject, old: KubeObject): void
   if (svc.needsClusterIp(spec)) normalizeIpFamilies(spec, before);
   normalizeNodePorts(spec, before);
   for (const group of typeDependentFields) normalizeFieldGroup(group, spec, before);
-  if (svc.isLoadBalancer(before) && !svc.isLoadBalancer(spec)) emptyStatus(service);
+  if (svc.isLoadBalancer(before) && !svc.isLoadBalancer(spec))
+    service['status'] = { ...getObject(old, 'status'), loadBalancer: {} };
 }
 
 /** Clients that predate `clusterIPs` change only `clusterIP` and send the list back unchanged. */
@@ -75,7 +77,7 @@ function normalizeNodePorts(spec: JsonObject, before: JsonObject): void {
       if (isZero(port['nodePort']) && number !== 0 && !requested.has(number))
         port['nodePort'] = number;
     }
-  } else if (!mayHaveNodePorts(spec)) {
+  } else if (mayHaveNodePorts(before) && !mayHaveNodePorts(spec)) {
     // Node ports left over from the old type are dropped. If the client added one, all are kept for
     // validation.
     const oldPorts = new Set(svc.getNodePorts(before));
