@@ -138,11 +138,17 @@ export const noSuchResource = (): ApiError =>
     details: {},
   });
 
-export function alreadyExists(resource: QualifiedResource, name: string): ApiError {
+/** `existing` is the metadata of the object that has the name. */
+export function alreadyExists(
+  resource: QualifiedResource,
+  name: string,
+  existing?: { readonly deletionTimestamp?: string },
+): ApiError {
+  const prefix = existing?.deletionTimestamp === undefined ? '' : 'object is being deleted: ';
   return new ApiError(
     409,
     'AlreadyExists',
-    `${qualifiedName(resource)} ${quote(name)} already exists`,
+    `${prefix}${qualifiedName(resource)} ${quote(name)} already exists`,
     { details: detailsOf(resource, name) },
   );
 }

@@ -249,7 +249,8 @@ export class ObjectWrite implements WriteTarget {
     if (current === undefined) {
       // A create has not read the object, and must fail if it exists.
       await this.#read();
-      if (this.#current !== undefined) throw alreadyExists(this.deps.resource, this.location.name);
+      if (this.#current !== undefined)
+        throw alreadyExists(this.deps.resource, this.location.name, this.#current.object.metadata);
     }
     return dryRunResult(this.deps, current, mutation);
   }

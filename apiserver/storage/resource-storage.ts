@@ -117,7 +117,8 @@ export class ResourceStorage {
     prepareAgain: () => MaybePromise<Mutation>,
   ): Promise<WriteResult> {
     const write = new ObjectWrite(this.#deps, location, options, (current) => {
-      if (current !== undefined) throw alreadyExists(this.#deps.resource, location.name);
+      if (current !== undefined)
+        throw alreadyExists(this.#deps.resource, location.name, current.object.metadata);
       return prepareAgain();
     });
     return write.run(prepared);
