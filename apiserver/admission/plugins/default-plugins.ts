@@ -78,7 +78,7 @@ export const defaultPlugins = (
   ...defaultStorageAndIngressClass(listObjects),
   podTopologyLabels(getEntry, settings.release),
   nodeDeclaredFeatures(getEntry),
-  podResizeValidator(getEntry),
+  podResizeValidator(getEntry, settings.release),
   ...(extended === undefined
     ? []
     : [

@@ -1,5 +1,5 @@
 // The PodResizeValidator plugin. Rejects a resize beyond the node's allocatable resources
-// (KEP-1287).
+// (KEP-1287). Kubernetes has it from 1.36 on.
 import { effectivePodResources } from '../../kinds/core/pod/effective-resources.js';
 import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../kinds/validation/quantities.js';
@@ -13,6 +13,7 @@ import {
   type Quantity,
   zeroQuantity,
 } from '../../apimachinery/quantity.js';
+import { defaultRelease, type Release } from '../../releases/release.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { type EntryGetter, nodes } from '../listers.js';
 import { admissionForbidden } from '../plugin-helpers.js';
@@ -25,12 +26,15 @@ const checkedResources: readonly (readonly [string, (quantity: Quantity) => bigi
   ['memory', quantityValue],
 ];
 
-export const podResizeValidator = (getEntry: EntryGetter): AdmissionPlugin => ({
+export const podResizeValidator = (
+  getEntry: EntryGetter,
+  release: Release = defaultRelease,
+): AdmissionPlugin => ({
   name: 'PodResizeValidator',
   resources: ['pods/resize'],
   validate: async (request) => {
     const { operation, object, oldObject } = request;
-    if (operation !== 'UPDATE' || object === undefined) return;
+    if (!release.hasRule(36) || operation !== 'UPDATE' || object === undefined) return;
     const name = getString(object, 'spec', 'nodeName');
     if (name === '' || object.metadata.generation === oldObject?.metadata.generation) return;
     const node = await getEntry(nodes, name);
