@@ -18,7 +18,15 @@ import { appliedFields } from './applied-fields.js';
 import { conflictError, conflictsOutside, type Conflicts } from './conflicts.js';
 import { checkFieldLimit } from './field-limit.js';
 import { pruneFields } from './prune-fields.js';
-import { difference, emptySet, equalSets, isEmpty, unionOf, type FieldSet } from './field-set.js';
+import {
+  difference,
+  emptySet,
+  equalSets,
+  isEmpty,
+  unionOf,
+  type FieldSet,
+  type MutableFieldSet,
+} from './field-set.js';
 import { kubectlManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.js';
 import {
   createManager,
@@ -51,6 +59,8 @@ export interface ApplyInput extends WriteInput {
   readonly applied: KubeObject;
   /** Takes ownership of conflicting fields instead of failing. */
   readonly force: boolean;
+  /** If true, the fields of a live object without managers get no owner, and cannot conflict. */
+  readonly leavesLiveUnowned?: boolean;
   readonly unknownFields?: UnknownFields | undefined;
 }
 
@@ -91,6 +101,7 @@ class ApplyOperation {
   readonly #filter: (set: FieldSet) => FieldSet;
   readonly #live: KubeObject | undefined;
   #managers: Managers = new Map();
+  readonly #emptied: MutableFieldSet = {};
   readonly #writer: Omit<Manager, 'time' | 'fields'>;
 
   constructor(input: ApplyInput) {
@@ -124,7 +135,9 @@ class ApplyOperation {
     yield;
     this.#throwOnConflicts(findConflicts(this.#managers, changes, writerId));
     yield;
-    removeFromOtherManagers(this.#managers, changes, writerId);
+    // kube-apiserver sets an emptied map or list to null, so its managers still own it.
+    const removed = difference(changes.removed, this.#emptied);
+    removeFromOtherManagers(this.#managers, { ...changes, removed }, writerId);
     yield;
     const owned = stripUnownedFields(fields);
     yield;
@@ -157,7 +170,8 @@ class ApplyOperation {
     for (const [id, manager] of managers)
       managers.set(id, withFields(manager, reconcileFields(this.#type, manager.fields)));
     this.#managers = managers;
-    if (managers.size > 0 || this.#live === undefined) return;
+    if (managers.size > 0 || this.#live === undefined || this.#input.leavesLiveUnowned === true)
+      return;
     const { added } = changesBetween(this.#type, {}, this.#live, this.#filter);
     const before: Manager = {
       name: 'before-first-apply',
@@ -184,7 +198,15 @@ class ApplyOperation {
     const owned = unionOf([...this.#managers.values()].map((manager) => manager.fields));
     yield;
     const { type, applied } = this.#input;
-    return pruneFields({ type, value: merged, dropped, owned, applied });
+    return pruneFields({
+      type,
+      value: merged,
+      dropped,
+      owned,
+      applied,
+      path: [],
+      emptied: this.#emptied,
+    });
   }
 
   #throwOnConflicts(found: Conflicts): void {

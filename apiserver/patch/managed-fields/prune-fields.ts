@@ -4,7 +4,14 @@
 import { ownValue, setKey } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
-import { isEmpty, isMember, type FieldSet } from './field-set.js';
+import {
+  insertPath,
+  isEmpty,
+  isMember,
+  type FieldSet,
+  type MutableFieldSet,
+  type Path,
+} from './field-set.js';
 import { fieldPathElement } from './owned-fields.js';
 import {
   asList,
@@ -25,6 +32,9 @@ export interface PruneTarget<Value extends Json = Json> {
   readonly owned: FieldSet | undefined;
   /** The applied configuration's value at this path. */
   readonly applied: Json | undefined;
+  readonly path: Path;
+  /** Collects the paths of the maps and lists that are omitted because pruning emptied them. */
+  readonly emptied: MutableFieldSet;
 }
 
 export function pruneFields(object: PruneTarget<JsonObject>): JsonObject {
@@ -44,7 +54,7 @@ function pruneValue(target: PruneTarget): Json | undefined {
 function pruneMap(
   map: MapType,
   value: JsonObject,
-  { dropped, owned, applied }: PruneTarget,
+  { dropped, owned, applied, path, emptied }: PruneTarget,
 ): JsonObject | undefined {
   const appliedChildren = asMap(applied) ?? {};
   const result: JsonObject = {};
@@ -60,6 +70,8 @@ function pruneMap(
         dropped: droppedChild,
         owned: owned?.[element],
         applied: ownValue(appliedChildren, name),
+        path: [...path, element],
+        emptied,
       };
       const target = { type: mapFieldType(map, name), value: fieldValue, ...context };
       pruned = pruneChild(target, field !== undefined);
@@ -75,7 +87,7 @@ function pruneMap(
 function pruneList(
   list: ListType,
   value: readonly Json[],
-  { dropped, owned, applied }: PruneTarget,
+  { dropped, owned, applied, path, emptied }: PruneTarget,
 ): Json[] | undefined {
   const appliedChildren = groupItems(list, asList(applied) ?? []);
   const result: Json[] = [];
@@ -89,6 +101,8 @@ function pruneList(
         dropped: droppedChild,
         owned: owned?.[element],
         applied: appliedChildren.get(element)?.[0],
+        path: [...path, element],
+        emptied,
       };
       pruned = pruneChild({ type: list.item, value: item, ...context }, false);
     }
@@ -113,8 +127,10 @@ function pruneChild(target: PruneTarget, isDeclared: boolean): PruneResult {
   const isAbandoned = isDeclared ? owned === undefined : isMember(dropped) && !isMember(owned);
   if (isAbandoned) return !isDeclared || isOwnable(type, value) ? removed : value;
   const content = pruneValue(target);
+  if (content !== undefined) return content;
+  insertPath(target.emptied, target.path);
   // Keeps an empty map or list from the configuration, although it owns no fields.
-  return content === undefined ? applied : content;
+  return applied;
 }
 
 /**

@@ -84,6 +84,8 @@ export function* applyTo(
     type: typeOf(kind.schemaName, deps.types),
     manager,
     force: parameters.force,
+    // kube-apiserver fails on a custom resource's Scale without managers.
+    leavesLiveUnowned: request.subresource === 'scale' && write.resource.isCustom === true,
     unknownFields: findUnknownFields(deps, kind.schemaName, configuration, live),
     now,
     apiVersions: managerApiVersions(write),

@@ -46,6 +46,15 @@ describe('applying a configuration', () => {
     expect(script.owners()).toEqual({ 'a Apply': ['.data.y'] });
   });
 
+  it('leaves a map that it empties to its other manager', () => {
+    const script = new Script()
+      .create('a', configMap({ x: '1' }))
+      .apply('b', configMap({ x: '2' }), { force: true })
+      .apply('b', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'c' } });
+    expect(script.live?.['data']).toBeUndefined();
+    expect(script.owners()).toEqual({ 'a Update': ['.data'] });
+  });
+
   it('keeps fields that another manager also owns', () => {
     const script = new Script()
       .apply('a', configMap({ x: '1', y: '2' }))
