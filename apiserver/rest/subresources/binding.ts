@@ -10,6 +10,7 @@ import {
   unsupported,
 } from '../../apimachinery/validation/field-error.js';
 import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { setPodCondition } from '../../kinds/core/pod/set-condition.js';
 import type { Resource } from '../../kinds/resource.js';
 import {
   getObject,
@@ -129,13 +130,8 @@ function assign(pod: KubeObject, nodeName: string, now: string): void {
   getOrCreateObject(pod, 'spec')['nodeName'] = nodeName;
   const status = { ...getObject(pod, 'status') };
   delete status['nominatedNodeName'];
-  pod['status'] = {
-    ...status,
-    conditions: [
-      ...getObjects(status, 'conditions').filter(({ type }) => type !== 'PodScheduled'),
-      { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: now },
-    ],
-  };
+  pod['status'] = status;
+  setPodCondition(pod, 'PodScheduled', now);
 }
 
 function unbindableReason(pod: KubeObject): string | undefined {

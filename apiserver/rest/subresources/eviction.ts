@@ -2,12 +2,13 @@
 // 429. Otherwise the PDB is decremented in the same transaction that deletes the Pod.
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { setPodCondition } from '../../kinds/core/pod/set-condition.js';
 import { formatTime } from '../../apimachinery/time.js';
 import {
   labelSelectorFrom,
   type LabelSelector,
 } from '../../apimachinery/selectors/label-selector.js';
-import { getObject, getObjects, getInt, getString } from '../../apimachinery/field-accessors.js';
+import { getObject, getInt, getString } from '../../apimachinery/field-accessors.js';
 import { isConditionTrue } from '../../kinds/validation/status.js';
 import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.js';
 import { deleteOptions } from '../delete-options.js';
@@ -57,19 +58,10 @@ async function removePod(write: WriteContext, admitted: Admitted): Promise<RestR
 
 /** Adds the DisruptionTarget condition (KEP-3329). */
 const addDisruptionTarget = (pod: KubeObject, now: string): void => {
-  const status = getObject(pod, 'status');
-  const others = getObjects(status, 'conditions').filter(
-    (condition) => condition['type'] !== 'DisruptionTarget',
-  );
-  const disruption = {
-    type: 'DisruptionTarget',
-    status: 'True',
-    lastProbeTime: null,
-    lastTransitionTime: now,
+  setPodCondition(pod, 'DisruptionTarget', now, {
     reason: 'EvictionByEvictionAPI',
     message: 'Eviction API: evicting',
-  };
-  pod['status'] = { ...status, conditions: [...others, disruption] };
+  });
 };
 
 /** Evicting a finished, pending or terminating Pod is not a disruption. */

@@ -57,7 +57,7 @@ export interface Removal {
   readonly namespace: string | undefined;
   readonly name: string;
   readonly options: DeleteOptions;
-  /** Mutates the object when it is marked as terminating rather than removed. */
+  /** Mutates the terminating object. Watchers see the change before the object is removed. */
   readonly onMarked?: (object: KubeObject, now: string) => void;
   /** True for an eviction, which admission has seen as the creation of an Eviction. */
   readonly isAdmitted?: boolean;
@@ -75,14 +75,19 @@ export async function removeObject(
   const decide = async (current: StoredObject, marksFirst: boolean): Promise<Outcome> => {
     const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
     checkPreconditions(resource, current.object, options);
-    if (isAlreadyPending(current.object, options)) return { type: 'unchanged', preconditions };
+    const isPending = isAlreadyPending(current.object, options);
+    if (isPending && onMarked === undefined) return { type: 'unchanged', preconditions };
     if (!isAdmitted)
       await admitDeletion(deps, request, { old: current.object, options, preconditions });
     const yielder = new WriteYielder(current.sizeBytes, request);
     if (yielder.isLarge) await yielder.next();
     const nowMs = objectTimeMs(deps);
-    const removal = decideRemoval(resource, current, options, { nowMs, marksFirst });
-    if (removal?.type === 'put') onMarked?.(removal.object, formatTime(nowMs));
+    const removal = decideRemoval(resource, current, options, {
+      nowMs,
+      marksFirst,
+      isPending,
+      onMarked,
+    });
     if (yielder.isLarge) await yielder.next();
     if (removal === undefined) return { type: 'unchanged', preconditions };
     if (removal.type === 'put') preconditions.push(...crdPreconditions(deps, resource));
@@ -114,24 +119,34 @@ export async function removeObject(
   }
 }
 
+interface RemovalContext {
+  readonly nowMs: number;
+  readonly marksFirst: boolean;
+  /** True if the request's options have no effect, because an earlier deletion is in progress. */
+  readonly isPending: boolean;
+  readonly onMarked: Removal['onMarked'];
+}
+
 /** Returns undefined if the object is already terminating and the request changes nothing. */
 function decideRemoval(
   resource: Resource,
   { object: old }: StoredObject,
   options: DeleteOptions,
-  { nowMs, marksFirst }: { readonly nowMs: number; readonly marksFirst: boolean },
+  { nowMs, marksFirst, isPending, onMarked }: RemovalContext,
 ): Pick<Mutation, 'type' | 'object'> | undefined {
   const object = copyForDeletion(old);
+  onMarked?.(object, formatTime(nowMs));
+  if (isPending) return equalJson(object, old) ? undefined : { type: 'put', object };
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
   if (!wasMarked) markForDeletion(resource, object, options, nowMs);
-  else shortenGrace(object.metadata, options);
+  else shortenGrace(object.metadata, options, nowMs);
   const finalizers = propagationFinalizers(resource, old, options);
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
   if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));
   if (isNamespaces(resource) && !wasMarked) markTerminating(object);
   if (isReadyForRemoval(object)) {
-    if (wasMarked) return { type: 'delete', object };
+    if (wasMarked && onMarked === undefined) return { type: 'delete', object };
     if (resource.strategy.graceSeconds === undefined) return { type: 'delete', object: old };
     return { type: marksFirst ? 'put' : 'delete', object };
   }
@@ -174,13 +189,16 @@ function isAlreadyPending(old: KubeObject, { gracePeriodSeconds }: DeleteOptions
   return left > 0 ? (gracePeriodSeconds ?? left) >= left : namespaceFinalizers(old).length > 0;
 }
 
-function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): void {
+/** As in upstream's `BeforeDelete`, the deadline never moves into the past. */
+function shortenGrace(metadata: ObjectMeta, options: DeleteOptions, nowMs: number): void {
   const left = metadata.deletionGracePeriodSeconds ?? 0;
   const requested = options.gracePeriodSeconds ?? left;
   if (requested >= left) return;
   const deadlineMs = parseTime(metadata.deletionTimestamp ?? '') ?? 0;
-  metadata.deletionTimestamp = formatTime(deadlineMs - (left - requested) * 1000);
-  metadata.deletionGracePeriodSeconds = requested;
+  const shortenedMs = deadlineMs - (left - requested) * 1000;
+  metadata.deletionTimestamp = formatTime(Math.max(shortenedMs, nowMs));
+  // A period that has already passed becomes the shortest one that does not force the deletion.
+  metadata.deletionGracePeriodSeconds = shortenedMs < nowMs ? Math.min(requested, 1) : requested;
 }
 
 function markTerminating(object: KubeObject): void {

@@ -53,6 +53,22 @@ describe('eviction', () => {
     ]);
   });
 
+  it.each([undefined, 10, 0])(
+    'shows watchers the DisruptionTarget of a terminating Pod, with the grace period %s',
+    async (gracePeriodSeconds) => {
+      await pod('p', { nodeName: 'n' });
+      await fixture.request('delete', { ...pods, name: 'p' });
+      const watch = await fixture.watch(pods);
+      const body = { metadata: { name: 'p' }, deleteOptions: { gracePeriodSeconds } };
+      await fixture.request('create', { ...eviction, body });
+      await fixture.settle();
+      expect(watch.events.at(-1).object).toMatchObject({
+        metadata: { deletionGracePeriodSeconds: gracePeriodSeconds ?? 30 },
+        status: { conditions: [{ type: 'DisruptionTarget', status: 'True' }] },
+      });
+    },
+  );
+
   it('accepts policy/v1beta1', async () => {
     await pod('p');
     const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'p' } };

@@ -1,9 +1,10 @@
-// Tests the two writes that delete an unscheduled Pod, and what happens if one of them fails.
+// Tests the deletion of a Pod: the two writes for an unscheduled one, and a shortened grace period.
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
 import { optionalControllers, startControllers } from '../../../../controllers/registry.js';
 import { StoreError } from '../../../../store/index.js';
 import type { LocalStore } from '../../../support/stores/local-store.js';
+import { pod as podManifest } from '../../../support/objects/objects.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { until } from '../../../support/until.js';
 
@@ -59,4 +60,30 @@ describe('the deletion of an unscheduled Pod', () => {
     await until(async () => (await fixture.list(pods)).names.length === 0);
     expect((await fixture.refusal('get', pod)).code).toBe(404);
   });
+});
+
+describe('a second deletion after 20 of 30 seconds', () => {
+  let fixture: RestFixture;
+  afterEach(() => fixture.close());
+
+  it.each([
+    [25, 25, '2026-01-01T00:00:25Z'],
+    [5, 1, '2026-01-01T00:00:20Z'],
+    [0, 0, '2026-01-01T00:00:20Z'],
+  ])(
+    'with a grace period of %i s stores %i s, ending at %s',
+    async (gracePeriodSeconds, stored, deletionTimestamp) => {
+      fixture = await new RestFixture().open();
+      const pod = { resource: 'pods', name: 'web' };
+      const body = podManifest('web', { nodeName: 'a' }, { finalizers: ['example.com/a'] });
+      await fixture.create({ resource: 'pods', body });
+      await fixture.request('delete', pod);
+      await fixture.clock.advance(20_000);
+      const { object } = await fixture.request('delete', { ...pod, body: { gracePeriodSeconds } });
+      expect(object.metadata).toMatchObject({
+        deletionGracePeriodSeconds: stored,
+        deletionTimestamp,
+      });
+    },
+  );
 });
