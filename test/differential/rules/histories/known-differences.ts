@@ -1,7 +1,9 @@
 // The differences that remain in the histories. An entry applies to the cases whose `TITLE: INPUT`
-// matches `input`, and in which a line of kube-apiserver matches `when`, if that is set. It excuses
-// each line that only kube-apiserver has and that `real` matches, and likewise for `ours`. Each
-// entry is also in ../../README.md or docs/reference/compatibility.md.
+// matches `input`, and in which a line of kube-apiserver matches `when`, and none matches `unless`.
+// It excuses each line that only kube-apiserver has and that `real` matches, and likewise for `ours`.
+// If a line that `diverges` matches differs, the servers have stored different objects, so the later
+// cases with the same context are skipped. Each entry is also in ../../README.md or
+// docs/reference/compatibility.md.
 export const knownDifferences = [
   // Token and access reviews reach no webhook, as in 1.37.
   { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
@@ -72,4 +74,84 @@ export const knownDifferences = [
   },
   // A CRD's status has another manager.
   { input: /customresourcedefinitions /, real: /managedFields.*kube-apiserver/, ours: /crd-names/ },
+  // Both servers reject impersonation headers without a user, with another error.
+  {
+    input: /^seeded impersonation(?!.*Impersonate-User)/,
+    real: /^code 500|without impersonating a user/,
+    ours: /^code 400|without impersonating a user/,
+  },
+  // kube-apiserver adds an evicted Pod's condition in a write of its own.
+  {
+    input: /^seeded writes: evict/,
+    when: /^all MODIFIED,MODIFIED/,
+    real: /^(all|selected) MODIFIED(,MODIFIED| \.metadata)/,
+    ours: /^(all|selected) MODIFIED(,DELETED)?$/,
+  },
+  // kube-apiserver gives the manager of a resize the image that the resize ignores.
+  {
+    input: /^seeded writes: \w+ Pod\/resize/,
+    when: /gains \w\/Update\/resize \S+\.image$/,
+    real: /(gains|loses) .*\.image$|^(all|selected) MODIFIED$/,
+    diverges: /^stored/,
+  },
+  // The forced deletion of a terminating Pod is one write.
+  {
+    input: /^seeded writes: delete Pod.*"gracePeriodSeconds":0/,
+    when: /^all MODIFIED,DELETED/,
+    unless: /deletionTimestamp/,
+    real: /^(all|selected) (MODIFIED,DELETED|\w+ \.metadata\.(deletionGrace|finalizers))/,
+    ours: /^(all|selected) DELETED$/,
+  },
+  // kube-apiserver stores an ExternalName Service's internalTrafficPolicy, and hides it on reads.
+  {
+    input: /^seeded writes: \w+ Service/,
+    real: /(gains|loses|^response) .*\.internalTrafficPolicy/,
+    ours: /(gains|loses) .*\.internalTrafficPolicy/,
+    diverges: /^stored .*\.internalTrafficPolicy/,
+  },
+  {
+    input: /^seeded writes: \w+ Service/,
+    when: /^stored (gains|loses) .*\.internalTrafficPolicy/,
+    unless: /^stored \./,
+    real: /^(all|selected) MODIFIED$/,
+  },
+  // Both servers reject a selector for this headless Service, and frontdesk gives a second reason.
+  { input: /^seeded writes/, when: /^spec\.ipFamilyPolicy/, ours: /^spec\.ipFamilies\[1\]/ },
+  // kube-apiserver creates a missing Service when its status is written.
+  {
+    input: /^seeded writes: (apply|update) Service\/status/,
+    when: /^code 201|^spec\.ports \(FieldValueRequired/,
+    real: /^/,
+    ours: /^(code|stored) 404|^NotFound/,
+    diverges: /^stored/,
+  },
+  // kube-apiserver fails on these applies to a custom resource.
+  {
+    input: /^seeded writes: apply Gadget/,
+    when: /failed to create manager for existing fields|FieldValueTypeInvalid/,
+    real: /^/,
+    ours: /^(?!code (409|500))/,
+    diverges: /^stored/,
+  },
+  {
+    input: /^seeded writes: apply Gadget\/scale/,
+    when: /failed to convert \w+ object \(\w*\/web; autoscaling/,
+    real: /^/,
+    ours: /^(?!code 500)/,
+    diverges: /^stored/,
+  },
+  // kube-apiserver stores the empty metadata fields of an apply, which no read shows.
+  { input: /^seeded writes: \w+ Gadget/, unless: /^stored/, real: /^(all|selected) MODIFIED$/ },
+  // kube-apiserver splits a manager's entry in two, and its next write drops one of them.
+  {
+    input: /^seeded writes: \w+ Gadget\/scale/,
+    real: /a manager twice/,
+    diverges: /a manager twice/,
+  },
+  // The manager of a Scale also owns the parent fields that its write adds.
+  {
+    input: /^seeded writes: \w+ Gadget\/scale/,
+    ours: /gains \S+ \.spec$/,
+    diverges: /gains \S+ \.spec$/,
+  },
 ];

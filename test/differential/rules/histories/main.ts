@@ -9,22 +9,29 @@ import { histories } from './topics.js';
 const [seed = '1', rounds, pattern = ''] = process.argv.slice(2);
 const options = { seed: Number(seed), rounds: rounds && Number(rounds) };
 const inputsOf = (cases) => cases.map(({ input }) => input);
-const isAllowed = ({ lines }) => lines.some((line) => line.startsWith('code 2'));
+const isAllowed = ({ lines }) =>
+  lines.some((line) => line.startsWith('code 2')) &&
+  !lines.some((line) => /^response \.status\.(allowed = false|error)/.test(line));
 
 for (const topic of histories.filter(({ title }) => new RegExp(pattern).test(title))) {
   const real = await observeRealServer(topic, options);
   const ours = await observeOurServer(topic, options);
   assert.deepEqual(inputsOf(ours), inputsOf(real));
+  const skipped = new Set();
   const differences = findDifferences(
     topic,
     real.map(({ lines }) => lines),
     ours,
+    (index) => skipped.add(index),
   );
   for (const difference of differences) console.log(JSON.stringify(difference));
-  const verdicts = real.filter((it, index) => isAllowed(it) !== isAllowed(ours[index]));
+  const verdicts = real.filter(
+    (it, index) => !skipped.has(index) && isAllowed(it) !== isAllowed(ours[index]),
+  );
   for (const { input } of verdicts) console.log(`another verdict: ${input}`);
   console.log(
     `${topic.title}: ${real.length} requests, ${real.filter(isAllowed).length} allowed, ` +
+      `${skipped.size} skipped after a listed difference, ` +
       `${verdicts.length} with another verdict, ${differences.length} with an unlisted difference`,
   );
   if (differences.length > 0) process.exitCode = 1;

@@ -6,18 +6,28 @@ import { knownDifferences } from './known-differences.js';
 import { observeOurServer } from './servers.js';
 
 /** Returns the cases that differ in an unknown way, with the lines that only one server has. */
-export const findDifferences = ({ title }, realAnswers, cases) =>
-  cases.flatMap(({ input, lines, context }, index) => {
+export function findDifferences({ title }, realAnswers, cases, onSkipped) {
+  const divergedContexts = new Set();
+  return cases.flatMap(({ input, lines, context }, index) => {
+    if (divergedContexts.has(context)) {
+      onSkipped?.(index);
+      return [];
+    }
     const subject = `${title}: ${input}`;
     const realLines = realAnswers[index] ?? [];
     const known = knownDifferences
       .filter((entry) => entry.input.test(subject))
-      .filter(({ when }) => when === undefined || realLines.some((line) => when.test(line)));
+      .filter(({ when }) => when === undefined || realLines.some((line) => when.test(line)))
+      .filter(({ unless }) => !realLines.some((line) => unless?.test(line)));
     const isUnknownIn = (side) => (line) => !known.some((entry) => entry[side]?.test(line));
     const onlyReal = subtract(realLines, lines).filter(isUnknownIn('real'));
     const onlyOurs = subtract(lines, realLines).filter(isUnknownIn('ours'));
+    const differing = [...subtract(realLines, lines), ...subtract(lines, realLines)];
+    if (known.some(({ diverges }) => differing.some((line) => diverges?.test(line))))
+      divergedContexts.add(context);
     return onlyReal.length + onlyOurs.length === 0 ? [] : [{ input, onlyReal, onlyOurs, context }];
   });
+}
 
 /** Compares a history, or its first `maxCases` cases, with its recording. */
 export async function replayHistory(topic, maxCases) {

@@ -1,5 +1,6 @@
 // The flags of both servers, and a history's run on a new frontdesk in this process. Neither server
 // has the controllers of kube-controller-manager.
+import { systemClock } from '../../../../runtime/clock.js';
 import { TestServer } from '../../../support/servers/running-server.js';
 import { observeHistory } from './session.js';
 
@@ -20,9 +21,12 @@ export async function observeOurServer(topic, options) {
     ...topic.ourFlags,
   };
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const server = await TestServer.start(args, { log: () => undefined });
+  let nowMs = systemClock.now();
+  const elapse = (durationMs) => (nowMs += durationMs);
+  const clock = topic.hasManualTime ? { ...systemClock, now: () => nowMs } : systemClock;
+  const server = await TestServer.start(args, { clock, log: () => undefined });
   try {
-    return await observeHistory(topic, server.api, options);
+    return await observeHistory(topic, server.api, { ...options, elapse });
   } finally {
     await server.stop();
   }

@@ -1,5 +1,6 @@
 // Sends the requests of a history to either server, and reduces their effects to lines.
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '../../../store-simulation/random.js';
 import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
 import { until } from '../../../support/until.js';
@@ -18,7 +19,9 @@ class Session {
   handlers = {};
   #calls = [];
 
-  constructor(api, webhook) {
+  /** `elapse` lets a number of milliseconds pass on the server's clock. */
+  constructor(api, webhook, elapse) {
+    this.elapse = elapse;
     this.api = api;
     this.webhook = webhook;
     webhook.respond = ({ request }, url) => {
@@ -96,10 +99,10 @@ class Session {
 export async function observeHistory(
   topic,
   api,
-  { seed = 1, rounds = topic.rounds, maxCases } = {},
+  { seed = 1, rounds = topic.rounds, maxCases, elapse = sleep } = {},
 ) {
   const webhook = await startWebhook(() => ({ allowed: true }));
-  const history = topic.run(new Session(api, webhook), new Random(seed), rounds);
+  const history = topic.run(new Session(api, webhook, elapse), new Random(seed), rounds);
   const cases = [];
   try {
     for await (const { input, context, lines } of history) {

@@ -2,12 +2,18 @@
 // describes their fields.
 import { builtInPluginTopics } from './topics/built-in-plugins.js';
 import { matchingTopics } from './topics/matching.js';
+import { nodeTopics } from './topics/nodes.js';
+import { roleTopics } from './topics/roles.js';
 import { sweepTopics } from './topics/sweeps.js';
+import { tokenTopics } from './topics/tokens.js';
+import { writeTopics } from './topics/writes.js';
 
 export const historiesByFile = {
   'admission-sweeps': sweepTopics,
   'admission-matching': matchingTopics,
   'admission-plugins': builtInPluginTopics,
+  access: [...roleTopics, ...nodeTopics, ...tokenTopics],
+  writes: writeTopics,
 };
 
 export const histories = Object.entries(historiesByFile).flatMap(([file, topics]) =>

@@ -10,6 +10,7 @@ import {
   patchWith,
   withMutatingPolicies,
 } from '../admission-setup.js';
+import { several, sometimes } from '../choices.js';
 import {
   collectionOf,
   createsObject,
@@ -35,11 +36,6 @@ const plurals = [
   'widgets',
 ];
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
-
-const sometimes = (random, probability, generate) =>
-  random.chance(probability) ? generate() : undefined;
-const several = (random, max, generate) =>
-  Array.from({ length: 1 + random.integer(max) }, (_, index) => generate(index));
 
 function generateRule({ random, endpoints }, { isPolicy, operations }) {
   const { apiVersion, plural, subresource } = random.pick(endpoints);
