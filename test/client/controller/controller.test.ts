@@ -262,6 +262,17 @@ describe('onGone', () => {
     expect(errors).toEqual(['onGone failed for Website default/a: not yet']);
   });
 
+  it('follows a single DELETED event for the filter', async () => {
+    const types = [];
+    const website = await applyWebsite('a');
+    const filter = ({ type }) => types.push(type);
+    void run(undefined, { for: { ...websites, filter }, onGone: (key) => calls.push(key) });
+    await expectCalls('a1');
+    await client.delete(website);
+    await expectCalls('default/a');
+    expect(types).toEqual(['ADDED', 'DELETED']);
+  });
+
   it('is called once, and not for an owned object', async () => {
     const secret = await applySecret();
     const website = await applyWebsite('a');

@@ -204,6 +204,13 @@ it('a candidate reports a later failure, and waits as long as the server asks', 
   expect(candidate.clock.fireBackoffs()).toEqual([7000]);
 });
 
+it('a candidate waits at least half a retry period after a failure', async () => {
+  const candidate = startReplica('candidate');
+  candidate.beforeResponse = failWith(503);
+  await until(() => candidate.reports.length === 1);
+  expect(candidate.clock.fireBackoffs()[0]).toBeGreaterThanOrEqual(1000);
+});
+
 it('a candidate tries again at the moment when the Lease expires', async () => {
   await giveLeaseTo('other');
   const candidate = startReplica('candidate');

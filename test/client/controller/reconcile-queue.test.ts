@@ -51,3 +51,19 @@ it('the event loop runs between calls that do not wait, whatever the concurrency
   await until(() => keys.length === 4);
   expect(iterationOfCall).toEqual([0, 1, 2, 3]);
 });
+
+it('no key is processed before the start', async () => {
+  const keys = [];
+  const { signal } = new AbortController();
+  const queue = new ReconcileQueue(async (key) => keys.push(key), {
+    clock: new SteppedClock(),
+    signal,
+  });
+  queue.addToBacklog('listed');
+  queue.add('changed');
+  await new Promise(setImmediate);
+  expect(keys).toEqual([]);
+  queue.start();
+  await until(() => keys.length === 2);
+  expect(keys).toEqual(['changed', 'listed']);
+});

@@ -15,7 +15,7 @@ it.each([
   [new TypeError('bug'), true],
   [new ReferenceError('bug'), true],
   [new Error('outage'), false],
-])('printError adds the stack of %s only if it is a mistake in the code', (cause, hasStack) => {
+])('printError adds the stack of %p only if it is a mistake in the code', (cause, hasStack) => {
   const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
   onTestFinished(() => print.mockRestore());
   const error = inContext('onEvent failed', cause);

@@ -47,7 +47,7 @@ describe('listAndWatch', () => {
     [lostConnection, ['list 1', 'watch 7']],
     [failure(410), ['list 500', 'watch 7']],
     [failure(500), ['list 500', 'watch 7']],
-  ])('follows a watch that fails with %s by %j', async (error, requests) => {
+  ])('follows a watch that fails with %p by %j', async (error, requests) => {
     void follow();
     await server.send(error);
     await retry();

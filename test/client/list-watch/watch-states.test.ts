@@ -40,7 +40,7 @@ describe('watchStates', () => {
     [failure(410), false],
     [new DeadConnectionError('no response'), false],
     [failure(503), true],
-  ])('continues after %s, and calls onRetry only for an outage', async (error, isReported) => {
+  ])('continues after %p, and calls onRetry only for an outage', async (error, isReported) => {
     const reported = [];
     void collect((it) => reported.push(it));
     await server.send(error);

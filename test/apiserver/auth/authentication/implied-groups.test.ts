@@ -24,3 +24,17 @@ it('deduplicates repeated groups', () => {
   const target = { name: 'ada', uid: '', groups: Array<string>(900).fill('dev'), extra: {} };
   expect(withImpliedGroups(target).groups).toEqual(['dev', 'system:authenticated']);
 });
+
+it.each([
+  [
+    'system:serviceaccount:team:robot',
+    [],
+    ['system:serviceaccounts', 'system:serviceaccounts:team', 'system:authenticated'],
+  ],
+  ['system:serviceaccount:team:robot', ['dev'], ['dev', 'system:authenticated']],
+  ['x:system:serviceaccount:team:robot', [], ['system:authenticated']],
+  ['system:anonymous', [], ['system:unauthenticated']],
+  ['ada', ['system:unauthenticated'], ['system:unauthenticated']],
+])('gives the impersonated user %s in %j the groups %j', (name, groups, expected) => {
+  expect(withImpliedGroups({ name, groups }).groups).toEqual(expected);
+});

@@ -58,6 +58,11 @@ describe('an ABAC policy', () => {
     expect([...allowed, ...denied].filter(isAllowed)).toEqual(allowed);
   });
 
+  it('for resources does not allow the empty path of an access review', () => {
+    const request = { ...attributesOf('get /'), path: '' };
+    expect(open(policy({ user, resource: '*' })).authorize(request).allowed).toBe(false);
+  });
+
   it("is listed among its user's rules in its namespace", () => {
     const authorizer = open(
       policy({ user, namespace: 'a', resource: 'jobs', apiGroup: 'batch', readonly: true }),

@@ -211,3 +211,17 @@ it.each([
 ])('an authenticator with %j is valid', (changes) => {
   expect(errorOfEntry(changes)).toBe('');
 });
+
+it('anonymous access can be switched off', () => {
+  const { anonymous } = compileAuthenticationConfiguration({ anonymous: { enabled: false } }, []);
+  expect(anonymous).toEqual({ isEnabled: false, paths: [] });
+});
+
+it("email_verified of another variable does not count as a check of the token's", () => {
+  const claimValidationRules = [
+    { expression: 'dyn(claims.friends).all(it, it.email_verified == true)' },
+  ];
+  expect(errorOfEntry({ mappings: { username: email }, claimValidationRules })).toContain(
+    'claims.email_verified must be used',
+  );
+});

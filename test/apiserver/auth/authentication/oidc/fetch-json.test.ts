@@ -6,6 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, it } from '@jest/globals';
 import { fetchJson } from '../../../../../apiserver/auth/authentication/oidc/fetch-json.js';
 import { root, serverOf } from '../../../../support/certificates/ca-hierarchy.js';
+import { onTestFinished } from '../../../../support/cleanup.js';
 import { TestIssuer } from '../../../../support/mock-servers/issuer.js';
 
 it('times out on an unresponsive issuer even if garbage collection runs meanwhile', async () => {
@@ -46,4 +47,18 @@ it('sends a User-Agent and follows up to ten redirects', async () => {
   expect(await fetchAfter(10)).toEqual({ agent: 'frontdesk' });
   await expect(fetchAfter(11)).rejects.toThrow('stopped after 10 redirects');
   server.close();
+});
+
+it.each([
+  ['expected a JSON object', (response) => response.end('[]')],
+  ['404: {}', (response) => response.writeHead(404, { location: '/' }).end('{}')],
+  ['more than 524288 bytes', (response) => response.end(`{}${' '.repeat(600_000)}`)],
+  ['aborted', (response) => response.write('{}', () => response.socket.end())],
+])('rejects a bad response with "%s"', async (message, respond) => {
+  const server = createServer(serverOf(root), (_request, response) => respond(response));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close());
+  const url = `https://127.0.0.1:${server.address().port}`;
+  const agent = new Agent({ ca: root.certificate });
+  await expect(fetchJson(url, agent, new AbortController().signal)).rejects.toThrow(message);
 });

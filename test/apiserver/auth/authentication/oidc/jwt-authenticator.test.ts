@@ -42,13 +42,13 @@ afterEach(async () => {
   await issuer.stop();
 });
 
-function open(ca = issuer.authority): JwtAuthenticator {
+function open(ca = issuer.authority, algorithms = ['RS256']): JwtAuthenticator {
   const configuration = configurationFromOidcFlags({ ...options, issuerUrl: issuer.url }, ca);
   return new JwtAuthenticator(compileAuthenticationConfiguration(configuration, []).jwt, {
     clock,
     signal: end.signal,
     onError: (_issuer, error) => errors.push(error),
-    algorithms: ['RS256'],
+    algorithms,
     audiences: api,
   });
 }
@@ -79,6 +79,13 @@ describe('an issuer', () => {
     expect((await issuers.authenticate(await issuer.token({}, { key }), api)).message).toMatch(
       /^oidc: verify token: .*unsupported algorithm/,
     );
+  });
+
+  it.each(['ES256', 'ES384', 'ES512'])('may sign with %s', async (algorithm) => {
+    issuer.keys = [await issuerKey('curve', algorithm)];
+    const issuers = open(issuer.authority, [algorithm]);
+    await issuers.initialize();
+    expect(await authenticates(issuers, await issuer.token())).toBe(true);
   });
 
   it('whose discovery document names another issuer is not trusted', async () => {

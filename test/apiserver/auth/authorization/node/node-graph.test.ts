@@ -58,6 +58,12 @@ describe('NodeGraph', () => {
     expect(read()).toEqual([nodes, nodes]);
   });
 
+  it('follows a Pod that replaces its only reference', () => {
+    for (const claim of ['old', 'new']) setPod('a', 'n', claim);
+    expect(nodesOf('persistentvolumeclaims', 'shop/old')).toEqual([]);
+    expect(nodesOf('persistentvolumeclaims', 'shop/new')).toEqual(['n']);
+  });
+
   it('relates a Pod and a VolumeAttachment only to their node, until they are deleted', () => {
     const read = () => [nodesOf('pods', 'shop/a'), nodesOf('volumeattachments', 'a')];
     setPod('a', 'n');

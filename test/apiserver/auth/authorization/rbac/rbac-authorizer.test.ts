@@ -57,6 +57,16 @@ describe('RBAC in a cluster', () => {
       });
     });
 
+    it('gets nothing from a binding to a missing role, and keeps the other roles', async () => {
+      await cluster.client().create(binding('first', 'missing', 'anna'));
+      await cluster.client().create(binding('second', 'view', 'anna'));
+      const anna = cluster.client('anna');
+      expect((await anna.list(maps)).kind).toBe('ConfigMapList');
+      await expect(anna.list(secrets)).rejects.toThrow(
+        `RBAC: clusterrole.${rbac} "missing" not found`,
+      );
+    });
+
     it('needs create, not just get, on pods/exec to run a command', async () => {
       const admin = cluster.client();
       const rule = { apiGroups: [''], resources: ['pods/exec'] };
@@ -310,4 +320,12 @@ describe('pending RBAC decisions', () => {
     }
     expect(rbac.authorize(attributes)).toMatchObject({ allowed: true });
   });
+});
+
+it('a member of system:masters counts as privileged without a binding', async () => {
+  const users = [
+    { name: 'anna', groups: [] },
+    { name: 'admin', groups: ['system:masters'] },
+  ];
+  expect(await new RbacAuthorizer().filterUnprivileged(users)).toEqual([users[0]]);
 });
