@@ -61,6 +61,34 @@ describe('scripted exec', () => {
     expect([status, String(stdout.read())]).toEqual([{ metadata: {}, status: 'Success' }, 'hello']);
   });
 
+  it('looks up the command that mutating admission has set', async () => {
+    const create = (kind, spec) =>
+      t.cluster
+        .client()
+        .create({
+          apiVersion: 'admissionregistration.k8s.io/v1',
+          kind,
+          metadata: { name: 'p' },
+          spec,
+        });
+    const rule = {
+      operations: ['CONNECT'],
+      apiGroups: [''],
+      apiVersions: ['v1'],
+      resources: ['pods/exec'],
+    };
+    const expression = "[JSONPatch{op: 'replace', path: '/command/0', value: 'pwd'}]";
+    await create('MutatingAdmissionPolicy', {
+      matchConstraints: { resourceRules: [rule] },
+      mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression } }],
+      reinvocationPolicy: 'Never',
+    });
+    await create('MutatingAdmissionPolicyBinding', { policyName: 'p' });
+    expect((await t.api.post(execPath, '')).json['message']).toContain(
+      'no exec rule matches "pwd"',
+    );
+  });
+
   it('rejects a command without a script, also after a reset', async () => {
     t.cluster.scriptExec({});
     expect((await t.api.post(execPath, '')).json['message']).toBe('Upgrade request required');
