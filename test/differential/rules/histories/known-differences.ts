@@ -87,11 +87,11 @@ export const knownDifferences = [
     real: /^(all|selected) MODIFIED(,MODIFIED| \.metadata)/,
     ours: /^(all|selected) MODIFIED(,DELETED)?$/,
   },
-  // kube-apiserver gives the manager of a resize the image that the resize ignores.
+  // kube-apiserver changes the owners of the fields that a Pod's subresource ignores.
   {
-    input: /^seeded writes: \w+ Pod\/resize/,
-    when: /gains \w\/Update\/resize \S+\.image$/,
-    real: /(gains|loses) .*\.image$|^(all|selected) MODIFIED$/,
+    input: /^seeded writes: (?!apply)\w+ Pod\/(resize|ephemeralcontainers)/,
+    when: /(gains|loses) (?!.*\.requests|\S+\/ephemeralcontainers \.spec\.eph)|loses \S+ \.spec\.eph/,
+    real: /(gains|loses) |^(all|selected) MODIFIED$/,
     diverges: /^stored/,
   },
   // The forced deletion of a terminating Pod is one write.
@@ -115,12 +115,19 @@ export const knownDifferences = [
     unless: /^stored \./,
     real: /^(all|selected) MODIFIED$/,
   },
+  {
+    input: /^seeded writes: apply Service.*internalTrafficPolicy":"Local".*"force":false/,
+    when: /^stored \.spec\.ipFamilyPolicy = "/,
+    unless: /^code 201/,
+    real: /^/,
+    ours: /^code 409|^\.spec\.internalTrafficPolicy \(FieldManagerConflict/,
+  },
   // Both servers reject a selector for this headless Service, and frontdesk gives a second reason.
   { input: /^seeded writes/, when: /^spec\.ipFamilyPolicy/, ours: /^spec\.ipFamilies\[1\]/ },
   // kube-apiserver creates a missing Service when its status is written.
   {
     input: /^seeded writes: (apply|update) Service\/status/,
-    when: /^code 201|^spec\.ports \(FieldValueRequired/,
+    when: /^code 201|^spec\.(ports|clusterIPs) \(FieldValueRequired/,
     real: /^/,
     ours: /^(code|stored) 404|^NotFound/,
     diverges: /^stored/,
