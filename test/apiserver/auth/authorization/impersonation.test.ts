@@ -82,7 +82,7 @@ it('the verb impersonate is checked for each attribute of the user', async () =>
   expect(checks).toEqual([
     'impersonate v1 serviceaccounts shop robot',
     'impersonate v1 groups dev',
-    'impersonate authentication.k8s.io v1 uids 1',
     'impersonate authentication.k8s.io v1 userextras scope a',
+    'impersonate authentication.k8s.io v1 uids 1',
   ]);
 });
