@@ -23,11 +23,14 @@ export async function keepStoredFields(
   const before = parseStored(previous);
   await yieldBeforeItem(next.length);
   const after = parseStored(next);
-  // A conversion webhook may rename fields, or move them to an annotation.
-  if (usesWebhook && before.apiVersion !== after.apiVersion) return next;
+  // A conversion webhook may drop fields, or move them to a label or an annotation, so its result is
+  // not stored. The labels and annotations then stay with the content to which they belong.
+  const isConverted = usesWebhook && before.apiVersion !== after.apiVersion;
+  const { labels, annotations } = before.metadata;
+  if (isConverted) Object.assign(after.metadata, { labels, annotations });
   before.metadata = after.metadata;
   await yieldBeforeItem(previous.length);
-  if (hasFieldsOf(before, after)) return next;
+  if (!isConverted && hasFieldsOf(before, after)) return next;
   // Operators hash the bytes of the content, so those must stay too.
   markLegacyMembers(before, retryDecryption(previous));
   const head = { kind: before.kind, apiVersion: before.apiVersion, metadata: after.metadata };

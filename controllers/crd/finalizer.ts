@@ -60,7 +60,8 @@ export class CrdFinalizer {
     }
     const path = storage.layout.path(stored);
     this.#waiting.set(path, name);
-    await this.#updateCondition(name, inProgress);
+    const isServed = this.#api.resources.findPreferred(stored.group, stored.plural) !== undefined;
+    await this.#updateCondition(name, isServed ? inProgress : inProgressUnserved);
     const seen = await this.#api.lister(this.#crdResource).get(name);
     // The CRD no longer exists or a cluster reset restored it, so there is nothing to wait for.
     if (seen?.read().metadata.deletionTimestamp === undefined) {
@@ -135,6 +136,11 @@ const inProgress: Condition = {
   status: 'True',
   reason: 'InstanceDeletionInProgress',
   message: 'CustomResource deletion is in progress',
+};
+
+const inProgressUnserved: Condition = {
+  ...inProgress,
+  message: `${inProgress.message}; if objects have finalizers, serve a version so that they can be removed`,
 };
 
 const completed: Condition = {

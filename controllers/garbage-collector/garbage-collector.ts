@@ -102,7 +102,7 @@ class GarbageCollector {
     await this.#collect(graph.dependentsOfKind(ownerKind));
   }
 
-  /** Decides on the dependents at once, because the reason for their deletion is about to end. */
+  /** Processes the dependents now. Later, their owner would count as live or as unresolvable. */
   readonly #collect = (dependents: readonly Item[]): Promise<void> =>
     inParallel(dependents, (item) =>
       this.#collectOne(item).catch((error: unknown) => {
@@ -159,8 +159,8 @@ class GarbageCollector {
       return;
     }
     let { resourceVersion } = object.metadata;
-    // Like attemptToDeleteItem in kube-controller-manager, this takes an object between two
-    // foreground deletions for part of a cycle, and lets its owners stop waiting for it.
+    // Like attemptToDeleteItem in kube-controller-manager, this assumes a cycle if both an owner
+    // and a dependent are in foreground deletion, and lets the owners stop waiting for the object.
     if (waitingUids.length > 0 && this.#builder.hasDependentInForegroundDeletion(item, uid))
       resourceVersion =
         (await this.#client.changeIfUnchanged(item, object, unblockOwners)) ?? resourceVersion;

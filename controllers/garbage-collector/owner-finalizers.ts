@@ -81,9 +81,9 @@ export class OwnerFinalizers {
     if (policy === 'Orphan') await this.#orphanDependents(item, uid);
     else {
       // The graph builder queues the dependents that appear later.
-      if (!wasForeground) await this.#deleteDependents(item, uid);
+      if (!wasForeground) await this.#deleteDependents(item, owner);
       if (await this.#isBlocked(item, owner)) return;
-      await this.#deleteDependents(item, uid);
+      await this.#deleteDependents(item, owner);
     }
 
     const finalizer = policyFinalizers[policy];
@@ -111,7 +111,7 @@ export class OwnerFinalizers {
     this.#extensionDeadlines.clear(uid);
   }
 
-  /** The result includes cluster-scoped objects, but no tenant of another namespace can delay an owner. */
+  /** The result includes cluster-scoped objects, but no dependent in another namespace can delay an owner. */
   async #listDependents(owner: Item, uid: string): Promise<readonly Item[]> {
     const { builder } = this.#deps;
     await builder.syncLocalDependents(owner);
@@ -139,14 +139,22 @@ export class OwnerFinalizers {
   }
 
   /**
-   * An owner that has another finalizer counts as live again once `foregroundDeletion` is removed.
-   * So the dependents that do not block it must not be left in the queue.
+   * An owner that outlives `foregroundDeletion` counts as live again once that is removed. In that
+   * case, the dependents that do not block it must not be left in the queue.
    */
-  async #deleteDependents(owner: Item, uid: string): Promise<void> {
+  async #deleteDependents(item: Item, { kind, metadata }: KubeObject): Promise<void> {
     const { builder, enqueue, collect } = this.#deps;
+    const { uid = '', finalizers = [], deletionGracePeriodSeconds = 0 } = metadata;
+    const outlivesFinalizer =
+      finalizers.length > 1 || deletionGracePeriodSeconds > 0 || kind === 'Namespace';
     const nonBlocking: Item[] = [];
-    for (const dependent of builder.graph.dependentsOf(uid, owner.namespace)) {
-      if (builder.graph.blocks(dependent, uid) || builder.isUnlisted(dependent)) enqueue(dependent);
+    for (const dependent of builder.graph.dependentsOf(uid, item.namespace)) {
+      if (
+        !outlivesFinalizer ||
+        builder.graph.blocks(dependent, uid) ||
+        builder.isUnlisted(dependent)
+      )
+        enqueue(dependent);
       else nonBlocking.push(dependent);
     }
     await collect(nonBlocking);

@@ -72,8 +72,8 @@ export async function migrateObjects(
     throw new MigrationFailure(unhandled('the resource is no longer served'));
   const upTo = Number(getString(migration, 'status', 'resourceVersion'));
   const entries = await api.lister(served).list(undefined, { type: 'at-least', revision: upTo });
-  // Without a webhook, a controller's write can keep an older version (keep-stored-fields.ts).
-  const anyWriteMigrates = served.converter !== undefined || (served.apiVersions?.size ?? 1) === 1;
+  // A controller's write can keep an older version (keep-stored-fields.ts).
+  const anyWriteMigrates = (served.apiVersions?.size ?? 1) === 1;
   const pending = anyWriteMigrates ? entries.filter(({ revision }) => revision <= upTo) : entries;
   const migrate = async (entry: StoredEntry): Promise<void> => {
     if (signal.aborted || !isActive()) return;

@@ -65,6 +65,11 @@ async function runRound(side, graphs, { changeCrd, actions }, isKilled) {
   );
   if (isKilled && !side.isReference) await side.restart();
   const objects = await settle(side, graphs, rules);
+  // This also covers the objects that only frontdesk's collector has written.
+  if (!side.isReference && changeCrd === undefined)
+    for (const [name, { kind, spec }] of objects)
+      if (kind === 'Widget' && before.has(name))
+        expect([name, spec]).toEqual([name, before.get(name).spec]);
   return { rules, starts, ends: graphs.map((graph) => stateOf(graph, objects)) };
 }
 

@@ -44,8 +44,9 @@ export class CacheSnapshot {
       );
       return parts.length === 1 ? parts : [new MergedRanges(parts)];
     });
-    const sizeOf = (range: OrderedEntries): number => range.take(maxCountedCandidates).length;
-    return ranges.sort((a, b) => sizeOf(a) - sizeOf(b))[0] ?? this.inScope(filter, start);
+    const sizes =
+      ranges.length > 1 ? ranges.map((range) => range.take(maxCountedCandidates).length) : [0];
+    return ranges[sizes.indexOf(Math.min(...sizes))] ?? this.inScope(filter, start);
   }
 
   /** Counts the objects in scope after a page, which has all `size` objects before `next`. */

@@ -101,7 +101,7 @@ async function openSide(api, kubeconfig) {
     const { code, stderr } = await client.run(args, input, { timeoutMs: settleTimeoutMs });
     if (code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${stderr}`);
   }
-  return { api, manager, kubectl };
+  return { api, manager, kubectl, podsByUid: new Map() };
 }
 
 const collections = {
@@ -144,15 +144,18 @@ function summarize({ plural, metadata, revision, status }) {
 const rolledOutKinds = ['daemonsets', 'deployments', 'statefulsets'];
 
 /** Reads the state, and makes new Pods ready as a kubelet would. */
-async function observe({ api, manager }) {
+async function observe({ api, manager, podsByUid }) {
   manager.check();
   const objects = await listObjects(api);
   const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
   for (const object of objects)
     if (object.status?.phase === 'Pending')
       await api.patch(`${object.path}/status`, 'merge', { status });
+  // The summaries also have every Pod that has existed, so that a needless replacement shows.
+  for (const object of objects)
+    if (object.plural === 'pods') podsByUid.set(object.metadata.uid, object);
   return {
-    summaries: objects.map(summarize).sort(),
+    summaries: [...objects, ...podsByUid.values()].map(summarize).sort(),
     versions: objects.map(({ path, metadata }) => `${path} ${metadata.resourceVersion}`),
     isObserved: objects
       .filter(({ plural }) => rolledOutKinds.includes(plural))

@@ -111,6 +111,7 @@ function blocks(dependent, owner, state, rules) {
   if (rules.isReference) return reference.blockOwnerDeletion;
   if (!isInScope(owner, dependent)) return false;
   if (reference.blockOwnerDeletion) return !waitsFor(dependent, owner, state);
+  if (owner.finalizers.length === 1) return false;
   return !dependent.isTerminating && rules.isResolvable(reference, dependent);
 }
 
