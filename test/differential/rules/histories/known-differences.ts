@@ -74,6 +74,8 @@ export const knownDifferences = [
   },
   // A CRD's status has another manager.
   { input: /customresourcedefinitions /, real: /managedFields.*kube-apiserver/, ours: /crd-names/ },
+  // A SelfSubjectRulesReview merges the rules of a role that differ only in their names.
+  { input: /: rules of /, real: /^\S* \S+ \S+ \S+$/, ours: /^\S* \S+,\S+ \S+ \S+$/ },
   // Both servers reject impersonation headers without a user, with another error.
   {
     input: /^seeded impersonation(?!.*Impersonate-User)/,
