@@ -59,7 +59,7 @@ export interface Inputs {
   readonly warnings: readonly string[];
   readonly isExcluded: (file: string) => boolean;
   readonly repositories: readonly SurveyedRepository[];
-  readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree'>;
+  readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree' | 'lacksProgram'>;
   readonly host: Host;
   /** The charts and deliveries of each repository that has any. */
   readonly deployed: readonly Deployed[];

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { groupBy, uniqueBy } from '../../runtime/collections.js';
 import { pluralize } from '../../runtime/pluralize.js';
+import { findProgram } from '../../runtime/programs.js';
 import { causesFailure } from '../report.js';
 import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { isInside } from '../repository/files/root.js';
@@ -22,6 +23,7 @@ import type { IgnorePattern } from './ignore.js';
 import { findingInput, qualifiedKindOf, resultOf, type Input, type Results } from './input.js';
 import type { LoadProblems } from './load-schemas.js';
 import type { Run } from './prepare-run.js';
+import { realPathOf } from './survey.js';
 import type { Diagnostic, ValidateReport, NotRenderedSource, UncheckedFile } from './types.js';
 
 export interface Checked extends LoadProblems {
@@ -39,14 +41,19 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const found =
     options.failOnUnchecked === true ? withGaps(checked.results, notRendered) : checked.results;
-  const isWriting = options.writeBaseline === true;
+  const errors = [
+    ...inputs.errors,
+    ...checked.errors,
+    ...findEmptyGroups(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
+    ...(options.writeBaseline === true ? describeMissingPrograms(inputs) : []),
+  ];
+  const isWriting = options.writeBaseline === true && errors.length === 0;
   const matcher = run.baseline && new BaselineMatcher(run.baseline, inputs.secrets, { isWriting });
   const facts = new RunFacts(run, inputs, found, matcher);
   const decisions = applyRules(listFindings(found), facts);
   // A hook names the files of a chart, so the baseline must also have the warnings that it then gets.
-  if (matcher !== undefined)
-    applyRules(decisions.endedBy('unrequested-chart').map(asRequested), facts);
-  const { outdated, unchecked } = sortUnusedEntries(matcher, run, inputs, found);
+  matcher?.match(listIfRequested(decisions, new RunFacts(run, inputs, found, undefined)));
+  const { outdated, unchecked } = partitionUnusedEntries(matcher, run, inputs, found);
 
   const results = applyDecisions(found, decisions, inputs, facts);
   const list = (findings: readonly Finding[]): Diagnostic[] =>
@@ -55,11 +62,6 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
   const accepted = list(decisions.endedBy('baseline'));
   const uncheckedFiles = listUncheckedFiles(decisions);
   const ignored = decisions.endedBy('ignore');
-  const errors = [
-    ...inputs.errors,
-    ...checked.errors,
-    ...findEmptyGroups(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
-  ];
   const warnings = [
     ...run.warnings,
     ...inputs.warnings,
@@ -87,17 +89,34 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
   };
   return {
     report: hideSecrets(report, inputs.secrets),
-    newBaseline: isWriting ? matcher?.toBaseline(unchecked) : undefined,
+    newBaseline: options.writeBaseline === true ? matcher?.toBaseline(unchecked) : undefined,
   };
 }
 
-const asRequested = (finding: Finding): Finding => ({
-  ...finding,
-  facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
-});
+/** A baseline that accepted these gaps would let every machine without the program pass. */
+function describeMissingPrograms({ trees, repositories }: Inputs): string[] {
+  const hasSelectedChart = repositories.some(({ charts, selectedFiles }) =>
+    charts.some((chart) => selectedFiles.some((file) => isInside(chart, realPathOf(file)))),
+  );
+  return [
+    ...(trees.lacksProgram ? ['the baseline needs kubectl or kustomize on PATH'] : []),
+    ...(hasSelectedChart && findProgram('helm') === undefined
+      ? ['the baseline needs helm on PATH']
+      : []),
+  ];
+}
+
+/** Returns the further findings that a run reports if it names each chart. */
+function listIfRequested({ endedBy }: Decisions, run: RunFacts): readonly Finding[] {
+  const requested = endedBy('unrequested-chart').map((finding) => ({
+    ...finding,
+    facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
+  }));
+  return applyRules(requested, run).reported;
+}
 
 /** Divides the entries that lack findings by whether the run has looked for those. */
-function sortUnusedEntries(
+function partitionUnusedEntries(
   matcher: BaselineMatcher | undefined,
   run: Run,
   inputs: Inputs,

@@ -15,7 +15,7 @@ export interface IgnoreContext {
   /** The directory to which the path of a pattern is relative. */
   readonly directory: string;
   readonly aliasesOf: (kind: string) => string[];
-  /** Whether a word is a kind, or one of kubectl's names for it. */
+  /** Whether a word is a built-in kind, or one of kubectl's names for it. */
   readonly isKind: (word: string) => boolean;
 }
 

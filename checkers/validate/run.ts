@@ -14,7 +14,12 @@ import { expandPathPattern } from '../repository/files/path-pattern.js';
 import { isInside, resolveLinks } from '../repository/files/root.js';
 import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
-import { locateBaseline, readBaseline, writeBaseline } from './baseline/baseline-file.js';
+import {
+  findNearestBaseline,
+  locateBaseline,
+  readBaseline,
+  writeBaselines,
+} from './baseline/baseline-file.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
 import { createReport, type Checked, type RunResult } from './create-report.js';
 import { findMisspellings } from './deployed/misspellings.js';
@@ -83,10 +88,11 @@ const withExcluded = (report: ValidateReport, excludedFiles: number): ValidateRe
 /** @throws UsageError if the baseline is damaged. */
 function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
   const { settingsFile, settings, options } = run;
-  const file = locateBaseline(
+  const own = locateBaseline(
     settingsFile,
     findFirstDirectory([...settings.paths, ...settings.kustomize]),
   );
+  const file = options.writeBaseline === true ? own : findNearestBaseline(own);
   const isRead = options.noBaseline !== true && existsSync(file);
   const empty = options.writeBaseline === true ? { file, entries: new Map() } : undefined;
   return {
@@ -107,14 +113,13 @@ function saveBaselines(report: ValidateReport, results: readonly RunResult[]): V
   });
   if (report.errors.length > 0)
     return fail('no baseline was written, because the check is incomplete');
-  for (const baseline of baselines) {
-    try {
-      writeBaseline(baseline);
-    } catch (error) {
-      return fail(`cannot write ${baseline.file}: ${describeFailure(error).line}`);
-    }
+  const files = baselines.map(({ file }) => file);
+  try {
+    writeBaselines(baselines);
+  } catch (error) {
+    return fail(`cannot write ${files.join(', ')}: ${describeFailure(error).line}`);
   }
-  return { ...report, writtenBaselines: baselines.map(({ file }) => file) };
+  return { ...report, writtenBaselines: files };
 }
 
 interface PathOptions extends Pick<InputOptions, 'searches'> {

@@ -105,6 +105,7 @@ export class Decoding {
         code,
         path,
         isUndecodable: true,
+        needsCollection: type.leaf === undefined,
         message: `${this.#subject.field(path)} ${predicate}`,
         hint,
         changes,

@@ -6,7 +6,7 @@ import type { DiagnosticCode } from './diagnostic.js';
 import { findPaths, isSamePath, memberAt, type Problem } from './problem.js';
 import type { Subject } from './wording.js';
 
-export type PlaceholderTest = (text: string) => boolean;
+export type PlaceholderTest = (text: string, options?: { mustBeWhole: boolean }) => boolean;
 
 /** These mistakes remain whatever replaces the value. */
 const independentCodes: readonly DiagnosticCode[] = [
@@ -26,7 +26,10 @@ export function markAtPlaceholder(
 ): Problem {
   const { path, isAtKey = false } = problem;
   const text = stringOrEmpty(isAtKey ? path.at(-1) : memberAt(object, path));
-  return isPlaceholder?.(text) === true ? mark(problem) : problem;
+  // Text around a placeholder can become a number, but not a list or a map.
+  return isPlaceholder?.(text, { mustBeWhole: problem.needsCollection === true }) === true
+    ? mark(problem)
+    : problem;
 }
 
 /** Marks the problems of `checkObject` whose rule reads a placeholder, as a selector's reads a label. */

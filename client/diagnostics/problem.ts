@@ -16,6 +16,8 @@ export interface Problem extends Pick<Diagnostic, 'code' | 'message' | 'hint'> {
   readonly isAtKey?: boolean;
   /** Whether the value fails in the server's decoder, before any rule runs. */
   readonly isUndecodable?: boolean;
+  /** Whether a value of the wrong type must be a list or a map. */
+  readonly needsCollection?: boolean;
   /** Whether the mistake may disappear once the values of `FileOptions.mayBeFilledIn` are replaced. */
   readonly dependsOnPlaceholder?: boolean;
   /** Another field that explains the mistake. */

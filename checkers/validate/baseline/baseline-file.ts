@@ -30,6 +30,16 @@ export function locateBaseline(settingsFile: string | undefined, checked: string
   return pathNameOf(resolve(directory, baselineFileName));
 }
 
+/** If a directory with settings has no baseline, the nearest one above it in the repository is read. */
+export function findNearestBaseline(file: string): string {
+  const directory = resolve(dirname(file));
+  const root = findRepositoryRoot(directory) ?? directory;
+  const candidates = withParents(directory)
+    .filter((it) => isInside(root, it))
+    .map((it) => pathNameOf(join(it, baselineFileName)));
+  return candidates.find((it) => existsSync(it)) ?? file;
+}
+
 const findRootWithoutGit = (checked: string): string =>
   withParents(checked).find((it) => existsSync(join(it, baselineFileName))) ??
   (isInside(workingDirectory(), checked) ? workingDirectory() : checked);
@@ -38,6 +48,8 @@ interface EntryField {
   readonly expected: string;
   readonly isValid: (value: Json | undefined) => boolean;
 }
+
+const isCount = (value: Json | undefined): boolean => Number.isInteger(value) && Number(value) > 0;
 
 const optionalString: EntryField = {
   expected: 'a string',
@@ -61,10 +73,8 @@ const entryFields = new Map<keyof Entry, EntryField>([
   ['object', optionalString],
   ['field', optionalString],
   ['allTemplates', { expected: 'true', isValid: (it) => it === undefined || it === true }],
-  [
-    'count',
-    { expected: 'a positive integer', isValid: (it) => Number.isInteger(it) && Number(it) > 0 },
-  ],
+  ['count', { expected: 'a positive integer', isValid: isCount }],
+  ['builds', { expected: 'a positive integer', isValid: (it) => it === undefined || isCount(it) }],
 ]);
 const fieldNames: readonly string[] = [...entryFields.keys()];
 
@@ -127,17 +137,19 @@ function formatEntry(entry: Entry): string {
   return `  - {${fields.join(', ')}}\n`;
 }
 
-/** Replaces the file in one step. @throws Error if it cannot be written. */
-export function writeBaseline({ file, entries }: Baseline): void {
-  const lines = [...entries]
-    .sort(([a], [b]) => compareAscending(a, b))
-    .map(([, it]) => formatEntry(it));
-  const temporary = `${file}.${process.pid}.tmp`;
+/** Replaces each file in one step, and none before all texts are on the disk. @throws Error */
+export function writeBaselines(baselines: readonly Baseline[]): void {
+  const temporaryOf = (file: string): string => `${file}.${process.pid}.tmp`;
   try {
-    writeFileSync(temporary, header + lines.join(''), { flag: 'wx' });
-    syncPath(temporary);
-    renameSync(temporary, file);
+    for (const { file, entries } of baselines) {
+      const lines = [...entries]
+        .sort(([a], [b]) => compareAscending(a, b))
+        .map(([, it]) => formatEntry(it));
+      writeFileSync(temporaryOf(file), header + lines.join(''), { flag: 'wx' });
+      syncPath(temporaryOf(file));
+    }
+    for (const { file } of baselines) renameSync(temporaryOf(file), file);
   } finally {
-    rmSync(temporary, { force: true });
+    for (const { file } of baselines) rmSync(temporaryOf(file), { force: true });
   }
 }

@@ -8,8 +8,10 @@ import type { KnownSecrets } from '../../repository/secrets/known-secrets.js';
 import type { Finding } from '../findings/finding.js';
 import type { Baseline } from './baseline-file.js';
 import {
+  addEntry,
   countFindings,
   EntryNamer,
+  exceeds,
   indexEntries,
   keyOf,
   type Entry,
@@ -58,9 +60,9 @@ export class BaselineMatcher {
     }
     const accepted = new Set<Finding>();
     for (const [key, { name, findings: same }] of groups) {
-      const count = countFindings(name, same);
-      if (count > (this.#found.get(key)?.count ?? 0)) this.#found.set(key, { ...name, count });
-      if (this.#isWriting || count <= (this.#baseline.entries.get(key)?.count ?? 0))
+      const counts = countFindings(name, same);
+      addEntry(this.#found, key, { ...name, ...counts });
+      if (this.#isWriting || !exceeds(counts, this.#baseline.entries.get(key)))
         for (const finding of same) accepted.add(finding);
     }
     return accepted;
@@ -91,7 +93,7 @@ export class BaselineMatcher {
   listUnused(): Entry[] {
     const unused: Entry[] = [];
     for (const [key, entry] of this.#baseline.entries)
-      if ((this.#found.get(key)?.count ?? 0) < entry.count) unused.push(entry);
+      if (exceeds(entry, this.#found.get(key))) unused.push(entry);
     return unused;
   }
 

@@ -1,5 +1,5 @@
 // An entry of the baseline names a mistake in terms that do not change when its file is edited.
-import { getOrCompute, groupBy } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections.js';
 import { portablePath } from '../../repository/files/root.js';
 import { groupByMistake, type Finding } from '../findings/finding.js';
 import { qualifiedKindOf, stdinName } from '../input.js';
@@ -18,22 +18,38 @@ export interface Entry {
   readonly field?: string | undefined;
   /** Whether only a run with `allTemplates` finds the mistake. */
   readonly allTemplates?: boolean | undefined;
+  /** The number of mistakes. */
   readonly count: number;
+  /** The number of roots and cases that an error breaks, if there are several. */
+  readonly builds?: number | undefined;
 }
 
-export type EntryName = Omit<Entry, 'count'>;
+type Counts = Pick<Entry, 'count' | 'builds'>;
+export type EntryName = Omit<Entry, keyof Counts>;
+
+export const exceeds = (counts: Counts, limit: Counts | undefined): boolean =>
+  limit === undefined || counts.count > limit.count || (counts.builds ?? 1) > (limit.builds ?? 1);
+
+const toCounts = (count: number, builds: number): Counts => ({
+  count,
+  builds: builds > 1 ? builds : undefined,
+});
+
+/** If the map already has the key, the higher counts apply. */
+export function addEntry(entries: Map<string, Entry>, key: string, entry: Entry): void {
+  const old = entries.get(key);
+  const counts =
+    old && toCounts(Math.max(old.count, entry.count), Math.max(old.builds ?? 1, entry.builds ?? 1));
+  entries.set(key, counts === undefined ? entry : { ...entry, ...counts });
+}
 
 /** The keys sort by file. */
 export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 
-/** If several entries have the same key, the highest count applies. */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {
   const byKey = new Map<string, Entry>();
-  for (const entry of entries) {
-    const key = keyOf(entry);
-    if (entry.count > (byKey.get(key)?.count ?? 0)) byKey.set(key, entry);
-  }
+  for (const entry of entries) addEntry(byKey, keyOf(entry), entry);
   return byKey;
 }
 
@@ -74,11 +90,9 @@ function objectOf({ diagnostic: { object }, input }: Finding): string | undefine
   return `${object.kind}/${input.writtenName ?? object.name}`;
 }
 
-/** Counts the findings of one entry. An error counts once for each root and case that it breaks. */
-export function countFindings({ file, severity }: EntryName, findings: readonly Finding[]): number {
-  if (file === undefined || findings.length === 1) return 1;
-  const mistakes = groupByMistake(findings);
-  if (severity === 'warning') return mistakes.length;
-  const useOf = ({ input }: Finding): string => input.root ?? input.chartCase ?? '';
-  return mistakes.reduce((sum, same) => sum + groupBy(same, useOf).size, 0);
+/** Counts the findings of one entry. */
+export function countFindings({ file, severity }: EntryName, findings: readonly Finding[]): Counts {
+  if (file === undefined || findings.length === 1) return toCounts(1, 1);
+  const builds = new Set(findings.map(({ input }) => input.root ?? input.chartCase));
+  return toCounts(groupByMistake(findings).length, severity === 'error' ? builds.size : 1);
 }

@@ -8,7 +8,8 @@ import { hasPlaceholder, type Problem } from '../../../client/diagnostics/proble
 import { withFact } from './facts.js';
 
 /** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
-export const dummyValue = /^<.*>$|<[\w-]+>|(?:change|replace)[ _-]?me|^todo$|^your[ _-]/i;
+export const dummyValue =
+  /^<.*>$|<[\w-]+>|(?<![a-z])(?:change|replace)[ _-]?me(?![a-z])|^todo$|^your[ _-]/i;
 /** Matches what a pipeline replaces: `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` and `ref+vault://`. */
 export const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w+:)\S*$/;
 
@@ -19,7 +20,12 @@ const templateAction =
 /** A longer value is a script or a file, on which `variable` would take quadratic time. */
 const maxPlaceholderLength = 1000;
 
-export const mayBeFilledIn = (text: string): boolean =>
+/** Matches a placeholder without any text around it. */
+const wholeValue =
+  /^(?:\$\w+|\$\([^)]*\)|__\w+__|#\{[^}]*\}|<[^>]*>|\{[{%].*[%}]\}|ref\+\S+|(?:change|replace)[ _-]?me|todo)$/is;
+
+export const mayBeFilledIn = (text: string, { mustBeWhole = false } = {}): boolean =>
+  (!mustBeWhole || wholeValue.test(text)) &&
   text.length <= maxPlaceholderLength &&
   (dummyValue.test(text) || variable.test(text) || text.search(templateAction) >= 0);
 

@@ -36,7 +36,7 @@ export class RunFacts {
     this.#filesWithSyntaxErrors = new Set(
       diagnostics.filter(({ code }) => code === 'syntax').map(({ file }) => file),
     );
-    this.#ignoreContext = createIgnoreContext(run, results);
+    this.#ignoreContext = createIgnoreContext(run);
   }
 
   isSelected({ diagnostic }: Finding): boolean {
@@ -129,12 +129,13 @@ export class RunFacts {
   }
 }
 
-function createIgnoreContext({ catalog, directories }: Run, results: Results): IgnoreContext {
+function createIgnoreContext({ catalog, directories }: Run): IgnoreContext {
   const aliasesOf = (kind: string): string[] => listAliases(kind, catalog.resources);
   const listKindNames = (): string[] => {
-    const unknown = [...results.values()].flatMap((it) => it.unknownKinds);
-    const kinds = new Set([...catalog.resources, ...unknown].map(({ kind }) => kind));
-    return [...kinds].flatMap((it) => [it.toLowerCase(), ...aliasesOf(it)]);
+    // A pattern must mean the same whichever CRDs a run has loaded.
+    const builtIn = catalog.resources.filter(({ isCustom }) => isCustom !== true);
+    const kinds = new Set(builtIn.map(({ kind }) => kind));
+    return [...kinds].flatMap((it) => [it.toLowerCase(), ...listAliases(it, builtIn)]);
   };
   let kindNames: ReadonlySet<string> | undefined;
   return {

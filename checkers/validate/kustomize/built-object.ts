@@ -1,5 +1,6 @@
 // An object of a build, in the form that its check needs.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
@@ -22,3 +23,7 @@ export const toBuiltObject = (
   origin: written ?? top.content,
   isExternal,
 });
+
+/** Returns the name in the object's own file, or in the entry that generates it. */
+export const writtenNameOf = ({ origin }: BuiltObject): string | undefined =>
+  getString(origin.value, 'metadata', 'name') || getString(origin.value, 'name') || undefined;

@@ -42,7 +42,7 @@ import {
 } from '../input.js';
 import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
-import type { BuiltObject } from './built-object.js';
+import { writtenNameOf, type BuiltObject } from './built-object.js';
 import { placeFinding, Placement } from './placement.js';
 import { applyingOf, listTops, type SelectedTree } from './select-trees.js';
 import { toCandidate } from './target.js';
@@ -66,6 +66,7 @@ export class TreeInputs {
   /** Why an argument of `-k` could not be checked. */
   readonly errors: string[] = [];
   readonly rootCount: number;
+  readonly lacksProgram: boolean;
   readonly #givenNames: ReadonlyMap<string, string>;
   readonly #usesByFile = new Map<string, Use[]>();
   readonly #inputsByTree = new Map<SelectedTree['tree'], Input[]>();
@@ -79,6 +80,7 @@ export class TreeInputs {
     givenNames: ReadonlyMap<string, string>,
   ) {
     this.#givenNames = givenNames;
+    this.lacksProgram = [...outcomes.values()].some(({ type }) => type === 'no-program');
     const checked = [...outcomes].filter(([, { type }]) => type === 'built' || type === 'listed');
     this.rootCount = new Set(checked.map(([{ tree }]) => tree.top.file)).size;
     for (const [selected, outcome] of outcomes) this.#addTree(selected, outcome);
@@ -213,8 +215,7 @@ export class TreeInputs {
         ? document.text
         : [contentLineOf(origin.document), ...origin.path].join(),
       isExternal,
-      writtenName:
-        getString(origin.value, 'metadata', 'name') || getString(origin.value, 'name') || undefined,
+      writtenName: writtenNameOf(built),
       check: (catalog, options) => {
         const known = this.#validObjects.get(key);
         if (known !== undefined) return known;

@@ -11,7 +11,12 @@ import { findRepositoryRoot, isInside } from '../../repository/files/root.js';
 import { SettingsError } from '../../repository/files/settings-file.js';
 import { readText, SourceFiles } from '../../repository/files/source-files.js';
 import { runInDirectory } from '../../repository/files/working-directory.js';
-import { locateBaseline, readBaseline, type Baseline } from '../baseline/baseline-file.js';
+import {
+  findNearestBaseline,
+  locateBaseline,
+  readBaseline,
+  type Baseline,
+} from '../baseline/baseline-file.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
 import { createDiskHost, type Host } from '../host.js';
@@ -218,7 +223,9 @@ export class Workspace {
       mistakes.push(toMistake(settingsFile, error, 'settings'));
       return applySettingsOf(undefined, given);
     });
-    const baselineFile = locateBaseline(combined.settingsFile, directory ?? dirname(file));
+    const baselineFile = findNearestBaseline(
+      locateBaseline(combined.settingsFile, directory ?? dirname(file)),
+    );
     let baseline: Baseline | undefined;
     try {
       baseline = readBaseline(baselineFile);

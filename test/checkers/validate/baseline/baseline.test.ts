@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../../cli/in-process.js';
 import { crd, widget as customResource } from '../../../cli/lsp/manifests.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { chart, check, edit, validate } from '../check.js';
@@ -298,3 +299,46 @@ it.each([
     expect(await check()).toEqual([]);
   },
 );
+
+it('a run on one of several roots has no spare count', async () => {
+  const root = 'resources: [../base]\nnamePrefix: a-\n';
+  await adopt({
+    'base/a.yaml': service(),
+    'base/kustomization.yaml': 'resources: [a.yaml]',
+    'dev/kustomization.yaml': root,
+    'prod/kustomization.yaml': root,
+  });
+  expect(await check()).toEqual([]);
+  writeFileSync(
+    'base/a.yaml',
+    service('{name: a, port: 80, scheme: a}, {name: b, port: 81, scheme: a}'),
+  );
+  expect(await check({ paths: 'prod' })).toEqual(Array(2).fill('base/a.yaml:4 unknown-field'));
+});
+
+it('a directory with its own settings reads the baseline above it', async () => {
+  await adopt({
+    '.frontdesk.yaml': 'validate: {}',
+    'shop/.frontdesk.yaml': 'validate: {}',
+    'shop/a.yaml': service(),
+  });
+  process.chdir('shop');
+  expect(await check()).toEqual([]);
+});
+
+it('writeBaseline accepts nothing without the programs that the repository needs', async () => {
+  useFiles({
+    ...chart,
+    'a/a.yaml': service(),
+    'a/kustomization.yaml': 'resources: [a.yaml]\nnamePrefix: a-',
+  });
+  const { PATH } = process.env;
+  onTestFinished(() => {
+    process.env.PATH = PATH;
+  });
+  process.env.PATH = '';
+  const report = await write();
+  expect(report.errors.join()).toMatch(/kustomize on PATH.*helm on PATH.*no baseline was written/);
+  expect(report).not.toHaveProperty('accepted');
+  expect(existsSync(baseline)).toBe(false);
+});

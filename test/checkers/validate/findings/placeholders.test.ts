@@ -23,6 +23,7 @@ describe('preprocessed', () => {
     ...['a-<zone>', 'a-$ZONE', '__NAME__', 'a-$(name)', 'a#{name}', 'CHANGE_ME', 'a-{{ .A }}'].map(
       (it) => ['placeholder', service(`name: ${it}`)],
     ),
+    ['placeholder', service('name: a\n  labels: __LABELS__')],
     ['placeholder', service(undefined, 'port: $PORT')],
     ['placeholder', service('name: a\n  labels: {__KEY__: a}')],
     [
@@ -45,6 +46,8 @@ describe('preprocessed', () => {
   });
 
   it.each([
+    ['a word that contains a dummy', service('name: exchange-metrics_v2'), '4 invalid-value'],
+    ['a string in place of a list', service('name: a\n  finalizers: a.io/$NAME'), '5 wrong-type'],
     ['another value', service('name: $NAME', 'port: 80000'), '7 invalid-value'],
     ["a placeholder's key", service(undefined, 'prot: $PORT'), '7 unknown-field'],
     [
