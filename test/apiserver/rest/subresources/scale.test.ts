@@ -1,6 +1,9 @@
 // Tests the scale subresource of workloads.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { crd } from '../../../support/objects/objects.js';
 import { RestFixture, type TestRequest } from '../../../support/servers/rest-fixture.js';
+import { TestServer } from '../../../support/servers/running-server.js';
+import { until } from '../../../support/until.js';
 
 const merge = 'application/merge-patch+json';
 
@@ -106,4 +109,27 @@ describe('/scale', () => {
       'invalid object type: apps/v1, Kind=Deployment',
     );
   });
+});
+
+it("an apply to a custom resource's /scale succeeds if no manager owns the replicas", async () => {
+  const server = await TestServer.start(['--controllers='], { log: () => undefined });
+  try {
+    const { api } = server;
+    const definition = crd('widgets', 'Widget');
+    definition.spec.versions[0].subresources.scale = {
+      specReplicasPath: '.spec.replicas',
+      statusReplicasPath: '.status.replicas',
+    };
+    await api.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+    const widgets = '/apis/example.com/v1/namespaces/default/widgets';
+    await until(async () => (await api.get(widgets)).code === 200);
+    const metadata = { name: 'web' };
+    await api.post(widgets, { apiVersion: 'example.com/v1', kind: 'Widget', metadata, spec: {} });
+
+    const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec: { replicas: 3 } };
+    const { code, json } = await api.patch(`${widgets}/web/scale?fieldManager=a`, 'apply', scale);
+    expect([code, json.spec]).toEqual([200, { replicas: 3 }]);
+  } finally {
+    await server.stop();
+  }
 });
