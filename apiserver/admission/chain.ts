@@ -57,6 +57,8 @@ export interface AdmissionRequest {
    * before the commit, the plugin runs again.
    */
   readonly preconditions: WritePrecondition[];
+  /** A plugin sets this when it sends the request to a webhook. */
+  hasCalledWebhook?: boolean;
 }
 
 /** An admission plugin. `mutate` and `validate` throw an ApiError to reject the request. */
@@ -92,8 +94,6 @@ interface SelectedPlugins {
 export class AdmissionChain {
   /** By resource and subresource. */
   readonly #selected = new WeakMap<Resource, Map<string | undefined, SelectedPlugins>>();
-  /** The requests that have waited for a plugin that calls webhooks. */
-  readonly #withExternalCalls = new WeakSet<AdmissionRequest>();
   readonly #plugins: readonly AdmissionPlugin[];
   readonly #trace: Tracer;
   /**
@@ -136,7 +136,7 @@ export class AdmissionChain {
       this.#runAll(request, validating, (plugin) => plugin.validate?.(request)),
       () => {
         // A webhook may change an input in every call, so calling it again might never end.
-        if (this.#withExternalCalls.has(request)) this.keepResult(request);
+        if (request.hasCalledWebhook === true) this.renewInputsOnConflict(request);
         this.#markTrace('validated', request);
       },
     );
@@ -146,7 +146,7 @@ export class AdmissionChain {
    * Makes the admitted object final. If an input of a built-in plugin changes before the commit,
    * only the built-in checks are repeated, and no webhook or policy.
    */
-  keepResult(request: AdmissionRequest): void {
+  renewInputsOnConflict(request: AdmissionRequest): void {
     makeInputsRenewable(request.preconditions, () => this.#recheck(request));
   }
 
@@ -205,7 +205,6 @@ export class AdmissionChain {
     work: Promise<void>,
   ) {
     if (!callsExternalService) return work;
-    this.#withExternalCalls.add(request);
     this.pendingExternalCalls++;
     this.onExternalCall?.();
     const endTiming = request.timeWebhooks?.();

@@ -25,9 +25,19 @@ export function makeInputsRenewable(preconditions: WritePrecondition[], recheck:
   preconditions.splice(0, Infinity, mergeInputs(preconditions, recheck), ...others);
 }
 
-const mergeInputs = (all: readonly WritePrecondition[], recheck: Recheck): WritePrecondition => ({
-  conditions: all.filter(isInput).flatMap(({ conditions }) => conditions),
-  extraOps: [],
-  onFailure: retry,
-  renew: async () => mergeInputs(await recheck(), recheck),
-});
+/** The result keeps its latest conditions, because an action uses it again in each attempt. */
+function mergeInputs(all: readonly WritePrecondition[], recheck: Recheck): WritePrecondition {
+  const merged = {
+    conditions: conditionsOf(all),
+    extraOps: [],
+    onFailure: retry,
+    renew: async (): Promise<WritePrecondition> => {
+      merged.conditions = conditionsOf(await recheck());
+      return merged;
+    },
+  };
+  return merged;
+}
+
+const conditionsOf = (all: readonly WritePrecondition[]): readonly Condition[] =>
+  all.filter(isInput).flatMap(({ conditions }) => conditions);

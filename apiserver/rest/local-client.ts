@@ -22,7 +22,7 @@ import {
   yieldToEventLoop,
   yieldBeforeItem,
 } from '../../runtime/scheduler/yield.js';
-import { maxAdmissionHoldMs, type LockHandle } from '../storage/index.js';
+import type { LockHandle } from '../storage/index.js';
 import type { Call, ChangeSteps, ClientBackend } from '../object-client/backend.js';
 import { ObjectClient } from '../object-client/object-client.js';
 import { unknownKindError, type Target } from '../object-client/target.js';
@@ -125,11 +125,7 @@ class LocalBackend implements ClientBackend {
         write: async (call) => {
           if (valueBytes > largeObjectBytes) await yieldToEventLoop();
           const hints = { valueBytes, skipLock: true };
-          return lock.holdDuring(
-            this.requestObject(call, hints),
-            this.#deps.clock,
-            maxAdmissionHoldMs,
-          );
+          return lock.holdDuringAdmission(this.requestObject(call, hints), this.#deps.clock);
         },
         waitAfterConflict: () => lock.acquire(key),
       });

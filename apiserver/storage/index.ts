@@ -16,7 +16,7 @@ export type {
 } from './cache/watch-cache-types.js';
 export type { WatchFilter } from './cache/cache-watcher.js';
 export type { Codec } from './codec.js';
-export { maxAdmissionHoldMs, type LockHandle } from './key-locks.js';
+export type { LockHandle } from './key-locks.js';
 export { maxObjectBytes, objectTooLarge } from './object-size.js';
 export { requireUnchanged, retry, type WritePrecondition } from './preconditions.js';
 export type { ResourceStorage } from './resource-storage.js';

@@ -1,13 +1,15 @@
 // Per-key FIFO locks for contended writes. A write is first tried without a lock. It queues for a
 // key after losing a race on it, or if others are already queued. Concurrent writers of one object
-// therefore need at most two attempts each, instead of one per competitor.
+// therefore need at most two attempts each, instead of one per competitor. A writer with a slow
+// webhook needs a few more, because it holds its lock only for a limited time.
 import type { Clock } from '../../runtime/clock.js';
 import { tooManyRequests } from '../apimachinery/api-error.js';
 
 const maxWaiters = 10_000;
 
-/** How long a write keeps its lock during admission. A webhook's timeout is at least a second. */
-export const maxAdmissionHoldMs = 250;
+/** How long a write first keeps its lock during admission. A webhook's timeout is at least 1 s. */
+const firstAdmissionHoldMs = 250;
+const maxAdmissionHoldMs = 60_000;
 
 export class KeyLocks {
   /** The waiters behind the current holder, by key. */
@@ -39,6 +41,7 @@ export class KeyLocks {
 export class LockHandle {
   readonly #locks: KeyLocks;
   #key: string | undefined;
+  #admissionHoldMs = firstAdmissionHoldMs;
 
   constructor(locks: KeyLocks) {
     this.#locks = locks;
@@ -73,6 +76,15 @@ export class LockHandle {
       this.release();
     });
     return work.finally(cancel);
+  }
+
+  /** Doubles the limit after each loss of the lock, so that fast writers cannot starve a slow one. */
+  holdDuringAdmission<T>(work: Promise<T>, clock: Clock): Promise<T> {
+    if (this.#key === undefined) return work;
+    return this.holdDuring(work, clock, this.#admissionHoldMs).finally(() => {
+      if (this.#key === undefined)
+        this.#admissionHoldMs = Math.min(2 * this.#admissionHoldMs, maxAdmissionHoldMs);
+    });
   }
 
   release(): void {

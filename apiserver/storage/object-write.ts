@@ -19,7 +19,7 @@ import { findCachedObject, type CachedValue } from './cached-object.js';
 import { commit, finishCommit, type Attempt } from './commit.js';
 import { isStaleEncryption } from './decryption-state.js';
 import { keepStoredFields } from './keep-stored-fields.js';
-import { LockHandle, maxAdmissionHoldMs } from './key-locks.js';
+import { LockHandle } from './key-locks.js';
 import { rejectOversizedValue } from './object-size.js';
 import { findFailedPreconditions, lockKeyOf, type WritePrecondition } from './preconditions.js';
 import type {
@@ -129,7 +129,7 @@ export class ObjectWrite implements WriteTarget {
   }
 
   #awaitDecision(pending: Promise<Outcome>): Promise<Outcome> {
-    return this.#lock.holdDuring(pending, this.deps.clock, maxAdmissionHoldMs);
+    return this.#lock.holdDuringAdmission(pending, this.deps.clock);
   }
 
   /** Reads the object, after the writers that are already queued for it. */

@@ -156,6 +156,7 @@ async function callWebhook(
   let problem = 'failed to call webhook';
   try {
     const endpoint = await resolveWebhookEndpoint(hook.client, hook.timeoutMs, deps.services);
+    request.hasCalledWebhook = true;
     const responseBody = await deps.client.call(
       { ...endpoint, maxExtraValues: admissionExtraValues },
       requestBody,

@@ -18,7 +18,8 @@ export function countsAsChange(
 ): boolean {
   const { isCustom, kind } = request.resource;
   if (isCustom === true && before.kind === kind) return !equalJson(before, after);
-  // Go's decoder drops the unknown fields of a built-in kind, and the fraction of a second in a time.
+  // Go's decoder drops the unknown fields of a built-in kind. A new time in managedFields has a
+  // fraction of a second there, which the first patch's JSON loses, so that patch always differs.
   return !contains(after, before) || (isFirst && hasNewManagerTime(request));
 }
 

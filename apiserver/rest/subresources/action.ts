@@ -38,6 +38,6 @@ export const createActionHandler =
     applyDefaults?.(body);
     await prepare(write, body);
     await deps.admission.validate(admission);
-    deps.admission.keepResult(admission);
+    deps.admission.renewInputsOnConflict(admission);
     return act(write, { body, preconditions: admission.preconditions });
   };

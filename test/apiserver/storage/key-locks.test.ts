@@ -39,3 +39,15 @@ it('a handle gives up its lock if its work waits too long for another writer', a
   clock.advance(10);
   expect([await work, holder.isHeldByOthers('a')]).toEqual([true, true]);
 });
+
+it('a writer with slow admission keeps its lock after a few attempts', async () => {
+  const [locks, clock] = [new KeyLocks(), new SteppedClock()];
+  const handle = new LockHandle(locks);
+  for (const isKept of [false, false, true]) {
+    await handle.acquire('a');
+    const work = handle.holdDuringAdmission(Promise.resolve(), clock);
+    clock.advance(600);
+    await work;
+    expect(locks.has('a')).toBe(isKept);
+  }
+});

@@ -74,6 +74,7 @@ export function imagePolicyWebhook(
       const spec = buildReviewSpec(request);
       if (spec === undefined) return;
       const body = stringifyJson({ ...typeMeta, metadata: {}, spec, status: { allowed: false } });
+      request.hasCalledWebhook = true;
       const { isAllowed, reason, annotations } =
         cache.get(body) ??
         (await review(body, request).catch((error: unknown) =>
