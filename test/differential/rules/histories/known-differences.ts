@@ -23,16 +23,26 @@ export const knownDifferences = [
     real: /managedFields/,
     ours: /managedFields/,
   },
-  // A create does not own an empty list.
-  { input: /csinodes/, real: /managedFields/, ours: /managedFields/ },
+  // A create does not own an empty list, so later writes lack the creator's entry.
+  { input: /csinodes/, real: /managedFields = "admin,\w+"/, ours: /managedFields = "applier"/ },
   // kube-apiserver admits the immediate deletion of a Pod twice.
   { input: /delete\w* v1\/pods /, real: /^\w+#2 / },
   // A deletecollection shows a negative grace period as one second.
   { input: /pods \{"gracePeriodSeconds":-1/, real: /Seconds = -1$/, ours: /Seconds = 1$/ },
   // kube-apiserver fails before admission.
-  { input: /apply \S+widgets\/scale/, when: /invalid group\/version/, real: /^/, ours: /^/ },
+  {
+    input: /apply \S+widgets\/scale/,
+    when: /invalid group\/version/,
+    real: /^/,
+    ours: /^(?!InternalError(?!.*webhook))/,
+  },
   // kube-apiserver cannot convert a built-in object back after a mutating policy has changed it.
-  { input: /^seeded mutating policies/, when: /unknown conversion/, real: /^/, ours: /^/ },
+  {
+    input: /^seeded mutating policies/,
+    when: /unknown conversion|not suitable for converting/,
+    real: /^/,
+    ours: /^(?!InternalError(?!.*webhook))/,
+  },
   // frontdesk acts as 1.36 in this topic, which omits the empty list.
   { input: /^a policy that changes.*resourceslices/, real: /devices = null/ },
   // Both servers reject these requests, with another error.
@@ -66,6 +76,11 @@ export const knownDifferences = [
   // A custom resource's metadata is pruned after each patch, and not only after admission.
   { input: /widgets/, real: /^(?!stored).*\.metadata\.(unknown|finalizers) = (1|\[\]|undefined)$/ },
   { input: /widgets\/scale/, real: /^(?!stored).* \.unknown = / },
+  {
+    input: /^seeded mutating.*widgets/,
+    real: /remove nonexistent key/,
+    ours: /doc is missing path/,
+  },
   // The JSON in an annotation of an autoscaling/v1 HPA has its keys in another order.
   {
     input: /horizontalpodautoscalers\/status/,
@@ -137,7 +152,7 @@ export const knownDifferences = [
   // kube-apiserver fails on these applies to a custom resource.
   {
     input: /^seeded writes: apply Gadget/,
-    when: /failed to create manager for existing fields|FieldValueTypeInvalid/,
+    when: /failed to create manager for existing fields|^spec\.free \(FieldValueTypeInvalid/,
     real: /^/,
     ours: /^(?!code (409|500))/,
     diverges: /^stored/,
