@@ -52,13 +52,18 @@ export function syncIfPossible(path: string): void {
   });
 }
 
-/** Applies `syncIfPossible` to a directory and to its files and directories, children first. */
-export function syncTree(dir: string): void {
+/** Flushes a directory and its files and directories, children first. */
+export function syncTree(dir: string, sync = syncPath): void {
+  for (const entry of fs.readdirSync(dir, { withFileTypes: true })) {
+    if (entry.isDirectory()) syncTree(join(dir, entry.name), sync);
+    else if (entry.isFile()) sync(join(dir, entry.name));
+  }
+  sync(dir);
+}
+
+/** Like `syncTree`, for a directory that the operator provides. */
+export function syncTreeIfPossible(dir: string): void {
   ignoreCannotSync(() => {
-    for (const entry of fs.readdirSync(dir, { withFileTypes: true })) {
-      if (entry.isDirectory()) syncTree(join(dir, entry.name));
-      else if (entry.isFile()) syncIfPossible(join(dir, entry.name));
-    }
-    syncPath(dir);
+    syncTree(dir, syncIfPossible);
   });
 }

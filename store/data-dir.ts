@@ -1,7 +1,7 @@
 // Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { syncIfPossible, syncTree } from '../runtime/sync-path.js';
+import { syncIfPossible, syncTreeIfPossible } from '../runtime/sync-path.js';
 import { lockDirectory } from './data-dir-lock.js';
 
 export { isLockFile } from './data-dir-lock.js';
@@ -50,7 +50,7 @@ export function rejectUnfinishedRestore(dir: string): void {
  * and neither cp nor mv syncs.
  */
 export function syncDataSubdirectory(dataDir: string, name: string): void {
-  syncTree(join(dataDir, name));
+  syncTreeIfPossible(join(dataDir, name));
   syncIfPossible(dataDir);
   syncIfPossible(dirname(resolve(dataDir)));
 }

@@ -222,14 +222,14 @@ export async function readPair(
   return { certificate, key };
 }
 
-/** Throws if the key is damaged. It can still parse then, but its two halves no longer match. */
+/** Throws if the key is damaged. It may still parse, with public and private parts that differ. */
 export function checkPrivateKey(pem: string): void {
   const key = createPrivateKey(pem);
   const data = Buffer.from('test');
   if (!verify(null, data, key, sign(null, data, key))) throw new Error('the key cannot sign');
 }
 
-/** In DER. Only a self-signed certificate may lack this extension (RFC 5280, section 4.2.1.1). */
+/** Only a self-signed certificate may lack the extension with this DER OID (RFC 5280, 4.2.1.1). */
 const authorityKeyIdentifierOid = '0603551d23';
 
 /** Throws if the certificate does not parse, or is a generated CA's and has a wrong signature. */

@@ -262,18 +262,23 @@ export class LmdbFile {
     const transaction = this.#root.useReadTransaction();
     this.#views.add(transaction);
     const closing = new AbortController();
+    const damaged = (reason: string): Error => {
+      const error = new BackendDamagedError(this.#path, reason);
+      onDamage(error);
+      return error;
+    };
     const view: BackendView = {
       get: (bucket, key) => this.#bucket(bucket).get(storedKey(key), { transaction }),
       scan: (bucket, start) =>
-        this.#bucket(bucket).getRange(start ? { start, transaction } : { transaction }),
+        reportInvalidPages(
+          this.#bucket(bucket).getRange(start ? { start, transaction } : { transaction }),
+          damaged,
+        ),
       verify: async () => {
         closing.signal.throwIfAborted();
         const stored = Checksums.decode(this.#root.get(checksumsKey, { transaction }));
         const mismatch = stored?.findMismatch(await Checksums.compute(view, closing.signal));
-        if (mismatch === undefined) return;
-        const error = new BackendDamagedError(this.#path, mismatch);
-        onDamage(error);
-        throw error;
+        if (mismatch !== undefined) throw damaged(mismatch);
       },
       close: () => {
         if (!this.#views.delete(transaction)) return;
@@ -314,6 +319,22 @@ export class LmdbFile {
     const bucket = this.#buckets.get(name);
     if (!bucket) throw new Error(`no bucket ${name}`);
     return bucket;
+  }
+}
+
+/** These are MDB_PAGE_NOTFOUND and MDB_CORRUPTED. */
+const invalidPageCodes: readonly unknown[] = [-30_797, -30_796];
+
+function* reportInvalidPages(
+  entries: Iterable<BucketEntry>,
+  damaged: (reason: string) => Error,
+): Iterable<BucketEntry> {
+  try {
+    yield* entries;
+  } catch (error) {
+    // Safe because lmdb throws only Error objects.
+    const { code } = error as { readonly code?: unknown };
+    throw invalidPageCodes.includes(code) ? damaged('a page is invalid') : error;
   }
 }
 

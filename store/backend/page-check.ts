@@ -4,6 +4,7 @@
 // a 64-bit little-endian machine.
 import { Buffer } from 'node:buffer';
 import { readSync } from 'node:fs';
+import { BackendDamagedError } from '../recovery-advice.js';
 import { bucketNames } from './backend.js';
 import { Checksums, checksumsKey, entryChecksum } from './checksums.js';
 
@@ -62,7 +63,7 @@ const slice = (bytes: Buffer, start: number, length: number): Uint8Array =>
   new Uint8Array(bytes.buffer, bytes.byteOffset + start, length);
 
 export class PageCheck {
-  /** Describes damage that does not affect reads, but would make a write crash or destroy data. */
+  /** Describes damage that does not prevent reads, but could make a write crash or destroy data. */
   writeHazard: string | undefined;
   readonly #file: PagedFile;
   /** One buffer for each level of the trees that are being walked. */
@@ -96,7 +97,12 @@ export class PageCheck {
   /** Checks that no free page is in use. Call it after `checkMainTree`. */
   checkFreeList(record: Buffer): void {
     const lists: Buffer[] = [];
-    this.#checkTree(record, false, (_key, value) => lists.push(Buffer.from(value)));
+    try {
+      this.#checkTree(record, false, (_key, value) => lists.push(Buffer.from(value)));
+    } catch (error) {
+      if (!(error instanceof BackendDamagedError)) throw error;
+      this.writeHazard ??= 'the list of free pages cannot be read';
+    }
     const freeCount = lists.reduce((count, list) => count + this.#checkFreePages(list), 0);
     const { lastPage, damaged } = this.#file;
     if (lastPage > this.#usedPages.length + freeCount + maxUnlistedPages)
@@ -152,7 +158,7 @@ export class PageCheck {
     if (root !== noPage) this.#checkPage(Number(root), depth, walk);
     const expected = readNumber(record, treeRecord.entries);
     if (walk.entryCount !== expected)
-      throw this.#file.damaged(`a tree has ${walk.entryCount} entries, expected ${expected}`);
+      this.writeHazard ??= `a tree has ${walk.entryCount} entries, expected ${expected}`;
   }
 
   #checkPage(number: number, depth: number, walk: Walk): void {

@@ -3,6 +3,8 @@ import { join, resolve } from 'node:path';
 import { bucketNames, type BucketName } from '../backend/backend.js';
 import { committedEntries } from '../backend/chunked-commit.js';
 import { hasLmdbHeader } from '../backend/meta-pages.js';
+import { readApplied } from '../state/state.js';
+import { BackupRejectedError } from './errors.js';
 import { copyOwnBackend } from './copy-own-backend.js';
 import type { ByteSource } from './byte-source.js';
 import type { Buckets } from './import-buckets.js';
@@ -10,7 +12,7 @@ import type { Buckets } from './import-buckets.js';
 export const isOwnDatabase = (source: ByteSource): boolean =>
   hasLmdbHeader(source.read(0, Math.min(source.sizeBytes, 512)));
 
-/** @throws BackupRejectedError if the member is running, or BackendDamagedError. */
+/** @throws BackupRejectedError if the member is running or has no data, or BackendDamagedError. */
 export async function withOwnDatabase<T>(
   path: string,
   onDamage: (message: string) => void,
@@ -21,6 +23,10 @@ export async function withOwnDatabase<T>(
   // The caller reports that later writes are lost, whether or not the member stopped cleanly.
   const backend = await copyOwnBackend(isInDataDir ? member : undefined, path, { onDamage });
   try {
+    if (readApplied(backend).index === 0)
+      throw new BackupRejectedError(
+        `${path} is an empty database, which a start creates if the file is missing: restore the file that it replaced, or a snapshot`,
+      );
     const committed = committedEntries(backend);
     return await use({ bucketNames, entries: (bucket: BucketName) => committed.scan(bucket) });
   } finally {

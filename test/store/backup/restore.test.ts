@@ -101,6 +101,8 @@ describe('restoreBackup', () => {
     // The first attempt leaves a new database behind, which the second must not accept.
     for (let attempt = 0; attempt < 2; attempt++)
       await expect(openAt(dataDir)).rejects.toThrow('older than the log. Check member/snap/db');
+    const salvage = { file: join(dataDir, 'member/snap/db'), skipHashCheck: true };
+    await expect(restoreTo(join(dir, 'never'), salvage)).rejects.toThrow('is an empty database');
   });
 
   it('fills the existing directory of a new volume', async () => {
@@ -130,6 +132,20 @@ describe('restoreBackup', () => {
       warnings: [expect.stringContaining(`${damaged} is damaged: the checksum of bucket "key"`)],
     });
     await (await openAt(dataDir)).close();
+  });
+
+  it.each([
+    ['count of entries', 128],
+    ['root of the free list', 91],
+  ])('salvages a database with a wrong %s, and warns', async (_field, offset) => {
+    const database = fs.readFileSync(join(dir, 'source/member/snap/db'));
+    for (const metaPage of [0, database.readUInt32LE(48)]) database[metaPage + offset]++;
+    const dataDir = join(dir, `salvaged-${offset}`);
+    fs.writeFileSync(`${dataDir}.db`, database);
+    expect(await restoreTo(dataDir, { file: `${dataDir}.db`, skipHashCheck: true })).toMatchObject({
+      revision: 301,
+      warnings: [expect.stringContaining('is damaged')],
+    });
   });
 
   it('with a revision bump continues at the higher revision and compacts earlier ones', async () => {
@@ -269,8 +285,8 @@ it('a snapshot ends with the SHA-256 of its contents', () => {
 
 it("restoreBackup rejects a member's database that is damaged, and names the original", async () => {
   const database = fs.readFileSync(join(dir, 'source/member/snap/db'));
-  // This is the number of buckets in each meta page, which LMDB itself does not check.
-  for (const metaPage of [0, database.readUInt32LE(48)]) database[metaPage + 128]++;
+  // These are the flags of the main tree in each meta page.
+  for (const metaPage of [0, database.readUInt32LE(48)]) database[metaPage + 100] = 2;
   const [damaged, dataDir] = [join(dir, 'damaged.db'), join(dir, 'from-damaged')];
   fs.writeFileSync(damaged, database);
   await expect(restoreTo(dataDir, { file: damaged, skipHashCheck: true })).rejects.toThrow(
