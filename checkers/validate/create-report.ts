@@ -17,7 +17,7 @@ import type { Inputs } from './collect-inputs.js';
 import { applyDecisions, countResults, hasObjects } from './count-results.js';
 import { hasFact } from './findings/facts.js';
 import { listDiagnostics, listFindings, stopsCheck, type Finding } from './findings/finding.js';
-import { applyRules, type Decisions } from './findings/rules.js';
+import { applyRules, isExplained, type Decisions } from './findings/rules.js';
 import { RunFacts } from './findings/run-facts.js';
 import type { IgnorePattern } from './ignore.js';
 import { findingInput, qualifiedKindOf, resultOf, type Input, type Results } from './input.js';
@@ -59,7 +59,10 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
   const list = (findings: readonly Finding[]): Diagnostic[] =>
     mergeSchemaWarnings(listDiagnostics(findings, inputs.selectedNames));
   const diagnostics = list(decisions.reported.map((it) => advisePreprocessed(it, facts)));
-  const accepted = list(decisions.endedBy('baseline'));
+  // A run without the baseline would not have shown an explained build either.
+  const accepted = list(
+    decisions.endedBy('baseline').filter((it, _, all) => !isExplained(it, all)),
+  );
   const uncheckedFiles = listUncheckedFiles(decisions);
   const ignored = decisions.endedBy('ignore');
   const warnings = [

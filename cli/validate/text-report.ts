@@ -86,7 +86,7 @@ export const summarizeUnusedFiles = ({
 export const uncheckedParts: Readonly<Record<UncheckedFile['cause'], string>> = {
   template: 'preprocessed templates',
   placeholder: 'preprocessed values',
-  accepted: 'objects whose check an accepted finding stops',
+  accepted: 'objects that cannot be read or built until an accepted finding is fixed',
 };
 
 export const summarizeUncheckedFiles = ({ uncheckedFiles = [] }: ValidateReport): string[] =>

@@ -8,7 +8,8 @@ import { didYouMean } from '../../../runtime/suggest.js';
 import { syncPath } from '../../../runtime/sync-path.js';
 import { baselineFileName } from '../../repository/files/find-files.js';
 import { findRepositoryRoot, isInside, withParents } from '../../repository/files/root.js';
-import { SettingsFile } from '../../repository/files/settings-file.js';
+import { SettingsError, SettingsFile } from '../../repository/files/settings-file.js';
+import { readText } from '../../repository/files/source-files.js';
 import { pathNameOf, workingDirectory } from '../../repository/files/working-directory.js';
 import { indexEntries, type Entry } from './entry.js';
 
@@ -84,7 +85,7 @@ const fieldNames: readonly string[] = [...entryFields.keys()];
  */
 export function readBaseline(file: string): Baseline {
   if (!existsSync(file)) return { file, entries: new Map() };
-  const source = new SettingsFile(file);
+  const source = openBaseline(file);
   const value = source.readValue();
   const { keys } = source;
   if (!isJsonObject(value) || keys.join() !== 'accepted')
@@ -95,6 +96,21 @@ export function readBaseline(file: string): Baseline {
   const items = value['accepted'] ?? [];
   if (!Array.isArray(items)) throw source.errorAt(['accepted'], '"accepted" must be a list');
   return { file, entries: indexEntries(items.map((it, index) => toEntry(it, index, source))) };
+}
+
+function openBaseline(file: string): SettingsFile {
+  try {
+    return new SettingsFile(file);
+  } catch (error) {
+    if (!(error instanceof SettingsError)) throw error;
+    const line =
+      readText(file)
+        .split('\n')
+        .findIndex((it) => it.startsWith('<<<<<<<')) + 1;
+    if (line === 0) throw error;
+    const remedy = 'remove the markers and keep the entries of both sides';
+    throw new SettingsError(`${file}, line ${line}: unresolved merge conflict; ${remedy}`, line);
+  }
 }
 
 function toEntry(item: Json, index: number, source: SettingsFile): Entry {

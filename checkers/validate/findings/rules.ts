@@ -175,7 +175,7 @@ const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
 const buildStoppers = ['syntax', 'encoding', 'repeated-key', 'not-an-object', 'wrong-type'];
 
 /** Whether the finding is a failed build, and one of the others is an error that causes it. */
-function isExplained(failure: Finding, others: readonly Finding[]): boolean {
+export function isExplained(failure: Finding, others: readonly Finding[]): boolean {
   const files = failure.input.explainedBy;
   if (files === undefined) return false;
   return others

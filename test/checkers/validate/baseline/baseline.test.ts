@@ -176,7 +176,9 @@ describe('an accepted finding', () => {
 
   it('names the file and the root whose check it stops', async () => {
     await adopt({ 'app/a.yaml': service('{'), 'app/kustomization.yaml': 'resources: [a.yaml]' });
-    expect((await validate()).uncheckedFiles).toEqual([
+    const { accepted, uncheckedFiles } = await validate();
+    expect(accepted).toEqual((await validate({ noBaseline: true })).diagnostics);
+    expect(uncheckedFiles).toEqual([
       { file: 'app', cause: 'accepted' },
       { file: 'app/a.yaml', cause: 'accepted' },
     ]);
@@ -276,7 +278,7 @@ describe('an entry without a finding', () => {
 });
 
 it.each([
-  ['<<<<<<< HEAD\n', 'line 4'],
+  ['<<<<<<< HEAD\n', 'line 4: unresolved merge conflict'],
   ['  - {file: a, code: syntax', 'line 4'],
   ['  - a\n', 'line 4: an entry must be a map'],
   ['  - {fiel: a}\n', 'line 4: unknown field "fiel"'],
