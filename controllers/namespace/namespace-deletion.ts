@@ -1,5 +1,6 @@
 // Deletes the contents of a terminating namespace, Pods first (KEP-5080), and then removes its
 // `kubernetes` finalizer. It reconciles again whenever an object in that namespace changes.
+import { requireUnchanged, type WritePrecondition } from '../../apiserver/storage/preconditions.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { formatTime } from '../../apiserver/apimachinery/time.js';
@@ -24,14 +25,13 @@ import {
   updateIfUnchanged,
   controllerClient,
   controllerUser,
-  whileUnchanged,
   objectRef,
 } from '../framework/client.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';
 import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import { serviceUnavailable } from '../../apiserver/apimachinery/api-error.js';
+import { serviceUnavailable, StaleObjectError } from '../../apiserver/apimachinery/api-error.js';
 import { isUnknownState } from '../framework/lookup.js';
 import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
 
@@ -126,7 +126,7 @@ class NamespaceDeletionController {
   ): Promise<RemainingObject[]> {
     const api = this.#api;
     const { name: namespace } = entry;
-    const precondition = whileUnchanged(this.#namespaces, namespace, entry);
+    const precondition = this.#whileTerminating(entry);
     const client = controllerClient(api, user, {
       preconditions: () => [precondition],
       keepsStoredFields: true,
@@ -148,6 +148,23 @@ class NamespaceDeletionController {
     }));
     const aggregated = await this.#deleteAggregated(namespace, unavailable);
     return [...pods, ...local, ...unserved, ...aggregated];
+  }
+
+  /**
+   * Fences the deletions against a namespace that was recreated or restored. Any other change is
+   * harmless, and a webhook may make one for each deletion.
+   */
+  #whileTerminating(seen: StoredEntry): WritePrecondition {
+    const renew = async (): Promise<WritePrecondition> => {
+      const latest = await this.#api.lister(this.#namespaces).get(seen.name);
+      if (
+        latest?.metadata.deletionTimestamp === undefined ||
+        latest.metadata.uid !== seen.metadata.uid
+      )
+        throw new StaleObjectError(this.#namespaces, seen.name);
+      return this.#whileTerminating(latest);
+    };
+    return { ...requireUnchanged(seen), renew };
   }
 
   async #deleteAggregated(

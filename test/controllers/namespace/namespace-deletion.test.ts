@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { until } from '../../support/until.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { startControllers } from '../../../controllers/registry.js';
@@ -215,6 +216,24 @@ describe('an object whose deletion a webhook denies', () => {
     });
     return cluster;
   }
+
+  it('is deleted once the webhook allows it, although each call changes the namespace', async () => {
+    const admin = (await startWithDeleteWebhook('configmaps', () => true)).client();
+    const team = { ...namespaces, metadata: { name: 'team' } };
+    webhook.respond = async ({ request }) => {
+      await admin.patch(team, { metadata: { labels: { last: request.uid } } }, { type: 'merge' });
+      return { allowed: true };
+    };
+    await admin.create(configMap('a', {}, { namespace: 'team' }));
+    await admin.delete(team);
+    await until(() =>
+      admin.get(team).then(
+        () => false,
+        () => true,
+      ),
+    );
+    await expect(admin.get(team)).rejects.toMatchObject({ code: 404 });
+  });
 
   interface TerminatingObject {
     readonly metadata: { readonly name: string };
