@@ -9,9 +9,13 @@ export const damagedWalAdvice =
   `${replaceMember}. Otherwise, restore a snapshot, or the database with ` +
   `frontdesk snapshot restore DATA_DIR/member/snap/db --skip-hash-check. ${guide}`;
 
+const rebuildAdvice =
+  `${replaceMember}. Otherwise, stop the member, move the file aside and start it again. ` +
+  `If it cannot rebuild the database from its log, restore a snapshot. ${guide}`;
+
 export class BackendDamagedError extends Error {
   constructor(path: string, reason: string) {
-    super(`${path} is damaged: ${reason}. ${damagedDatabaseAdvice}`);
+    super(`${path} is damaged: ${reason}. ${rebuildAdvice}`);
     this.name = 'BackendDamagedError';
   }
 }

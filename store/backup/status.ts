@@ -8,7 +8,7 @@ import { decodeKeyValue } from '../state/codec.js';
 import { openBbolt } from './bbolt-reader.js';
 import { openFile, type ByteSource } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
-import { withoutDigest } from './digest.js';
+import { checkDigest, hasDigest, withoutDigest } from './digest.js';
 import { metaKey } from './buckets.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
@@ -31,12 +31,13 @@ export interface BackupStatus {
 const entriesPerYield = 10_000;
 
 /**
- * Reads the whole file. The digest is not verified here; a restore does that.
+ * Reads the whole file. Unlike etcdutl, it also verifies the digest, if there is one.
  * @throws BackupDamagedError if the file is corrupt.
  */
 export async function readBackupStatus(path: string): Promise<BackupStatus> {
   const source = openFile(path);
   try {
+    if (hasDigest(source)) await checkDigest(source);
     return await statusOfSource(source);
   } finally {
     source.close();

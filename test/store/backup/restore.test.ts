@@ -12,6 +12,7 @@ import { changeText } from '../backend/change-file.js';
 import { bufferSource } from './buffer-source.js';
 import { restoreBackup, type RestoreResult } from '../../../store/backup/restore.js';
 import { saveSnapshot } from '../../../store/backup/save.js';
+import { readBackupStatus } from '../../../store/backup/status.js';
 import { openMember, type Member } from '../../../store/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 
@@ -303,4 +304,12 @@ it('restoreBackup rejects the database of a running member, by an absolute or a 
     const restoring = restoreTo(join(dir, 'from-running'), { file: path, skipHashCheck: true });
     await expect(restoring).rejects.toThrow('in use');
   }
+});
+
+it('readBackupStatus rejects a snapshot with a changed byte', async () => {
+  const changed = join(dir, 'changed.snap');
+  fs.writeFileSync(changed, whole);
+  expect(await readBackupStatus(changed)).toMatchObject({ revision: 301 });
+  changeText(changed, 'key-199', 'key-999');
+  await expect(readBackupStatus(changed)).rejects.toThrow('is damaged: its SHA-256');
 });
