@@ -7,6 +7,7 @@ import type { Server, Usage } from './server.js';
 
 export const podsPerNode = 10;
 export const protobuf = 'application/vnd.kubernetes.protobuf';
+export const acceptAs = (kind: string): string => `application/json;as=${kind};v=v1;g=meta.k8s.io`;
 const watchesPerConnection = 50;
 
 /** Returns the query parameter that selects the Pods of one node. */

@@ -58,7 +58,8 @@ export class Http2Client {
       'accept-encoding': request.acceptsGzip ? 'gzip' : undefined,
       'content-type': request.contentType ?? 'application/json',
     });
-    if (body !== undefined) stream.end(typeof body === 'string' ? body : JSON.stringify(body));
+    const isEncoded = typeof body === 'string' || Buffer.isBuffer(body);
+    if (body !== undefined) stream.end(isEncoded ? body : JSON.stringify(body));
     const [headers] = await Promise.race([once(stream, 'response'), once(stream, 'close')]);
     if (headers === undefined) throw new Error(`${method} ${path} ended without a response`);
     const status: number = headers[':status'];

@@ -210,6 +210,20 @@ export class Server {
     return { elapsedMs, cpuMs };
   }
 
+  /** Stops the server's processes, including etcd, and starts them on their data. */
+  async restart(): Promise<void> {
+    this.client.close();
+    const children = [...this.#serverProcesses];
+    for (const child of children.toReversed()) {
+      child.removeAllListeners('exit').kill('SIGTERM');
+      await once(child, 'exit');
+    }
+    this.#serverProcesses.length = 0;
+    for (const { spawnfile, spawnargs } of children)
+      this.spawnServer(spawnfile, spawnargs.slice(1));
+    await waitUntilReady(new Client([this.port], ca.certificate));
+  }
+
   /** Kills the processes, because their data is discarded anyway. */
   stop(): void {
     running.delete(this);

@@ -10,6 +10,7 @@ import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
 import { operator } from './operator.js';
 import { firstCluster, tryObjects, tryPhases } from './new-process.js';
 import { list, watch } from './reads.js';
+import { realObjects } from './real-objects.js';
 import { replicatedCases } from './replicated.js';
 import { etcdCases, requestCases } from './requests.js';
 import { largeSimulation, simulation, simulationScaling } from './simulation.js';
@@ -30,6 +31,7 @@ export const cases: readonly Case[] = [
   ...replicatedCases,
   list,
   watch,
+  realObjects,
   listShapes,
   listScaling,
   fanOut,

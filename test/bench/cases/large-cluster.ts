@@ -2,6 +2,7 @@
 import { measureLoopDelay, type Case, type Measurement } from '../case.js';
 import { repeat } from '../client.js';
 import {
+  acceptAs,
   byLabel,
   byNode,
   ClusterLoad,
@@ -24,7 +25,6 @@ interface Shape {
   readonly send: (index: number) => Promise<unknown>;
 }
 
-const acceptAs = (kind: string): string => `application/json;as=${kind};v=v1;g=meta.k8s.io`;
 const formatCount = (count: number): string => count.toLocaleString('en-US');
 
 /** Returns the CPU time of one request of each shape. */
