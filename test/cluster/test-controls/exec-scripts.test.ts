@@ -63,14 +63,12 @@ describe('scripted exec', () => {
 
   it('looks up the command that mutating admission has set', async () => {
     const create = (kind, spec) =>
-      t.cluster
-        .client()
-        .create({
-          apiVersion: 'admissionregistration.k8s.io/v1',
-          kind,
-          metadata: { name: 'p' },
-          spec,
-        });
+      t.cluster.client().create({
+        apiVersion: 'admissionregistration.k8s.io/v1',
+        kind,
+        metadata: { name: 'p' },
+        spec,
+      });
     const rule = {
       operations: ['CONNECT'],
       apiGroups: [''],
