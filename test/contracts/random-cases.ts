@@ -128,7 +128,7 @@ const withoutNestedRevisions = (outer: TxnResult): TxnResult => ({
   ),
 });
 
-/** Returns true if an operation can reach a difference that docs/guides/work-with-etcd.md lists. */
+/** Returns true if an operation can reach a known difference from etcd (see store/README.md). */
 function mayDifferFromEtcd(op: Op, depth = 0): boolean {
   switch (op.type) {
     case 'range':
