@@ -339,3 +339,17 @@ it('exempts webhook configurations from webhooks and sends dry runs to NoneOnDry
   await admin.create(configMap('a'), { dryRun: true });
   expect(hook.reviews.at(-1)?.request['dryRun']).toBe(true);
 });
+
+it.each([
+  ['Fail', 403],
+  ['Ignore', 201],
+])(
+  'with the policy %s, a match condition that fails skips the call and gives %i',
+  async (failurePolicy, expected) => {
+    const admin = cluster.client();
+    const matchConditions = [{ name: 'broken', expression: "object.data.missing == 'a'" }];
+    await admin.create(configuration('Validating', { failurePolicy, matchConditions }));
+    const { code = 201 } = await admin.create(configMap('a', { a: 'b' })).catch((error) => error);
+    expect([code, hook.reviews]).toEqual([expected, []]);
+  },
+);

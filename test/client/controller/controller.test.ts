@@ -268,9 +268,11 @@ describe('onGone', () => {
     const filter = ({ type }) => types.push(type);
     void run(undefined, { for: { ...websites, filter }, onGone: (key) => calls.push(key) });
     await expectCalls('a1');
+    await applyWebsite('a', 2);
+    await expectCalls('a2');
     await client.delete(website);
     await expectCalls('default/a');
-    expect(types).toEqual(['ADDED', 'DELETED']);
+    expect(types).toEqual(['ADDED', 'MODIFIED', 'DELETED']);
   });
 
   it('is called once, and not for an owned object', async () => {

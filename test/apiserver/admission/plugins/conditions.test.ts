@@ -1,6 +1,7 @@
 // The conditions under which the default plugins deny a request, from "Admission Control" in the
 // Kubernetes documentation and the pages that it links to.
 import { describe, expect, it } from '@jest/globals';
+import { certificateSubjectRestriction } from '../../../../apiserver/admission/plugins/certificate-subject-restriction.js';
 import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.js';
 import {
   checkMountableSecrets,
@@ -10,8 +11,10 @@ import { persistentVolumeClaimResize } from '../../../../apiserver/admission/plu
 import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.js';
 import { priority } from '../../../../apiserver/admission/plugins/priority.js';
 import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.js';
+import { serviceAccount } from '../../../../apiserver/admission/plugins/service-account.js';
 import { taintNodesByCondition } from '../../../../apiserver/admission/plugins/taint-nodes-by-condition.js';
 import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.js';
+import { certificateRequest } from '../../../support/certificates/certificate-request.js';
 import { admit, lookupsOf, permitting } from './admit.js';
 
 const claim = (storage, storageClassName, annotations) => ({
@@ -25,6 +28,19 @@ describe('LimitRanger', () => {
       lookupsOf({ 'limitranges/shop/a': {}, 'limitranges/shop/b': { spec: { limits } } })
         .listObjects,
     );
+
+  it.each([
+    ['UPDATE pods', {}],
+    ['UPDATE persistentvolumeclaims', { deletionTimestamp: '2026-01-01T00:00:00Z' }],
+  ])('does not apply a later limit to %s with %j', async (line, metadata) => {
+    const plugin = open(
+      { type: 'Pod', min: { cpu: '1' } },
+      { type: 'PersistentVolumeClaim', min: { storage: '1' } },
+    );
+    expect(await admit(plugin, line, { oldObject: { metadata }, object: { metadata } })).toBe(
+      'admitted',
+    );
+  });
 
   it.each([
     ['min', '2', '2', 'admitted'],
@@ -222,4 +238,34 @@ describe('a user without RBAC rules', () => {
   ])('who may bind one Role and escalate another: %s, case %#', async (line, fields, expected) => {
     expect(await admit(plugin, `${line}.${group}`, fields)).toContain(expected);
   });
+});
+
+it('Priority names the default class in the Pod', async () => {
+  const { getEntry, listObjects } = lookupsOf({
+    'priorityclasses/a': { metadata: { name: 'a' }, globalDefault: true },
+  });
+  const object = {};
+  await admit(priority(getEntry, listObjects), 'CREATE pods', { object });
+  expect(object.spec.priorityClassName).toBe('a');
+});
+
+it.each([
+  ['kubernetes.io/kube-apiserver-client', 'system:masters', 'group is not allowed'],
+  ['kubernetes.io/kube-apiserver-client', 'dev', 'admitted'],
+  ['example.com/a', 'system:masters', 'admitted'],
+])(
+  'CertificateSubjectRestriction, for %s and the group %s: %s',
+  async (signerName, group, expected) => {
+    const object = { spec: { signerName, request: certificateRequest('anna', group).request } };
+    const line = 'CREATE certificatesigningrequests.certificates.k8s.io';
+    expect(await admit(certificateSubjectRestriction, line, { object })).toContain(expected);
+  },
+);
+
+it('ServiceAccount reads a large account for a request that has no size estimate', async () => {
+  const account = { metadata: { name: 'a' }, imagePullSecrets: [{ name: 'pull' }] };
+  const plugin = serviceAccount(() => ({ sizeBytes: 2 ** 20, read: () => account }), {});
+  const object = { spec: { serviceAccountName: 'a' } };
+  expect(await admit(plugin, 'CREATE pods', { object })).toBe('admitted');
+  expect(object.spec.imagePullSecrets).toEqual(account.imagePullSecrets);
 });

@@ -316,6 +316,10 @@ describe('a service account token', () => {
     await expect(requestToken(cluster, { boundObjectRef: odd })).rejects.toMatchObject({
       code: 400,
     });
+    const foreign = { apiVersion: 'example.com/v1', kind: 'Secret', name: 'other' };
+    await expect(requestToken(cluster, { boundObjectRef: foreign })).rejects.toThrow(
+      'cannot bind token to object of type example.com/v1',
+    );
     const nameless = { ...boundObjectRef, name: '' };
     await expect(requestToken(cluster, { boundObjectRef: nameless })).rejects.toMatchObject({
       code: 400,

@@ -66,6 +66,15 @@ it.each(types)('the cached field set of %s equals the computed one', (_, type) =
   );
 });
 
+it('objects that differ only in an item of a set have their own cached field sets', () => {
+  for (const finalizer of ['a', 'b']) {
+    const object = { apiVersion: 'v1', kind: 'Pod', metadata: { finalizers: [finalizer] } };
+    const fields = getCreatedFields({ type: podType, manager: '', now: '' }, object);
+    expect(getCreatedFields({ type: podType, manager: '', now: '' }, object)).toBe(fields);
+    expect(Object.keys(fields['f:metadata']['f:finalizers'])).toEqual(['.', `v:"${finalizer}"`]);
+  }
+});
+
 it('does not retain large strings from a request', async () => {
   const fieldsOf = (metadata: JsonObject, spec: JsonObject): unknown =>
     getCreatedFields(

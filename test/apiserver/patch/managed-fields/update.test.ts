@@ -119,6 +119,14 @@ describe('a write other than apply', () => {
     ]);
   });
 
+  it('neither counts nor folds appliers', () => {
+    const script = new Script();
+    for (let at = 0; at < 11; at++) script.apply(`m${at}`, configMap({ [`k${at}`]: '1' }));
+    const appliers = Object.keys(script.owners());
+    script.update('editor', (object) => Object.assign(object, { immutable: true }));
+    expect(Object.keys(script.owners())).toEqual([...appliers, 'editor Update']);
+  });
+
   it('owns fields of items, whatever order they come in', () => {
     const script = new Script()
       .create('a', deployment(containers({ name: 'a', image: '1' }, { name: 'b', image: '1' })))

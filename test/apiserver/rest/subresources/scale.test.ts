@@ -44,6 +44,17 @@ describe('/scale', () => {
     });
   });
 
+  it.each([
+    [{ labels: { 'not valid': 'a' } }, 422],
+    [{ uid: 'of-another-object' }, 409],
+  ])('rejects a patch of the metadata to %j with %i', async (metadata, code) => {
+    const body = { metadata, spec: { replicas: 5 } };
+    expect(await fixture.refusal('patch', { ...scale, body, contentType: merge })).toMatchObject({
+      code,
+    });
+    expect((await fixture.get(scale)).spec).toEqual({ replicas: 2 });
+  });
+
   it('rejects a patch that produces an invalid Scale with 422', async () => {
     const body = { spec: { replicas: 'many' } };
     await expect(

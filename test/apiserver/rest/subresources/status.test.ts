@@ -24,6 +24,24 @@ describe('a status', () => {
   });
   afterEach(() => fixture.close());
 
+  it('of a FlowSchema cannot change its metadata', async () => {
+    const [group, object] = empty.flowschemas;
+    const target = { group, resource: 'flowschemas' };
+    const created = await fixture.create({
+      ...target,
+      body: { ...object, metadata: { name: 'a' } },
+    });
+    const metadata = { ...created.metadata, labels: { a: 'b' }, generateName: 'b' };
+    await fixture.request('update', {
+      ...target,
+      name: 'a',
+      subresource: 'status',
+      body: { ...created, metadata },
+    });
+    const { labels, generateName } = (await fixture.get({ ...target, name: 'a' })).metadata;
+    expect([labels, generateName]).toEqual([undefined, undefined]);
+  });
+
   const statusUpdateError = async (
     resource: keyof typeof empty,
     status: object,

@@ -1,5 +1,6 @@
 // What each kind is charged, according to "Resource Quotas" in the Kubernetes documentation.
 import { describe, expect, it } from '@jest/globals';
+import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
 import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.js';
 import { admit, lookupsOf } from '../admit.js';
 
@@ -106,6 +107,15 @@ describe('a quota', () => {
     },
   );
 
+  it('that is exceeded does not stop a status update', async () => {
+    const object = pod({ cpu: '2' });
+    object.spec.activeDeadlineSeconds = 1;
+    const update = (resource) =>
+      admit(quotaOf('cpu', 0), `UPDATE ${resource}`, { oldObject: pod({ cpu: '1' }), object });
+    expect(await update('pods')).toContain('exceeded quota');
+    expect(await update('pods/status')).toBe('admitted');
+  });
+
   it('must cover each limited resource that an object consumes', async () => {
     const limited = [
       { kind: 'services', names: ['other', 'loadbalancers'], scopes: [] },
@@ -120,3 +130,13 @@ describe('a quota', () => {
     expect(await create('services.loadbalancers', 'LoadBalancer')).toBe('admitted');
   });
 });
+
+it.each([{ kind: 'Other' }, { apiVersion: 'v1' }])(
+  'a quota configuration with %j is rejected',
+  (changes) => {
+    const valid = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'ResourceQuotaConfiguration' };
+    expect(() => parseLimitedResources({ ...valid, ...changes })).toThrow(
+      'expected a ResourceQuota',
+    );
+  },
+);
