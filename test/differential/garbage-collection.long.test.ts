@@ -112,6 +112,23 @@ const hasOutdatedConditions = ({ spec, status }) =>
   spec.finalizers === undefined &&
   (status.conditions?.some((condition) => condition.status === 'True') ?? true);
 
+/** Removes the three traces of the order of requests that README.md lists. */
+function removeTracesOfOrder({ kind, metadata }) {
+  if (metadata.deletionTimestamp === undefined) return;
+  if (kind === 'Namespace') metadata.finalizers?.sort();
+  if (kind === 'Namespace' || kind === 'CustomResourceDefinition')
+    metadata.deletionGracePeriodSeconds ??= 0;
+  for (const finalizer of ['foregroundDeletion', 'orphan']) {
+    if (metadata.finalizers?.includes(finalizer)) continue;
+    for (const {
+      fieldsV1: { 'f:metadata': owned = {} },
+    } of metadata.managedFields ?? []) {
+      const { '.': _list, [`v:"${finalizer}"`]: _removed, ...others } = owned['f:finalizers'] ?? {};
+      owned['f:finalizers'] = others;
+    }
+  }
+}
+
 /** Returns an object that stays unequal. A namespace's conditions can lag by several seconds. */
 async function findUnequal(sides, graphs, differing) {
   const differingIds = differing.map(({ id }) => `${id}`);
@@ -123,6 +140,7 @@ async function findUnequal(sides, graphs, differing) {
   }
   for (let poll = 0; ; poll++) {
     const [ours, reference] = await Promise.all(sides.map((side) => listObjects(side, graphs)));
+    for (const object of [...ours.values(), ...reference.values()]) removeTracesOfOrder(object);
     const unequal = [...ours.keys()]
       .filter((name) => isComparable(ours.get(name), reference.get(name)))
       .map((name) => ({
