@@ -2,7 +2,7 @@
 import { conflict, StaleObjectError } from '../../apimachinery/api-error.js';
 import { copyField } from '../../apimachinery/field-accessors.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { ObjectLocation, WriteResult } from '../../storage/index.js';
 import { parseResourceVersion, writeParameters } from '../query-options.js';
 import { ownKind, readBody } from '../read-body.js';
@@ -66,6 +66,10 @@ function replace(
     resource.strategy.allocations !== undefined ||
     resource.definition !== undefined;
 
+  // The controllers in this process omit the spec from a status update, but admission must see it.
+  const { subresource, value } = request;
+  const omitsSpec = subresource === 'status' && isJsonObject(value) && value['spec'] === undefined;
+
   let next = object;
   return storage.guaranteedUpdate(location, options, (current, isRetry) => {
     throwIfAborted(request);
@@ -74,6 +78,7 @@ function replace(
     // because only that records which lists and maps were sent empty.
     const input = next;
     if (mayRetry) next = cloneJson(input);
+    if (omitsSpec) copyField(input, current.object, 'spec');
     return prepareUpdate(write, current, input, rules);
   });
 }
