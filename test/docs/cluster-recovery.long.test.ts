@@ -31,7 +31,7 @@ const continueFromA = `stop_servers
   unset FRONTDESK_INITIAL_CLUSTER
   ${saveSurvivor}
   stop_servers
-  ${restoreCluster.replace('backup.db', 'survivor.db')}
+  ${restoreCluster.replaceAll('backup.db', 'survivor.db')}
   ${setCluster}
   ${serveAll}
   wait_for_servers`;
