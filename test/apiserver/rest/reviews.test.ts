@@ -1,4 +1,4 @@
-// What the reviews ask the authorizer, and what they answer. The fields and their rules are from
+// Tests the attributes and the results of access reviews. The fields and their rules are from
 // the API reference of authorization.k8s.io/v1 and from KEP-4601.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { emptyRule } from '../../../apiserver/auth/authorization/authorizer.js';

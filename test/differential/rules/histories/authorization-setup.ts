@@ -19,7 +19,7 @@ export const binding = (metadata, roleRef, subjects) => ({
   subjects,
 });
 
-/** Updates an object if its immutable fields allow that, and otherwise creates it anew. */
+/** Updates an object if its immutable fields allow that, and otherwise recreates it. */
 export async function replace(session, collection, body) {
   const path = `${collection}/${body.metadata.name}`;
   if ((await session.send({ method: 'PUT', path, body })).code < 300) return;

@@ -1,4 +1,4 @@
-// What each kind is charged, according to "Resource Quotas" in the Kubernetes documentation.
+// Tests the usage of each kind, according to "Resource Quotas" in the Kubernetes documentation.
 import { describe, expect, it } from '@jest/globals';
 import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
 import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.js';
