@@ -18,7 +18,7 @@ import { requestType } from '../cel/admission-variables.js';
 import { costPerTimeSlice, Paused } from '../cel/interpreter/frame.js';
 import { jsonToCel } from '../cel/schema/json-to-cel.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import { fairnessKey, authenticatedGroup } from '../apimachinery/user-info.js';
+import { fairnessKey } from '../apimachinery/user-info.js';
 import type { Resource } from '../kinds/resource.js';
 import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { buildRequestAttributes, namespaceOf } from './attributes.js';
@@ -67,16 +67,18 @@ class CachingAuthorizer {
           ? { group, version: '*', plural: resource, subresource, namespace, name, selection }
           : undefined,
     };
-    return andThen(this.#authorizer.authorize(attributes), ({ allowed, reason }) => ({
+    return andThen(this.#authorizer.authorize(attributes), ({ allowed, reason, error }) => ({
       isAllowed: allowed,
       reason,
+      ...(error !== undefined && { error }),
     }));
   }
 
   #userOf({ serviceAccount }: CelAuthorizationRequest) {
     if (serviceAccount === undefined) return this.#request.user;
     const [namespace = '', name = ''] = serviceAccount.split('/');
-    const groups = [...serviceAccountGroups(namespace), authenticatedGroup];
+    // As in kube-apiserver, the ServiceAccount is not in system:authenticated here.
+    const groups = serviceAccountGroups(namespace);
     return { name: `system:serviceaccount:${namespace}:${name}`, uid: '', groups, extra: {} };
   }
 }

@@ -186,6 +186,9 @@ async function evaluateValidation(
   return { message, reason, isError: false };
 }
 
+/** kube-apiserver's MaxEvaluatedMessageExpressionSizeBytes. */
+const maxMessageBytes = 5 * 1024;
+
 async function evaluateMessage(
   { messageProgram }: PolicyRule,
   evaluation: PolicyEvaluation,
@@ -193,5 +196,9 @@ async function evaluateMessage(
   if (messageProgram === undefined) return undefined;
   const result = await evaluation.message(messageProgram);
   const fullMessage = typeof result === 'string' ? result.trim() : '';
-  return fullMessage === '' || /[\n\r]/.test(fullMessage) ? undefined : fullMessage;
+  const isUsable =
+    fullMessage !== '' &&
+    !fullMessage.includes('\n') &&
+    Buffer.byteLength(fullMessage) <= maxMessageBytes;
+  return isUsable ? fullMessage : undefined;
 }

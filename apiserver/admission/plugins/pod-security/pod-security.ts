@@ -203,8 +203,7 @@ async function validateNamespace(
   for (const line of lines.sort()) request.warn(line);
 }
 
+/** Another version can have checks that a stricter level lacked in the earlier one. */
 const isTightened = (current: Standard, before: Standard): boolean =>
   isStricter(current, before) ||
-  (current.level !== 'privileged' &&
-    current.level === before.level &&
-    current.version !== before.version);
+  (current.level !== 'privileged' && current.version !== before.version);
