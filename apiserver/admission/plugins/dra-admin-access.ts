@@ -20,7 +20,7 @@ export const draAdminAccess = (getEntry: EntryGetter): AdmissionPlugin => ({
   ],
   validate: async (request) => {
     const { resource, object, namespace = '' } = request;
-    if (resource.group !== 'resource.k8s.io' || object === undefined) return;
+    if (object === undefined) return;
     const field = findAdminAccessField(request, object);
     if (field === undefined) return;
     const entry = await getEntry(namespaces, namespace);
@@ -44,7 +44,7 @@ function findAdminAccessField(
   object: KubeObject,
 ): string | undefined {
   const isClaim = resource.plural === 'resourceclaims';
-  if (isClaim && subresource === 'status') {
+  if (subresource === 'status') {
     // An allocation that already has admin access was checked when it was written.
     if (indexOfAdminAccess(allocationResults(oldObject)) >= 0) return undefined;
     return adminAccessPath(
@@ -52,7 +52,7 @@ function findAdminAccessField(
       indexOfAdminAccess(allocationResults(object)),
     );
   }
-  if (operation !== 'CREATE' || subresource !== undefined) return undefined;
+  if (operation !== 'CREATE') return undefined;
   const spec = getObject(object, 'spec');
   const claimSpec = isClaim ? spec : getObject(spec, 'spec');
   // Versions before v1 have no `exactly` wrapper in a request.

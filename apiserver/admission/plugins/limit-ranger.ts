@@ -79,13 +79,8 @@ function forEachRange(
  * and objects that are being deleted are exempt.
  */
 function isLimited({ resource, operation, subresource, oldObject }: AdmissionRequest): boolean {
-  if (resource.group !== '' || oldObject?.metadata.deletionTimestamp !== undefined) return false;
-  if (resource.plural === 'pods')
-    return operation === 'UPDATE'
-      ? subresource === 'resize'
-      : operation === 'CREATE' && subresource === undefined;
-  const isWrite = operation === 'CREATE' || operation === 'UPDATE';
-  return resource.plural === 'persistentvolumeclaims' && isWrite && subresource === undefined;
+  if (oldObject?.metadata.deletionTimestamp !== undefined) return false;
+  return resource.plural !== 'pods' || operation === 'CREATE' || subresource === 'resize';
 }
 
 const limitsOf = (range: KubeObject): readonly JsonObject[] => getObjects(range, 'spec', 'limits');

@@ -27,11 +27,9 @@ export const podTopologyLabels = (
 });
 
 /** Returns the node that a new Pod or a Binding targets, or '' if there is none. */
-function targetNodeName({ operation, resource, subresource, object }: AdmissionRequest): string {
-  if (operation !== 'CREATE' || resource.group !== '' || resource.plural !== 'pods') return '';
+function targetNodeName({ operation, subresource, object }: AdmissionRequest): string {
+  if (operation !== 'CREATE') return '';
   if (subresource === undefined) return getString(object, 'spec', 'nodeName');
   const target = getObject(object, 'target');
-  return subresource === 'binding' && getString(target, 'kind') === 'Node'
-    ? getString(target, 'name')
-    : '';
+  return getString(target, 'kind') === 'Node' ? getString(target, 'name') : '';
 }

@@ -36,8 +36,8 @@ export const policyParamAuthorization = (deps: ParamAuthorizationDeps): Admissio
     .flat()
     .map((plural) => `${plural}.${group}`),
   validate: async (request) => {
-    const { resource, subresource, object } = request;
-    if (resource.group !== group || subresource !== undefined || object === undefined) return;
+    const { resource, object } = request;
+    if (object === undefined) return;
     const error = policies.has(resource.plural)
       ? await policyError(request, object, deps)
       : await bindingError(request, object, deps);
