@@ -1,28 +1,46 @@
 // Runs one admission plugin without a server, so that a table can try each of its conditions.
+import assert from 'node:assert/strict';
 import { AdmissionChain } from '../../../../apiserver/admission/chain.js';
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
+import { kindsOver } from '../../../support/objects/kinds.js';
 import { userOf } from '../../auth/attributes.js';
+
+export const builtInRegistry = new ResourceRegistry(builtInResources(kindsOver('10.0.0.0/24')));
 
 /** Returns the lookups of a plugin for objects by `PLURAL/[NAMESPACE/]NAME`. */
 export function lookupsOf(objects) {
-  function entryOf(key) {
+  const entries = Object.keys(objects).map((key) => {
     const read = () => structuredClone({ metadata: {}, ...objects[key] });
-    const { metadata } = read();
-    return { key, read, parse: read, metadata, labels: metadata.labels ?? {} };
+    const { metadata, status } = read();
+    const fields = { 'status.phase': status?.phase };
+    return {
+      key,
+      read,
+      parse: read,
+      metadata,
+      labels: metadata.labels ?? {},
+      fields,
+      sizeBytes: 1,
+    };
+  });
+  function keyOf({ group, version, plural }, path) {
+    assert(builtInRegistry.find(group, version, plural), `${plural} are served`);
+    return `${plural}/${path}`;
   }
-  return {
-    getEntry: ({ plural }, path) => objects[`${plural}/${path}`] && entryOf(`${plural}/${path}`),
-    listObjects: ({ plural }) => ({
-      entries: Object.keys(objects)
-        .filter((key) => key.startsWith(`${plural}/`))
-        .map(entryOf),
-    }),
-  };
+  function listObjects(resource, namespace) {
+    const prefix = keyOf(resource, namespace === undefined ? '' : `${namespace}/`);
+    return { entries: entries.filter(({ key }) => key.startsWith(prefix)), unchanged: { prefix } };
+  }
+  const getEntry = (resource, path) => entries.find(({ key }) => key === keyOf(resource, path));
+  return { getEntry, listObjects };
 }
 
 /** Returns an authorizer that allows only these `VERB PLURAL.GROUP[/SUBRESOURCE] [NAMESPACE/]NAME`. */
 export const permitting = (...permissions) => ({
-  authorize({ verb, resource: { group, plural, subresource, namespace, name } }) {
+  authorize({ verb, path, resource: { group, version, plural, subresource, namespace, name } }) {
+    assert(path === '' && version, 'a check of a resource has a version and no path');
     const resource = `${plural}${group && `.${group}`}${subresource && `/${subresource}`}`;
     const allowed = permissions.includes(
       `${verb} ${resource} ${namespace && `${namespace}/`}${name}`,
@@ -31,34 +49,58 @@ export const permitting = (...permissions) => ({
   },
 });
 
-/**
- * Resolves to `admitted`, or to the message of the denial. It changes `fields.object` in place.
- *
- * @param line `OPERATION PLURAL[.GROUP][/SUBRESOURCE]`
- */
-export async function admit(plugins, line, fields = {}) {
+/** A webhook can undo a mutation, so the validation must hold without it. */
+export const withoutMutation = (plugin) => ({ ...plugin, mutate: undefined });
+
+/** @param line `OPERATION PLURAL[.GROUP][/SUBRESOURCE]` */
+export function requestOf(line, fields = {}) {
   const [operation, qualified, subresource] = line.split(/[ /]/);
-  const [plural, ...group] = qualified.split('.');
+  const [plural, ...parts] = qualified.split('.');
+  const group = parts.join('.');
+  const custom = { group, version: 'v1', plural, kind: plural, scope: 'Namespaced' };
   for (const object of [fields.object, fields.oldObject]) if (object) object.metadata ??= {};
-  const request = {
+  return {
     operation,
-    resource: { group: group.join('.'), version: 'v1', plural, kind: plural, scope: 'Namespaced' },
+    resource: builtInRegistry.find(group, 'v1', plural) ?? custom,
     subresource,
     namespace: 'shop',
     name: 'a',
     user: userOf('anna'),
+    isDryRun: false,
+    options: () => null,
     preconditions: [],
     signal: new AbortController().signal,
     warn: () => undefined,
     ...fields,
   };
+}
+
+/**
+ * Runs both phases, which change `fields.object` in place. The `verdict` is `admitted`, or the
+ * denial without the object's name. `inputs` are the keys that must not change before the commit.
+ */
+export async function runAdmission(plugins, line, fields = {}) {
+  const [warnings, audit] = [[], {}];
+  const request = requestOf(line, {
+    warn: (text) => warnings.push(text),
+    annotate: (key, value) => (audit[key] = value),
+    ...fields,
+  });
   const chain = new AdmissionChain([plugins].flat());
   try {
     await chain.mutate(request);
     await chain.validate(request);
-    return 'admitted';
   } catch (error) {
-    if (error instanceof ApiError) return error.message;
-    throw error;
+    if (!(error instanceof ApiError)) throw error;
+    const verdict = error.message.replace(/^\S+ "[^"]*" is (forbidden|invalid): /, '');
+    return { verdict, error, warnings, audit };
   }
+  const inputs = request.preconditions.flatMap(({ conditions }) =>
+    conditions.map(({ key, prefix }) => key ?? prefix),
+  );
+  return { verdict: 'admitted', request, object: request.object, inputs, warnings, audit };
 }
+
+/** Resolves to the verdict on a request that is not audited. */
+export const admit = async (plugins, line, fields) =>
+  (await runAdmission(plugins, line, { annotate: undefined, ...fields })).verdict;

@@ -56,3 +56,17 @@ describe('an update of', () => {
     expect(await update('podcertificaterequests/status', { status }, 'sign')).toContain(expected);
   });
 });
+
+it.each(['certificatesigningrequests', 'podcertificaterequests'])(
+  'the status of signed %s needs the verb sign to be removed, but not to be kept',
+  async (plural) => {
+    const plugins = [
+      ...certificateApprovalAndSigning(permitting()),
+      podCertificateSigning(permitting()),
+    ];
+    const change = (object) =>
+      admit(plugins, `UPDATE ${plural}.certificates.k8s.io/status`, { oldObject: signed, object });
+    expect(await change(signed)).toBe('admitted');
+    expect(await change({})).toMatch(/^(user not permitted to sign|spec.signerName: Forbidden)/);
+  },
+);

@@ -1,7 +1,10 @@
 // The conditions under which the default plugins deny a request, from "Admission Control" in the
 // Kubernetes documentation and the pages that it links to.
-import { describe, expect, it } from '@jest/globals';
-import { certificateSubjectRestriction } from '../../../../apiserver/admission/plugins/certificate-subject-restriction.js';
+import { describe, expect, it, jest } from '@jest/globals';
+import {
+  certificateSubjectRestriction,
+  offlineCertificateSubjectRestriction,
+} from '../../../../apiserver/admission/plugins/certificate-subject-restriction.js';
 import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.js';
 import {
   checkMountableSecrets,
@@ -11,11 +14,16 @@ import { persistentVolumeClaimResize } from '../../../../apiserver/admission/plu
 import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.js';
 import { priority } from '../../../../apiserver/admission/plugins/priority.js';
 import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.js';
-import { serviceAccount } from '../../../../apiserver/admission/plugins/service-account.js';
+import {
+  serviceAccount,
+  offlineServiceAccount,
+} from '../../../../apiserver/admission/plugins/service-account.js';
 import { taintNodesByCondition } from '../../../../apiserver/admission/plugins/taint-nodes-by-condition.js';
 import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.js';
 import { certificateRequest } from '../../../support/certificates/certificate-request.js';
-import { admit, lookupsOf, permitting } from './admit.js';
+import { admit, lookupsOf, permitting, runAdmission, withoutMutation } from './admit.js';
+import { requireInput } from '../../../../apiserver/admission/inputs.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 const claim = (storage, storageClassName, annotations) => ({
   metadata: { annotations },
@@ -268,4 +276,90 @@ it('ServiceAccount reads a large account for a request that has no size estimate
   const object = { spec: { serviceAccountName: 'a' } };
   expect(await admit(plugin, 'CREATE pods', { object })).toBe('admitted');
   expect(object.spec.imagePullSecrets).toEqual(account.imagePullSecrets);
+});
+
+describe('ServiceAccount', () => {
+  const open = (deps) =>
+    serviceAccount(lookupsOf({ 'serviceaccounts/shop/a': {} }).getEntry, {
+      random: () => 0,
+      ...deps,
+    });
+  const mirrorOf = (spec) => ({
+    metadata: { annotations: { 'kubernetes.io/config.mirror': 'a' } },
+    spec,
+  });
+
+  it.each([
+    [{ serviceAccount: 'a' }, 'a', ['serviceaccounts/shop/a']],
+    [{}, 'default', []],
+  ])('gives a Pod with %j the account %s, also offline', async (spec, name, expectedInputs) => {
+    const [object, offline] = [{ spec: { ...spec } }, { metadata: {}, spec: { ...spec } }];
+    const expectGrowth = jest.fn();
+    const { inputs } = await runAdmission(open({ hasAccountController: true }), 'CREATE pods', {
+      object,
+      expectGrowth,
+      preconditions: [requireInput({ key: 'other' })],
+    });
+    expect(offlineServiceAccount.admit(offline)).toBeUndefined();
+    for (const pod of [object, offline])
+      expect(pod.spec).toEqual({ serviceAccount: name, serviceAccountName: name });
+    expect([inputs, expectGrowth.mock.calls]).toEqual([['other', ...expectedInputs], []]);
+  });
+
+  it('adds the token to the mounts of a container', async () => {
+    const container = { volumeMounts: [{ mountPath: '/data' }] };
+    await admit(open(), 'CREATE pods', {
+      object: { spec: { serviceAccountName: 'a', containers: [container] } },
+    });
+    expect(container.volumeMounts.map(({ mountPath }) => mountPath)).toEqual([
+      '/data',
+      '/var/run/secrets/kubernetes.io/serviceaccount',
+    ]);
+  });
+
+  it.each([
+    { serviceAccountName: 'a' },
+    { serviceAccount: 'a' },
+    { volumes: [{}, { projected: { sources: [{}, { serviceAccountToken: {} }] } }] },
+  ])('rejects a new mirror Pod with %j in either phase, and offline', async (spec) => {
+    const object = mirrorOf(spec);
+    for (const plugin of [withoutMutation(open()), { ...open(), validate: undefined }])
+      expect(await admit(plugin, 'CREATE pods', { object })).toContain('a mirror pod may not');
+    expect(offlineServiceAccount.admit(object)).toContain('a mirror pod may not');
+    expect(await admit(open(), 'UPDATE pods/ephemeralcontainers', { object })).toBe('admitted');
+  });
+
+  it.each([
+    ['default', 1500],
+    ['other', 0],
+  ])('waits for the missing account %s for %i ms', async (serviceAccountName, waitMs) => {
+    const clock = new SteppedClock();
+    const verdict = admit(open({ clock }), 'CREATE pods', {
+      object: { spec: { serviceAccountName } },
+    });
+    while (clock.timerCount > 0 && clock.now() < 2000) await clock.settle(100);
+    expect(clock.now()).toBe(waitMs);
+    expect(await verdict).toContain('not found');
+  });
+
+  it('announces the size of a large account, and stops if the request is aborted', async () => {
+    const expectGrowth = jest.fn();
+    const fields = { object: {}, expectGrowth, signal: AbortSignal.abort(new Error('gone')) };
+    await expect(
+      admit(
+        serviceAccount(() => ({ sizeBytes: 70_000 }), {}),
+        'CREATE pods',
+        fields,
+      ),
+    ).rejects.toThrow('gone');
+    expect(expectGrowth.mock.calls).toEqual([[70_000]]);
+  });
+});
+
+it('CertificateSubjectRestriction rejects a request that it cannot read', () => {
+  expect(
+    offlineCertificateSubjectRestriction.admit({
+      spec: { signerName: 'kubernetes.io/kube-apiserver-client' },
+    }),
+  ).toContain('unable to parse CSR');
 });

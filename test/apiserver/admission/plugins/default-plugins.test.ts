@@ -2,6 +2,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../../cluster/testing/index.js';
+import { defaultPlugins } from '../../../../apiserver/admission/plugins/default-plugins.js';
+import { lookupsOf, runAdmission } from './admit.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
@@ -211,4 +213,35 @@ it('adds the not-ready taint to a new Node', async () => {
   const node = await make('v1', 'Node', 'n');
   const taints = [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }];
   expect(node['spec']).toEqual({ taints });
+});
+
+describe('the default plugins', () => {
+  const open = () => defaultPlugins(lookupsOf({ 'namespaces/shop': {} }));
+
+  it("have the names that kube-apiserver's flags use", () => {
+    const names = `CertificateApproval CertificateSigning CertificateSubjectRestriction
+      ClusterTrustBundleAttest DefaultIngressClass DefaultStorageClass DefaultTolerationSeconds
+      LimitRanger MutatingAdmissionPolicy MutatingAdmissionWebhook NamespaceLifecycle
+      NodeDeclaredFeatureValidator PersistentVolumeClaimResize PodResizeValidator PodSecurity
+      PodTopologyLabels Priority ResourceQuota RuntimeClass ServiceAccount
+      StorageObjectInUseProtection TaintNodesByCondition ValidatingAdmissionPolicy
+      ValidatingAdmissionWebhook`;
+    expect(
+      defaultPlugins({}, {})
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(names.split(/\s+/));
+  });
+
+  it.each([
+    'pods',
+    'nodes',
+    'namespaces',
+    'persistentvolumeclaims',
+    'priorityclasses.scheduling.k8s.io',
+  ])('admit the deletion of %s without reading an input', async (resource) => {
+    expect((await runAdmission(open(), `DELETE ${resource}`, { oldObject: {} })).inputs).toEqual(
+      [],
+    );
+  });
 });

@@ -1,6 +1,8 @@
 // Tests DRA admin access and the status validation of ResourceClaims.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../cluster/testing/index.js';
+import { draAdminAccess } from '../../../../apiserver/admission/plugins/dra-admin-access.js';
+import { lookupsOf, runAdmission } from './admit.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
@@ -115,3 +117,33 @@ it('drops the status of a device when it is deallocated', async () => {
     refused,
   );
 });
+
+const adminSpec = { spec: { devices: { requests: [{ adminAccess: true }] } } };
+const adminStatus = { status: { allocation: { devices: { results: [{ adminAccess: true }] } } } };
+
+it.each([
+  ['CREATE resourceclaims.resource.k8s.io', adminSpec, 'spec.devices.requests[0]'],
+  [
+    'CREATE resourceclaimtemplates.resource.k8s.io',
+    { spec: adminSpec },
+    'spec.devices.requests[0]',
+  ],
+  [
+    'UPDATE resourceclaims.resource.k8s.io/status',
+    adminStatus,
+    'status.allocation.devices.results[0]',
+  ],
+])(
+  '%s with adminAccess depends on the label only when it is first written',
+  async (line, fields, path) => {
+    const labels = { 'resource.kubernetes.io/admin-access': 'true' };
+    const plugin = draAdminAccess(
+      lookupsOf({ 'namespaces/infra': { metadata: { labels } } }).getEntry,
+    );
+    const object = { metadata, ...fields };
+    const run = (more) => runAdmission(plugin, line, { object, ...more });
+    expect((await run()).error).toMatchObject({ ...invalidAt(path), details: { name: 'a' } });
+    expect((await run({ namespace: 'infra' })).inputs).toEqual(['namespaces/infra']);
+    expect((await run({ operation: 'UPDATE', oldObject: object })).inputs).toEqual([]);
+  },
+);

@@ -1,6 +1,8 @@
 // Tests LimitRanger defaulting and validation. The expected messages come from kube-apiserver.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
 import { testCluster } from '../../../../cluster/testing/index.js';
+import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.js';
+import { lookupsOf, requestOf, runAdmission } from './admit.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
@@ -115,4 +117,48 @@ it.each<[object, object, string | undefined]>([
       code: 403,
       message: expect.stringMatching(new RegExp(`^\\w+ "p" is forbidden: ${expectedError}$`)),
     });
+});
+
+describe('the defaults of a LimitRange', () => {
+  const limits = [
+    { type: 'Container', defaultRequest: { memory: '1', cpu: '1' } },
+    { type: 'Pod', default: { cpu: '9' } },
+  ];
+  const openWith = (count) =>
+    limitRanger(
+      lookupsOf(
+        Object.fromEntries(
+          Array.from({ length: count }, (_, index) => [
+            `limitranges/shop/${index}`,
+            { spec: { limits } },
+          ]),
+        ),
+      ).listObjects,
+    );
+
+  it('are listed by container, and only if one was applied', async () => {
+    const spec = {
+      containers: [{ name: 'a' }],
+      initContainers: [{ name: 'b', resources: { requests: { cpu: '2' } } }],
+    };
+    const create = () => runAdmission(openWith(1), 'CREATE pods', { object: { spec } });
+    const { object, inputs } = await create();
+    expect(object.metadata.annotations).toEqual({
+      'kubernetes.io/limit-ranger':
+        'LimitRanger plugin set: cpu, memory request for container a; memory request for init container b',
+    });
+    expect(spec.initContainers[0].resources).toEqual({ requests: { cpu: '2', memory: '1' } });
+    expect(inputs).toEqual(['limitranges/shop/']);
+    expect((await create()).object.metadata).toEqual({});
+  });
+
+  it.each([
+    [5, false],
+    [6, true],
+  ])('for 99 containers and %i ranges, yield to the event loop: %s', async (count, yields) => {
+    const object = { spec: { containers: Array.from({ length: 99 }, () => ({})) } };
+    const pending = openWith(count).mutate(requestOf('CREATE pods', { object }));
+    expect(pending instanceof Promise).toBe(yields);
+    await pending;
+  });
 });

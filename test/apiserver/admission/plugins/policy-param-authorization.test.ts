@@ -1,6 +1,9 @@
 // A policy can reveal the contents of its params, so its author must be authorized to read them.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
 import { testCluster } from '../../../../cluster/testing/index.js';
+import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.js';
+import { admit, builtInRegistry, lookupsOf, permitting } from './admit.js';
+import { userOf } from '../../auth/attributes.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
@@ -91,3 +94,41 @@ it.each(['Validating', 'Mutating'])(
     expect(await client.create(named)).toBeDefined();
   },
 );
+
+describe('the permission for params', () => {
+  const policyOf = (kind) => ({ paramKind: { apiVersion: 'batch/v1', kind } });
+  const user = userOf('eve', ['a', 'b'], { uid: '1', extra: { y: ['1', '2'], x: [], z: [] } });
+  const subject = 'user &{eve 1 [a b] map[x:[] y:[1 2] z:[]]}';
+  function create(suffix, spec, ...permissions) {
+    const plugin = policyParamAuthorization({
+      ...lookupsOf({ 'validatingadmissionpolicies/jobs': { spec: policyOf('Job') } }),
+      resources: builtInRegistry,
+      authorizer: permitting(...permissions),
+    });
+    return admit(plugin, `CREATE validatingadmission${suffix}.admissionregistration.k8s.io`, {
+      user,
+      object: { spec },
+    });
+  }
+
+  it.each([
+    ['policies', policyOf('Job'), 'get jobs.batch */*', `${subject} must have "get"`],
+    ['policies', policyOf('Future'), 'get *.batch */*', '(kind=Future, apiVersion=batch/v1)'],
+    [
+      'policybindings',
+      { policyName: 'jobs', paramRef: { namespace: 'shop', name: 'a' } },
+      'get jobs.batch shop/a',
+      `Forbidden: ${subject} does not have "get"`,
+    ],
+    [
+      'policybindings',
+      { policyName: 'future', paramRef: {} },
+      'list *.* ',
+      'unable to get policy future',
+    ],
+  ])('of %s with %j is %j', async (suffix, spec, permission, message) => {
+    expect(await create(suffix, spec, permission)).toBe('admitted');
+    expect(await create(suffix, spec)).toContain(message);
+    expect(await create(suffix, { policyName: 'jobs' })).toBe('admitted');
+  });
+});

@@ -1,7 +1,10 @@
 // Tests the per-field authorization of writes to resourceclaims/status.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
 import { testCluster } from '../../../../cluster/testing/index.js';
 import { ApiClient } from '../../../support/clients/api-client.js';
+import { resourceClaimStatusAuthorization } from '../../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
+import { admit } from './admit.js';
+import { userOf } from '../../auth/attributes.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
@@ -85,4 +88,61 @@ it('changing status.devices requires permission on the driver, for its node or a
   expect(await writeAt('n2')).toMatchObject(invalid('verb="[arbitrary-node:patch]"'));
   expect(await writeAt('n1')).toMatchObject({ kind: 'ResourceClaim' });
   api.close();
+});
+
+describe('a status update', () => {
+  const line = 'UPDATE resourceclaims.resource.k8s.io/status';
+  const allocated = (...list) => ({ allocation, devices: list });
+  const similar = [
+    device,
+    ...['driver', 'pool', 'device', 'shareID'].map((field) => ({ ...device, [field]: 'other' })),
+  ];
+
+  it.each([
+    ['allocates', undefined, { allocation }, ['update binding /']],
+    [
+      'reserves',
+      { allocation },
+      { allocation, reservedFor: [{ name: 'a' }] },
+      ['update binding /'],
+    ],
+    ['deallocates', allocated(device), undefined, ['update binding /']],
+    ['reorders similar devices', allocated(...similar), allocated(...similar.toReversed()), []],
+    [
+      'replaces a driver',
+      allocated({ driver: 'a' }),
+      allocated(device),
+      ['arbitrary-node:update driver shop/a', 'arbitrary-node:update driver shop/x.y'],
+    ],
+  ])('that %s checks the permissions for its changes', async (_, before, status, expected) => {
+    const checks = [];
+    function authorize({ verb, resource: { subresource, namespace, name } }) {
+      checks.push(`${verb} ${subresource} ${namespace}/${name}`);
+      return { allowed: true };
+    }
+    const verdict = await admit(resourceClaimStatusAuthorization({ authorize }), line, {
+      oldObject: { status: before },
+      object: { status },
+    });
+    expect([verdict, checks]).toEqual(['admitted', expected]);
+  });
+
+  it.each([
+    [{ reason: '' }, ''],
+    [{ reason: 'why' }, ': why'],
+    [{ reason: 'why', error: 'down' }, ': down: why'],
+  ])('that is denied with %j reports the first verb', async (decision, suffix) => {
+    const user = userOf('system:serviceaccount:shop:a', [], {
+      extra: { 'authentication.kubernetes.io/node-name': ['n1'] },
+    });
+    const verdict = await admit(
+      resourceClaimStatusAuthorization({ authorize: () => decision }),
+      line,
+      { user, oldObject: { status: allocated() }, object: { status: allocated(device) } },
+    );
+    expect(verdict).toContain('verb="[associated-node:update arbitrary-node:update]"');
+    expect(verdict).toMatch(
+      new RegExp(`^status.devices: .* cannot associated-node:update .* "shop"${suffix}$`),
+    );
+  });
 });

@@ -3,6 +3,8 @@ import { describe, expect, it } from '@jest/globals';
 import {
   verifyResponse,
   decodeReview,
+  readPatch,
+  webhookDenialError,
 } from '../../../../apiserver/admission/webhooks/admission-review.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 
@@ -88,4 +90,57 @@ it('requires only the response field in v1beta1', () => {
 it('ignores a patch from a v1beta1 validating webhook', () => {
   const old = { ...validating, version: 'v1beta1' };
   expect(verifyResponse(review({ patch }), old).patch).toBe('');
+});
+
+it.each([
+  [{ uid: 1 }, 'AdmissionResponse.response.uid of type types.UID'],
+  [{ patch: 1 }, 'AdmissionResponse.response.patch of type []uint8'],
+  [{ patchType: 1 }, 'AdmissionResponse.response.patchType of type v1.PatchType'],
+  [{ warnings: 1 }, 'AdmissionResponse.response.warnings of type []string'],
+  [
+    { auditAnnotations: 1 },
+    'AdmissionResponse.response.auditAnnotations of type map[string]string',
+  ],
+  [{ auditAnnotations: { a: 1 } }, 'AdmissionResponse.response.auditAnnotations of type string'],
+  [{ status: 1 }, 'AdmissionResponse.response.status of type v1.Status'],
+  [{ status: { reason: 1 } }, 'Status.response.status.reason of type v1.StatusReason'],
+  [{ status: { code: '1' } }, 'Status.response.status.code of type int32'],
+  [
+    { status: { details: { uid: 1 } } },
+    'StatusDetails.response.status.details.uid of type types.UID',
+  ],
+  [
+    { status: { details: { retryAfterSeconds: '1' } } },
+    'StatusDetails.response.status.details.retryAfterSeconds of type int32',
+  ],
+  [
+    { status: { details: { causes: [{ reason: 1 }] } } },
+    'StatusCause.response.status.details.causes.reason of type v1.CauseType',
+  ],
+  [1, 'AdmissionReview.response of type v1.AdmissionResponse'],
+])('the response %j cannot be decoded into its Go type', (response, field) => {
+  expect(() => decodeReview(review({}, { response }), 'v1')).toThrow(
+    `into Go struct field ${field}`,
+  );
+});
+
+it.each([
+  {},
+  { name: 'a', group: 'b', kind: 'c', uid: 'd' },
+  { causes: [{ reason: 'a', message: 'b', field: 'c' }], retryAfterSeconds: 1 },
+])('a denial keeps the details %j, and has a code of at least 400', (details) => {
+  const body = decodeReview(
+    review({ status: { code: 200, reason: 'Late', details: { ...details, other: 1 } } }),
+    'v1',
+  );
+  const error = webhookDenialError('a', verifyResponse(body, validating).denial);
+  expect([error.code, error.message, error.details]).toEqual([
+    400,
+    'admission webhook "a" denied the request: Late',
+    details,
+  ]);
+});
+
+it.each(['', 'null', '[]'])('the patch %j has no operations', (text) => {
+  expect(readPatch(btoa(text), '{}')).toEqual([]);
 });

@@ -1,10 +1,11 @@
 // The conditions and settings of the optional plugins, from "Admission Control" in the Kubernetes
 // documentation. optional-plugins.test.ts tests them in a server.
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.js';
 import { userOf } from '../../../auth/attributes.js';
 import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
-import { admit, lookupsOf } from '../admit.js';
+import { admit, lookupsOf, withoutMutation, runAdmission } from '../admit.js';
+import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.js';
 
 const open = (name, configuration, { annotations, ...deps } = {}) =>
   optionalPlugins[name](
@@ -15,8 +16,6 @@ const open = (name, configuration, { annotations, ...deps } = {}) =>
     },
     configuration,
   );
-/** A webhook can undo a mutation, so the validation must hold without it. */
-const withoutMutation = (plugin) => ({ ...plugin, mutate: undefined });
 const antiAffinity = (topologyKey) => ({
   object: {
     spec: {
@@ -297,5 +296,95 @@ describe('ImagePolicyWebhook', () => {
 
   it.each([-2, 1801])('rejects a TTL of %i', (allowTTL) => {
     expect(() => openWebhook(true, { allowTTL })).toThrow('is out of range');
+  });
+});
+
+it.each(
+  Object.keys(optionalPlugins).filter((name) => !['AlwaysDeny', 'EventRateLimit'].includes(name)),
+)('%s has its name, and by default leaves plain objects alone', async (name) => {
+  const webhooks = { call: async () => ({ status: { allowed: true } }) };
+  const plugin = open(name, undefined, { imagePolicy: {}, webhooks });
+  expect(plugin.name).toBe(name);
+  for (const [line, fields] of [
+    ['CREATE pods', { object: { spec: { volumes: [{}] } } }],
+    ['CREATE pods', { object: { spec: { nodeSelector: { a: 'b' }, tolerations: [{}, {}] } } }],
+    ['UPDATE nodes', { object: { spec: {} }, oldObject: {}, namespace: undefined }],
+  ])
+    expect((await runAdmission(plugin, line, structuredClone(fields))).object.spec).toEqual(
+      fields.object.spec,
+    );
+});
+
+it.each([
+  ['ImagePolicyWebhook', undefined, 'no config specified'],
+  [
+    'PodNodeSelector',
+    { podNodeSelectorPluginConfig: { shop: 'a=b=c' } },
+    'invalid selector: [a b c]',
+  ],
+])('%s rejects the configuration %j', (name, configuration, message) => {
+  expect(() => open(name, configuration)).toThrow(message);
+});
+
+it.each([
+  ['null', 'admitted'],
+  [JSON.stringify(Array(250).fill({})), 'admitted'],
+  [JSON.stringify(Array(251).fill({})), 'more than 250 tolerations'],
+  [
+    '[{"key":"a","operator":"Equal","value":"b","effect":"NoExecute","tolerationSeconds":1}]',
+    'admitted',
+  ],
+])(
+  "PodTolerationRestriction checks a namespace's defaultTolerations, case %#",
+  async (annotation, expected) => {
+    const annotations = { 'scheduler.alpha.kubernetes.io/defaultTolerations': annotation };
+    expect(
+      await admit(open('PodTolerationRestriction', undefined, { annotations }), 'CREATE pods', {
+        object: {},
+      }),
+    ).toBe(expected);
+  },
+);
+
+describe('the backend of ImagePolicyWebhook', () => {
+  const openWith = (call, imagePolicy) =>
+    open('ImagePolicyWebhook', { imagePolicy }, { webhooks: { call }, imagePolicy: {} });
+
+  it.each([
+    [
+      true,
+      new Error('down'),
+      {
+        verdict: 'admitted',
+        audit: { 'imagepolicywebhook.image-policy.k8s.io/failed-open': 'true' },
+      },
+    ],
+    [false, new Error('down'), { verdict: 'down', error: { code: 403 } }],
+    [true, queueFullError(), { error: { code: 429 } }],
+  ])('with defaultAllow %s, fails with %s', async (defaultAllow, error, expected) => {
+    expect(
+      await runAdmission(
+        openWith(() => Promise.reject(error), { defaultAllow }),
+        'CREATE pods',
+        { object: {} },
+      ),
+    ).toMatchObject(expected);
+  });
+
+  it('gets a review without empty fields, each time if the TTL is -1', async () => {
+    const [call, timeWebhooks] = [jest.fn(async () => ({ status: { allowed: true } })), jest.fn()];
+    const plugin = openWith(call, { allowTTL: -1 });
+    const review = {
+      apiVersion: 'imagepolicy.k8s.io/v1alpha1',
+      kind: 'ImageReview',
+      metadata: {},
+      spec: { namespace: 'shop' },
+      status: { allowed: false },
+    };
+    for (const count of [1, 2]) {
+      const { request } = await runAdmission(plugin, 'CREATE pods', { object: {}, timeWebhooks });
+      expect([request.hasCalledWebhook, timeWebhooks.mock.calls.length]).toEqual([true, count]);
+    }
+    expect(call.mock.calls.map(([, body]) => JSON.parse(body))).toEqual([review, review]);
   });
 });

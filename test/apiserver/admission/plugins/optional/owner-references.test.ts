@@ -1,6 +1,8 @@
 // Tests the OwnerReferencesPermissionEnforcement admission plugin.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../../cluster/testing/index.js';
+import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.js';
+import { admit, builtInRegistry, permitting } from '../admit.js';
 
 const cluster = testCluster(
   {
@@ -105,4 +107,36 @@ describe('an existing object', () => {
     expect(await change('owner', secret('c', false), secret('b'))).toBeDefined();
     await expect(change('owner', secret('c'), secret('b'))).rejects.toMatchObject(noFinalizers);
   });
+});
+
+const ownedBy = (...owners) => ({ metadata: { ownerReferences: owners } });
+
+it.each([
+  ['CREATE pods', { object: ownedBy(secret('b')) }, ['update secrets/finalizers shop/b']],
+  [
+    'CREATE pods',
+    { object: ownedBy({ ...secret('b'), kind: 'Node' }) },
+    ['update nodes/finalizers b'],
+  ],
+  ['CREATE pods', { object: ownedBy(unserved) }, ['update *.*/finalizers *']],
+  [
+    'UPDATE nodes',
+    { namespace: undefined, oldObject: ownedBy(secret('b', false)), object: ownedBy(secret('b')) },
+    ['delete nodes a', 'update secrets/finalizers b'],
+  ],
+  ['UPDATE pods', { oldObject: {}, object: ownedBy() }, []],
+  ['UPDATE pods', { oldObject: ownedBy(), object: {} }, []],
+])('%s with %j needs exactly %j', async (line, fields, permissions) => {
+  const run = (granted) =>
+    admit(
+      optionalPlugins.OwnerReferencesPermissionEnforcement({
+        authorizer: permitting(...granted),
+        resources: builtInRegistry,
+      }),
+      line,
+      fields,
+    );
+  expect(await run(permissions)).toBe('admitted');
+  for (const index of permissions.keys())
+    expect(await run(permissions.toSpliced(index, 1))).toContain('cannot set');
 });

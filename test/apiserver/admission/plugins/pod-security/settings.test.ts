@@ -3,7 +3,9 @@ import { describe, expect, it } from '@jest/globals';
 import { podSecurity } from '../../../../../apiserver/admission/plugins/pod-security/pod-security.js';
 import { parsePodSecurityConfiguration } from '../../../../../apiserver/admission/plugins/pod-security/settings.js';
 import { userOf } from '../../../auth/attributes.js';
-import { admit, lookupsOf } from '../admit.js';
+import { admit, lookupsOf, requestOf, runAdmission } from '../admit.js';
+import { resolveStandards } from '../../../../../apiserver/admission/plugins/pod-security/labels.js';
+import { formatStandard } from '../../../../../apiserver/admission/plugins/pod-security/levels.js';
 
 const prefix = 'pod-security.kubernetes.io/';
 const configuration = {
@@ -165,3 +167,114 @@ describe('Pod Security', () => {
     expect(() => parsePodSecurityConfiguration({ ...configuration, ...changes })).toThrow(message);
   });
 });
+
+describe('the Pod Security labels', () => {
+  it.each([
+    [{ enforce: 'baseline', 'enforce-version': 'v1.25' }, 'baseline:v1.25'],
+    [{ enforce: 'restricted', warn: 'baseline' }, 'baseline:latest'],
+    [{ enforce: 'misspelled' }, 'privileged:latest'],
+    [{ warn: 'misspelled', 'warn-version': 'v1.25x' }, 'privileged:latest'],
+    [{ enforce: 'privileged', 'enforce-version': 'v1.25' }, 'privileged:latest'],
+    [{ 'warn-version': 'xv1.25' }, 'privileged:latest'],
+  ])('%j warn at %s', (modes, standard) => {
+    expect(formatStandard(resolveStandards(namespaceOf(modes).metadata.labels).warn)).toBe(
+      standard,
+    );
+  });
+
+  it.each([
+    [{ enforce: 'baseline', warn: 'privileged' }, {}, expect.stringContaining('violates'), 0],
+    [{ enforce: 'privileged', warn: 'baseline', audit: 'baseline' }, {}, 'admitted', 1],
+    [{ enforce: 'privileged', warn: 'baseline' }, {}, 'admitted', 1],
+    [{}, { user: userOf('root') }, 'admitted', 0],
+    [{}, { namespace: 'gone' }, expect.stringContaining('violates'), 0],
+    [{ warn: 'baseline' }, { object: {} }, 'admitted', 0],
+  ])(
+    '%j also apply to a request with %j that is not audited',
+    async (modes, fields, expected, warningCount) => {
+      const { result, warnings } = await request(
+        'CREATE pods',
+        { ...fields, annotate: undefined },
+        modes,
+      );
+      expect([result, warnings.length]).toEqual([expected, warningCount]);
+    },
+  );
+
+  it('of a privileged namespace are audited, and otherwise need no wait', async () => {
+    expect((await request('CREATE pods', {}, { enforce: 'privileged' })).audit).toEqual({
+      'enforce-policy': 'privileged:latest',
+    });
+    expect(
+      podSecurity(lookupsOf({}).getEntry).validate(requestOf('CREATE pods', { object: hostPod })),
+    ).toBeUndefined();
+  });
+
+  it('may stay invalid or be repaired, but not become invalid', async () => {
+    const [valid, invalid] = [namespaceOf({}), namespaceOf({ warn: 'a' })];
+    const update = (oldObject, object) =>
+      runAdmission(podSecurity(), 'UPDATE namespaces', { oldObject, object });
+    for (const object of [valid, invalid])
+      expect((await update(invalid, object)).verdict).toBe('admitted');
+    expect((await update(valid, invalid)).error.message).toBe(
+      `Namespace "shop" is invalid: metadata.labels[${prefix}warn]: Invalid value: "a": must be one of privileged, baseline, restricted`,
+    );
+  });
+
+  it('of an exempt namespace cause no warning while they are unchanged', async () => {
+    const object = namespaceOf({ enforce: 'baseline' }, 'infra');
+    expect((await request('UPDATE namespaces', { object, oldObject: object })).warnings).toEqual(
+      [],
+    );
+  });
+
+  const summary = [
+    expect.stringContaining('existing pods'),
+    'a (and 2 other pods): host namespaces',
+    'b: hostPath volumes',
+  ];
+  const pods = [
+    { metadata: { name: 'b' }, spec: { volumes: [{ hostPath: {} }] } },
+    hostPod,
+    hostPod,
+    hostPod,
+  ];
+
+  it.each([
+    [{ enforce: 'restricted', 'enforce-version': 'v1.25' }, pods, summary],
+    [{ enforce: 'restricted' }, pods, []],
+    [undefined, pods, []],
+    [{}, [], []],
+  ])(
+    'that change from %j to baseline warn about existing Pods as needed',
+    async (before, existing, expected) => {
+      const fields = {
+        oldObject: before && namespaceOf(before),
+        object: namespaceOf({ enforce: 'baseline' }),
+      };
+      expect(
+        (
+          await runAdmission(
+            podSecurity(undefined, () => existing),
+            `${before ? 'UPDATE' : 'CREATE'} namespaces`,
+            fields,
+          )
+        ).warnings,
+      ).toEqual(expected);
+    },
+  );
+});
+
+it.each(['v1beta1', 'v1alpha1'])(
+  'a PodSecurityConfiguration of %s sets a default for each mode',
+  (version) => {
+    const defaults = { audit: 'baseline', 'audit-version': 'v1.25' };
+    expect(
+      parsePodSecurityConfiguration({
+        ...configuration,
+        apiVersion: `pod-security.admission.config.k8s.io/${version}`,
+        defaults,
+      }).defaults,
+    ).toEqual(namespaceOf(defaults).metadata.labels);
+  },
+);

@@ -2,7 +2,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
 import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.js';
-import { admit, lookupsOf } from '../admit.js';
+import { admit, lookupsOf, requestOf, runAdmission } from '../admit.js';
+import { getQuotaEvaluator } from '../../../../../apiserver/admission/plugins/resource-quota/evaluators.js';
 
 const quotaOf = (name, limit, used = { [name]: '0' }, limited = []) =>
   resourceQuota(
@@ -140,3 +141,86 @@ it.each([{ kind: 'Other' }, { apiVersion: 'v1' }])(
     );
   },
 );
+
+const evaluatorOf = (resource) => getQuotaEvaluator(requestOf(`CREATE ${resource}`).resource);
+const amounts = { 'example.com/gpu': '1', 'kubernetes.io/other': '1' };
+
+it.each([
+  ['jobs.batch', {}, ['count/jobs.batch'], false],
+  ['services', service('ClusterIP'), ['count/services', 'services'], true],
+  ['services', service('NodePort'), ['count/services', 'services', 'services.nodeports'], true],
+  [
+    'persistentvolumeclaims',
+    { spec: { resources: { requests: { storage: '1' } } } },
+    ['count/persistentvolumeclaims', 'persistentvolumeclaims', 'requests.storage'],
+    true,
+  ],
+  ['pods', pod(amounts, amounts), ['count/pods', 'pods', 'requests.example.com/gpu'], true],
+  ['pods', { status: { phase: 'Succeeded' } }, ['count/pods'], true],
+  [
+    claims,
+    devices({ exactly: { ...gpus(1), allocationMode: 'Future' } }),
+    [`count/${claims}`],
+    true,
+  ],
+])('%s with %j consume exactly %j', (resource, object, names, changesOnUpdate) => {
+  const evaluator = evaluatorOf(resource);
+  const usage = [...evaluator.usage({ metadata: {}, ...object }, 0)];
+  expect(usage.filter(([, { nano }]) => nano > 0n).map(([name]) => name)).toEqual(names);
+  expect([evaluator.changesOnUpdate, evaluator.tracks('requests.other')]).toEqual([
+    changesOnUpdate,
+    false,
+  ]);
+  expect(evaluatorOf(resource)).toBe(evaluator);
+});
+
+it.each([
+  ['CREATE pods/eviction', 'pods'],
+  ['UPDATE pods', 'pods'],
+  ['UPDATE services/status', 'services'],
+  ['DELETE services', 'services'],
+  ['UPDATE secrets', 'secrets'],
+])('%s is not checked against a quota of %s', async (line, name) => {
+  expect(
+    (await runAdmission(quotaOf(name, 0, {}), line, { object: {}, oldObject: {} })).inputs,
+  ).toEqual([]);
+});
+
+describe('a quota with several limits', () => {
+  const hard = { memory: '0', 'limits.memory': '0' };
+  const full = { status: { hard, used: hard } };
+  const memory = { memory: '1' };
+
+  it.each([
+    [
+      { status: { hard } },
+      pod(memory, memory),
+      'status unknown for quota: a, resources: limits.memory,memory',
+    ],
+    [full, pod(memory, memory), 'requested: limits.memory=1,memory=1,'],
+    [
+      full,
+      { spec: { containers: [{ name: 'c' }] } },
+      'must specify limits.memory for: c; memory for: c',
+    ],
+    [full, { spec: { containers: [{}], resources: { limits: { cpu: '1' } } } }, 'admitted'],
+    [{ ...full, spec: { scopes: ['Terminating'] } }, pod(memory, memory), 'admitted'],
+  ])('and %j, for the Pod %j: %s', async (quota, object, expected) => {
+    const { listObjects } = lookupsOf({
+      'resourcequotas/shop/a': { metadata: { name: 'a' }, ...quota },
+    });
+    expect(await admit(resourceQuota(listObjects), 'CREATE pods', { object })).toContain(expected);
+  });
+
+  it('that appears before the commit is checked when the precondition is renewed', async () => {
+    const objects = {};
+    const plugin = resourceQuota((...args) => lookupsOf(objects).listObjects(...args));
+    const { request, inputs } = await runAdmission(plugin, 'CREATE pods', {
+      object: pod(memory, memory),
+    });
+    expect(inputs).toEqual(['resourcequotas/shop/']);
+    expect(request.preconditions).toMatchObject([{ isWithoutQuotas: true, extraOps: [] }]);
+    objects['resourcequotas/shop/a'] = full;
+    expect(request.preconditions[0].renew).toThrow('exceeded quota');
+  });
+});

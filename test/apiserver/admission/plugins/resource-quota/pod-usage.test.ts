@@ -1,6 +1,9 @@
 // Tests the quota usage of a Pod during startup, resize and deletion.
 import { expect, it } from '@jest/globals';
-import { podUsage } from '../../../../../apiserver/admission/plugins/resource-quota/pod-usage.js';
+import {
+  podUsage,
+  gracePeriodEndMs,
+} from '../../../../../apiserver/admission/plugins/resource-quota/pod-usage.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { formatQuantity } from '../../../../../apiserver/apimachinery/quantity.js';
 
@@ -73,4 +76,12 @@ it.each<[string, string | undefined, string | undefined]>([
   ],
 ])('Pod CPU usage is %s', (_what, cpu, expected) => {
   expect(cpu).toBe(expected);
+});
+
+it.each([
+  [{ ...terminating, deletionGracePeriodSeconds: 60 }, nowMs],
+  [terminating, Infinity],
+  [{ deletionGracePeriodSeconds: 1 }, Infinity],
+])('the grace period of a Pod with %j ends at %d', (metadata, endMs) => {
+  expect(gracePeriodEndMs({ metadata })).toBe(endMs);
 });

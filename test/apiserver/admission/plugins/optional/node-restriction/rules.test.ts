@@ -275,3 +275,51 @@ describe('NodeRestriction', () => {
     expect(await send('CREATE', '/status')).toContain('unexpected subresource');
   });
 });
+
+it.each([
+  ['DELETE nodes', { name: 'b' }, 'node "a" is not allowed to modify node "b"'],
+  ['DELETE nodes', { name: '' }, 'node "a" is not allowed to modify node ""'],
+  ['CREATE csinodes.storage.k8s.io', { name: '', object: { metadata: { name: 'a' } } }, 'admitted'],
+  [
+    'DELETE csinodes.storage.k8s.io',
+    { name: '' },
+    'can only access CSINode with the same name as the requesting node',
+  ],
+  ['UPDATE resourceslices.resource.k8s.io', {}, 'admitted'],
+  [
+    'UPDATE certificatesigningrequests.certificates.k8s.io',
+    { object: { spec: { signerName: 'kubernetes.io/kubelet-serving' } } },
+    'admitted',
+  ],
+  ['CREATE pods/status', {}, 'unexpected operation "CREATE"'],
+  ['CREATE pods/eviction', { name: 'gone' }, 'pod "gone" not found'],
+  ['CREATE serviceaccounts', {}, 'admitted'],
+])('NodeRestriction answers %s with %j with exactly: %s', async (line, fields, expected) => {
+  expect(await request(line, fields)).toBe(expected);
+});
+
+it.each([
+  [{ persistentVolumeClaim: { claimName: 'a-v' } }, 'admitted'],
+  [{ ephemeral: {} }, 'admitted'],
+  [
+    { csi: { driver: 'gone' } },
+    'error validating audience "vault": csidriver.storage.k8s.io "gone" not found',
+  ],
+])("a token for the audience of a volume's driver, through %j: %s", async (volume, expected) => {
+  const objects = {
+    'pods/shop/a': {
+      metadata: { uid: 'pod', name: 'a', namespace: 'shop' },
+      spec: { nodeName: 'a', volumes: [{ name: 'v', ...volume }] },
+    },
+    'persistentvolumeclaims/shop/a-v': { spec: { volumeName: 'disk' } },
+    'persistentvolumes/disk': { spec: { csi: { driver: 'd' } } },
+    'csidrivers/d': { spec: { tokenRequests: [{ audience: 'vault' }] } },
+  };
+  const spec = {
+    boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'pod' },
+    audiences: ['vault'],
+  };
+  expect(await request('CREATE serviceaccounts/token', { object: { spec } }, objects)).toBe(
+    expected,
+  );
+});
