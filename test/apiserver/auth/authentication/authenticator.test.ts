@@ -9,6 +9,9 @@ import {
 import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
 import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { TLSSocket } from 'node:tls';
+import { getClientAddress } from '../../../../apiserver/auth/authentication/client-address.js';
+import { offeredProtocols } from '../../../../apiserver/auth/authentication/websocket-token.js';
 
 /** `status` is the webhook's answer to each token that is not static. */
 function open(status = {}) {
@@ -101,4 +104,73 @@ describe('Authenticator', () => {
     clock.advance(1001);
     expect(await isValid('a')).toBe(false);
   });
+});
+
+describe('Authenticator, for a client certificate', () => {
+  const socketOf = (subject, authorized = true) =>
+    Object.assign(Object.create(TLSSocket.prototype), {
+      authorized,
+      getPeerCertificate: () => ({ subject, fingerprint256: '' }),
+    });
+
+  it.each([
+    ['POST', 'cross-site', 'anonymous'],
+    ['POST', 'same-site', 'anonymous'],
+    ['POST', 'same-origin', 'user'],
+    ['POST', undefined, 'user'],
+    ['GET', 'cross-site', 'user'],
+  ])('identifies a %s from %s as %s', (method, site, expected) => {
+    const identify = (socket) =>
+      open().authenticator.identify(socket, { method, headers: { 'sec-fetch-site': site } }).type;
+    expect(
+      [socketOf({ CN: 'bob' }), socketOf({ CN: 'bob' }, false), socketOf()].map(identify),
+    ).toEqual([expected, 'refused', 'anonymous']);
+  });
+
+  it.each([
+    [true, 'bob'],
+    [false, 'anna'],
+  ])('that is verified (%s) beside a token, takes the user %s', (authorized, name) => {
+    expect(
+      open().authenticator.identify(socketOf({ CN: 'bob' }, authorized), {
+        headers: { authorization: 'Bearer secret' },
+      }).user.name,
+    ).toBe(name);
+  });
+});
+
+it('a webhook can accept a bearer token, but never sees a malformed WebSocket token', async () => {
+  const { authenticator } = open(accepted);
+  const identify = (headers) => authenticator.identify(new Socket(), { headers });
+  expect(await identify({ authorization: 'Bearer other' })).toMatchObject({
+    type: 'user',
+    user: { name: 'jane' },
+  });
+  expect(await identify(webSocket(offer))).toEqual({ type: 'refused' });
+  expect(await authenticator.userOfToken('other')).toMatchObject({ name: 'jane' });
+});
+
+it('a server without audiences accepts no static token', async () => {
+  const authenticator = new Authenticator(
+    [new StaticTokenAuthenticator(parseTokenFile('secret,anna,1'))],
+    new ServiceAccountTokens({ issuers: [], audiences: [] }, new SteppedClock()),
+  );
+  expect(
+    await authenticator.identify(new Socket(), { headers: { authorization: 'Bearer secret' } }),
+  ).toEqual({ type: 'refused' });
+});
+
+it.each([
+  [undefined, []],
+  ['a, b', ['a', 'b']],
+])('the subprotocols %j offer no token', (header, others) => {
+  expect(offeredProtocols(header)).toEqual({ others });
+});
+
+it('the connections of one host share an address for fair queuing', () => {
+  const [first, second] = [1, 2].map((remotePort) =>
+    getClientAddress({ remoteAddress: '127.0.0.1', remotePort }),
+  );
+  expect([first.address, second.address]).toEqual(['127.0.0.1', '127.0.0.1']);
+  expect(first.connection).not.toBe(second.connection);
 });

@@ -8,6 +8,7 @@ import {
   parseTokenFile,
   StaticTokenAuthenticator,
 } from '../../../../apiserver/auth/authentication/bearer-token.js';
+import { userOf } from '../attributes.js';
 
 describe('a token file', () => {
   it('maps each token to its user, UID and groups, and adds system:authenticated', () => {
@@ -65,4 +66,11 @@ it('yields to the event loop between long unauthenticated tokens', async () => {
   await Promise.all(attempts);
   // The scheduler's budget admits about three of these tokens at a time.
   expect(iterations).toBeGreaterThanOrEqual(5);
+});
+
+it('a token file may have blank lines, doubled quotes and spaces between groups', () => {
+  const { users } = new StaticTokenAuthenticator(
+    parseTokenFile(' \r\nsecret,"a ""b""",1,"dev, ops"\r\n'),
+  );
+  expect(users).toEqual([userOf('a "b"', ['dev', 'ops', 'system:authenticated'], { uid: '1' })]);
 });

@@ -1,5 +1,5 @@
 // Tests authentication with bootstrap tokens, and their expiry.
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { BootstrapTokenAuthenticator } from '../../../../apiserver/auth/authentication/bootstrap-token.js';
 import { createEntryGetter } from '../../../../apiserver/admission/listers.js';
 import { startControllers } from '../../../../controllers/registry.js';
@@ -102,4 +102,21 @@ it('rejects a token with other text around it, or in a Secret of another type', 
   });
   const tries = [userOf('xaaaaaa'), userOf('aaaaaa', '0123456789abcdefx'), userOf('bbbbbb')];
   expect(await Promise.all(tries)).toEqual([undefined, undefined, undefined]);
+});
+
+it('sorts the groups of a token and lists each once', async () => {
+  const [a, b] = ['system:bootstrappers:a', 'system:bootstrappers:b'];
+  await createToken('aaaaaa', { 'auth-extra-groups': `${b},${a},${b}` });
+  expect((await userOf('aaaaaa')).groups).toEqual([
+    'system:bootstrappers',
+    a,
+    b,
+    'system:authenticated',
+  ]);
+});
+
+it('reads no Secret for a token of another format', async () => {
+  const find = jest.fn();
+  tokens.open(find);
+  expect([await userOf('a'), find.mock.calls]).toEqual([undefined, []]);
 });

@@ -4,6 +4,7 @@ import {
   withAuthenticatedGroup,
   parseServiceAccountUsername,
   withImpliedGroups,
+  groupsOrDefault,
 } from '../../../../apiserver/auth/authentication/implied-groups.js';
 
 it('parses a user name as a ServiceAccount only if the ServiceAccount name is valid', () => {
@@ -37,4 +38,8 @@ it.each([
   ['ada', ['system:unauthenticated'], ['system:unauthenticated']],
 ])('gives the impersonated user %s in %j the groups %j', (name, groups, expected) => {
   expect(withImpliedGroups({ name, groups }).groups).toEqual(expected);
+});
+
+it('a name with more parts is no ServiceAccount, and has no default groups', () => {
+  expect(groupsOrDefault('system:serviceaccount:team:robot:more')).toEqual([]);
 });

@@ -15,6 +15,8 @@ import { systemTimeMs } from '../../../../runtime/clock.js';
 import * as hierarchy from '../../../support/certificates/ca-hierarchy.js';
 import { credentialsOf, start } from '../../../support/servers/cluster-in-process.js';
 import { createIntermediate } from '../../../support/certificates/intermediate-ca.js';
+import { FrontProxy } from '../../../../apiserver/auth/authentication/request-header.js';
+import { userOf } from '../attributes.js';
 
 const hourMs = 3_600_000;
 const nowMs = systemTimeMs();
@@ -204,4 +206,17 @@ it('rejects the clients of an expired intermediate CA', async () => {
   const identify = await startTrusting(expired.certificate);
   const { cert, key } = hierarchy.clientOf(expired);
   expect(await identify(cert, key)).toBe(401);
+});
+
+it('takes the first non-empty name and UID, and keeps an extra key that cannot be decoded', () => {
+  const frontProxy = new FrontProxy({
+    userHeaders: ['a', 'b'],
+    uidHeaders: ['uid'],
+    groupHeaders: ['group'],
+    extraPrefixes: ['x-'],
+  });
+  expect(frontProxy.userOf({ a: [''], b: ['ada', 'eve'], uid: ['7'], 'x-%': ['1'] })).toEqual(
+    userOf('ada', undefined, { uid: '7', extra: { '%': ['1'] } }),
+  );
+  expect(frontProxy.userOf({ a: [''] })).toBeUndefined();
 });

@@ -44,3 +44,13 @@ describe('X509Authenticator', () => {
     }
   });
 });
+
+it("a connection's certificate is read once for each change of the bundles", () => {
+  const [authenticator, socket] = [new X509Authenticator(), connectionOf({ CN: 'anna' })];
+  authenticator.trust([], []);
+  const identity = authenticator.identify(socket, 0);
+  expect(identity.user).toMatchObject({ name: 'anna', uid: '' });
+  expect(authenticator.identify(socket, 0)).toBe(identity);
+  authenticator.trust(['new'], []);
+  expect(authenticator.identify(socket, 0)).toEqual({ type: 'refused' });
+});

@@ -93,3 +93,14 @@ describe('an ABAC policy', () => {
     );
   });
 });
+
+it('one matching ABAC policy among others is enough, and a legacy one for a resource lists no path', () => {
+  const authorizer = open({ user: 'otto' }, { user: 'anna', resource: 'pods' });
+  expect(['list pods', 'get /api'].map((line) => authorizer.authorize(attributesOf(line)))).toEqual(
+    [
+      { allowed: true, reason: '' },
+      { allowed: false, reason: 'No policy matched.' },
+    ],
+  );
+  expect(authorizer.rulesOf(users[0], 'a').rules).toMatchObject([{ resources: ['pods'] }]);
+});

@@ -1,10 +1,14 @@
 // The rules are those of KEP-5284. http/filters/impersonate.test.ts tests them with RBAC.
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import {
   authorizeImpersonation,
   isAdministrator,
+  requireAuthorized,
+  withImpersonatorCheck,
 } from '../../../../apiserver/auth/authorization/impersonation.js';
 import { attributesOf, userOf } from '../attributes.js';
+import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.js';
+import { permitting } from '../../admission/plugins/admit.js';
 
 const allowing = (pattern) => ({
   authorize: ({ verb }) => ({ allowed: pattern.test(verb), reason: '' }),
@@ -85,4 +89,96 @@ it('the verb impersonate is checked for each attribute of the user', async () =>
     'impersonate authentication.k8s.io v1 userextras scope a',
     'impersonate authentication.k8s.io v1 uids 1',
   ]);
+});
+
+describe('a mode of constrained impersonation', () => {
+  const sender = userOf(robot, [], { extra: { 'authentication.kubernetes.io/node-name': ['a'] } });
+  const group = 'authentication.k8s.io';
+
+  it.each([
+    ['associated-node', { name: 'system:node:a' }, [`nodes.${group} *`], ['system:nodes']],
+    ['arbitrary-node', { name: 'system:node:b' }, [`nodes.${group} b`], ['system:nodes']],
+    [
+      'serviceaccount',
+      { name: robot },
+      [`serviceaccounts.${group} shop/robot`],
+      ['system:serviceaccounts', 'system:serviceaccounts:shop'],
+    ],
+    [
+      'user-info',
+      { groups: ['dev'], extra: { 'a.io/b': ['c'] } },
+      [`users.${group} otto`, `groups.${group} dev`, `userextras.${group}/a.io/b c`],
+      ['dev'],
+    ],
+  ])(
+    '%s needs each of its permissions, and names the one that is missing',
+    async (mode, target, identity, groups) => {
+      const permissions = [
+        `impersonate-on:${mode}:list pods `,
+        ...identity.map((part) => `impersonate:${mode} ${part}`),
+      ];
+      const authorize = jest.fn(permitting(...permissions).authorize);
+      expect(await impersonate({ authorize }, target, sender)).toMatchObject({
+        groups: [...groups, 'system:authenticated'],
+        impersonation: { sender, target, constraint: `impersonate:${mode}` },
+      });
+      expect(authorize).toHaveBeenCalledTimes(permissions.length);
+      for (const [index, permission] of permissions.entries())
+        expect(
+          await impersonate(permitting(...permissions.toSpliced(index, 1)), target, sender).catch(
+            deniedPermissionOf,
+          ),
+        ).toBe(permission.split(' ', 2).join(' '));
+      await expect(impersonate(permitting(), target, sender)).rejects.toThrow(
+        'cannot impersonate resource',
+      );
+    },
+  );
+
+  it.each([
+    [{ groups: [''] }, 'groups'],
+    [{ extra: { '': [] } }, 'userextras'],
+  ])('reports %j as a denial for %s', async (target, plural) => {
+    await expect(impersonate(constrained, target)).rejects.toThrow(
+      `${plural}.${group} is forbidden`,
+    );
+  });
+
+  it('is not considered if the feature is off', async () => {
+    await expect(
+      authorizeImpersonation(constrained, attributesOf('list pods'), userOf('otto', []), false),
+    ).rejects.toThrow('cannot impersonate resource');
+  });
+});
+
+describe('a further action of an impersonated user', () => {
+  const target = userOf('otto', []);
+  const action = attributesOf('get secrets', {
+    ...target,
+    impersonation: { sender: userOf('anna'), target },
+  });
+
+  it.each([
+    [/^get$/, /^impersonate.*:/, ''],
+    [/^list$/, /^impersonate.*:/, '"otto" cannot get'],
+    [/./, /^impersonate:/, '"anna" cannot impersonate-on:user-info:get'],
+  ])('with the verbs %s, and %s for the sender: %j', async (ofUser, ofSender, denial) => {
+    const authorizer = {
+      authorize: (check) =>
+        allowing(check.user.name === 'anna' ? ofSender : ofUser).authorize(check),
+    };
+    expect((await withImpersonatorCheck(authorizer).authorize(action)).allowed).toBe(denial === '');
+    expect(await requireAuthorized(authorizer, action).catch(({ message }) => message)).toEqual(
+      denial ? expect.stringContaining(denial) : undefined,
+    );
+  });
+
+  it('fails with an unexpected error of the authorizer, and is synchronous without impersonation', async () => {
+    const checked = withImpersonatorCheck({
+      authorize: ({ verb }) =>
+        verb === 'get' ? { allowed: true } : Promise.reject(new Error('bug')),
+    });
+    await expect(checked.authorize(action)).rejects.toThrow('bug');
+    expect(checked.authorize(attributesOf('get secrets'))).toEqual({ allowed: true });
+  });
 });

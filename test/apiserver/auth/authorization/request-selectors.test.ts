@@ -29,3 +29,14 @@ it.each([
     expected,
   );
 });
+
+it.each([
+  ['', '', undefined],
+  ['', 'a', { fields: [], labels: [expect.objectContaining({ key: 'a' })] }],
+  ['invalid', '(', { fields: [], labels: [] }],
+])(
+  'the field selector %j and the label selector %j give their valid requirements',
+  (fields, labels, expected) => {
+    expect(createLazySelectors('list', fields, labels)?.()).toEqual(expected);
+  },
+);

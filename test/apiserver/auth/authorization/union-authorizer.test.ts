@@ -84,3 +84,14 @@ describe('UnionAuthorizer', () => {
     );
   });
 });
+
+it('UnionAuthorizer joins the different errors of rule resolution', async () => {
+  const modes = ['a', 'b'].map((missing) => ({ rulesOf: () => ({ rules: [], missing }) }));
+  expect((await unionOf(...modes).rulesOf(anonymousUser, '')).missing).toBe('a, b');
+});
+
+it('AlwaysAllow gives an anonymous user no resource, whatever the path', () => {
+  expect(
+    alwaysAllow.authorize({ ...attributesOf('list pods', anonymousUser), path: '/livez' }),
+  ).toEqual({ allowed: false, reason: '' });
+});

@@ -147,3 +147,39 @@ it('an extra value must consist of strings only', async () => {
     'must return a string or a list of strings',
   );
 });
+
+it.each([
+  ['dyn(claims.list)[0] == 1.0 && type(dyn(claims.list)[1]) == double', { list: [1, 2n ** 60n] }],
+  ['claims.none == null && claims.yes == true', { none: null, yes: true }],
+  ['!(1 in dyn(claims)) && !dyn(claims.list)[?0].hasValue()', { 1: 'a', list: [] }],
+])('a rule sees that %s', async (expression, claims) => {
+  expect(
+    (await mapClaims({ sub: 'jane', ...claims }, {}, { claimValidationRules: [{ expression }] }))
+      .name,
+  ).toBe('x:jane');
+});
+
+it('userValidationRules see the mapped name and groups, and a null claim counts as empty', async () => {
+  const rules = {
+    userValidationRules: [{ expression: 'user.groups == [user.username]' }],
+    claimValidationRules: [{ claim: 'c' }],
+  };
+  const extra = [{ key: 'z.example.com/a', valueExpression: 'claims.v' }];
+  const user = await mapClaims(
+    { v: 'a', c: null, jti: '7' },
+    { ...byExpression('username'), ...byExpression('groups'), extra },
+    rules,
+  );
+  expect([user.name, ...Object.keys(user.extra)]).toEqual([
+    'a',
+    'authentication.kubernetes.io/credential-id',
+    'z.example.com/a',
+  ]);
+});
+
+it('an expression that is too costly rejects the token', async () => {
+  const claimValidationRules = [{ expression: 'string(claims.sub).contains(string(claims.sub))' }];
+  await expect(
+    mapClaims({ sub: 'a'.repeat(11_000) }, {}, { claimValidationRules }),
+  ).rejects.toThrow('actual cost limit exceeded');
+});

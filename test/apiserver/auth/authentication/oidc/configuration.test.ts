@@ -1,8 +1,13 @@
 // Tests the validation of AuthenticationConfiguration. The expected messages were recorded from
 // kube-apiserver 1.34 with the same files.
 import { describe, expect, it } from '@jest/globals';
-import { parseAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
+import {
+  parseAuthenticationConfiguration,
+  configurationFromOidcFlags,
+} from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
 import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+import { usesClaim } from '../../../../../apiserver/auth/authentication/oidc/expressions.js';
+import { root } from '../../../../support/certificates/ca-hierarchy.js';
 
 const header = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthenticationConfiguration\n';
 const ownIssuer = 'https://kubernetes.default.svc';
@@ -224,4 +229,90 @@ it("email_verified of another variable does not count as a check of the token's"
   expect(errorOfEntry({ mappings: { username: email }, claimValidationRules })).toContain(
     'claims.email_verified must be used',
   );
+});
+
+it.each([
+  ['sub', '', 'https://a#'],
+  ['email', '', ''],
+  ['sub', '-', ''],
+  ['sub', 'x:', 'x:'],
+  ['email', 'x:', 'x:'],
+])(
+  'the flags for the claim %s and the prefix %j give the prefix %j',
+  (claim, usernamePrefix, prefix) => {
+    for (const groupsClaim of ['', 'roles']) {
+      const flags = {
+        issuerUrl: 'https://a',
+        clientId: 'b',
+        usernameClaim: claim,
+        usernamePrefix,
+        groupsClaim,
+        groupsPrefix: 'g:',
+        requiredClaims: { c: 'd' },
+      };
+      expect(configurationFromOidcFlags(flags, 'pem').jwt).toEqual([
+        {
+          issuer: { url: 'https://a', audiences: ['b'], certificateAuthority: 'pem' },
+          claimMappings: {
+            username: { claim, prefix },
+            groups: groupsClaim ? { claim: 'roles', prefix: 'g:' } : undefined,
+          },
+          claimValidationRules: [{ claim: 'c', requiredValue: 'd' }],
+        },
+      ]);
+    }
+  },
+);
+
+it("64 issuers are allowed, if they share no URL with each other or with the cluster's", () => {
+  function compileWith(discoveryURL, ownIssuers = []) {
+    const jwt = Array.from({ length: 64 }, (_, index) => ({
+      issuer: {
+        url: `https://a/${index}`,
+        discoveryURL,
+        audiences: ['a', 'b'],
+        audienceMatchPolicy: 'MatchAny',
+      },
+      claimMappings: { username: { claim: 'sub', prefix: '' } },
+    }));
+    return compileAuthenticationConfiguration({ jwt }, ownIssuers);
+  }
+  expect(compileWith('')).toMatchObject({ jwt: { length: 64 }, anonymous: undefined });
+  expect(() => compileWith('https://b')).toThrow('jwt[1].issuer.discoveryURL: Duplicate value');
+  expect(() => compileWith('', ['z', 'https://a/0'])).toThrow(
+    'disallowed issuers: [https://a/0 z]',
+  );
+});
+
+it.each([
+  [{ issuer: { certificateAuthority: root.key + root.certificate } }, /^$/],
+  [{ issuer: { url: 'https://a/b?' } }, /^$/],
+  [{ issuer: { url: 'https://a#b?c' } }, /^[^,]*a fragment$/],
+  [{ issuer: { egressSelectorType: 'controlplane' } }, /egress lookup required/],
+  [{ issuer: { egressSelectorType: 'etcd' } }, /must be either controlplane or cluster$/],
+  [{ issuer: { audienceMatchPolicy: 'All' } }, /must be empty or MatchAny for single audience$/],
+  [{ mappings: { extra: extraOf('example.com/A') } }, /must be lowercase$/],
+  [{ userValidationRules: [{}, {}] }, /\[1\].expression: Required value\]$/],
+  [{ claimValidationRules: [{ claim: 'a', message: 'b' }] }, /when claim is set$/],
+  [
+    { claimValidationRules: [{ expression: 'true', requiredValue: 'b' }] },
+    /when expression is set$/,
+  ],
+  ...[
+    { claimValidationRules: [{ expression: 'claims.email_verified' }] },
+    { claimValidationRules: [{ expression: "dyn(claims) != 'email_verified'" }] },
+  ].map((rules) => [{ mappings: { username: email }, ...rules }, /email_verified must be used/]),
+])('an authenticator gets the expected message, case %#', (changes, pattern) => {
+  expect(errorOfEntry(changes)).toMatch(pattern);
+});
+
+it.each(["claims == 'email'", 'claims.email +'])(
+  'the expression %s does not read the claim email',
+  (text) => {
+    expect(usesClaim(text, 'email')).toBe(false);
+  },
+);
+
+it.each(['v1alpha1', 'v1'])('a configuration of %s is accepted', (version) => {
+  expect(validationError(header.replace('v1beta1', version))).toBe('');
 });

@@ -62,3 +62,27 @@ it.each([
   const agent = new Agent({ ca: root.certificate });
   await expect(fetchJson(url, agent, new AbortController().signal)).rejects.toThrow(message);
 });
+
+it.each([
+  [200, '/next', { path: '/' }],
+  [300, '/next', { path: '/next' }],
+  [302, undefined, '302'],
+  [400, '/next', '400'],
+])('for the code %i with the location %s, gives %j', async (code, location, expected) => {
+  const bodyOf = (path) => JSON.stringify({ path }).padEnd(512 * 1024);
+  const server = createServer(serverOf(root), ({ url, headers }, response) => {
+    if (headers.accept !== 'application/json') response.writeHead(406);
+    else if (url === '/') response.writeHead(code, location && { location });
+    response.end(bodyOf(url));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close());
+  const result = await fetchJson(
+    `https://127.0.0.1:${server.address().port}`,
+    new Agent({ ca: root.certificate }),
+    new AbortController().signal,
+  ).catch(({ message }) => message);
+  expect(result).toEqual(
+    typeof expected === 'string' ? `${expected}: ${bodyOf('/').slice(0, 256)}` : expected,
+  );
+});

@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { configurationFromOidcFlags } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
-import { JwtAuthenticator } from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
+import {
+  JwtAuthenticator,
+  signingAlgorithms,
+} from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
 import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
 import { watchAuthenticationConfig } from '../../../../../cluster/server/auth/authentication-config-reloader.js';
 import { parseFlags } from '../../../../../cluster/flags/config.js';
@@ -268,4 +271,25 @@ ${more}`,
   await after('success', 1);
   expect(await nameNow()).toBe('new-jane');
   await rm(dir, { recursive: true });
+});
+
+it('a token is cached for ten seconds, and one with a bad header is refused', async () => {
+  const issuers = open();
+  await issuers.initialize();
+  const token = await issuer.token();
+  const { user } = await issuers.authenticate(token, api);
+  expect((await issuers.authenticate(token, api)).user).toBe(user);
+  clock.advance(10_001);
+  expect((await issuers.authenticate(token, api)).user).not.toBe(user);
+  for (const [header, message] of [
+    ['!', 'oidc: malformed jwt'],
+    ['e30', 'expected ["RS256"] got ""'],
+  ])
+    expect((await issuers.authenticate(token.replace(/^[^.]+/, header), api)).message).toContain(
+      message,
+    );
+});
+
+it('the signing algorithms are the asymmetric ones of RFC 7518', () => {
+  expect(signingAlgorithms.join(' ')).toBe('ES256 ES384 ES512 PS256 PS384 PS512 RS256 RS384 RS512');
 });

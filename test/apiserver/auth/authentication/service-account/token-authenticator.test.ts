@@ -8,6 +8,7 @@ import { sign } from '../../../../../apiserver/auth/authentication/service-accou
 import { toServiceAccountKey } from '../../../../../apiserver/auth/authentication/service-account/keys.js';
 import { pod } from '../../../../support/objects/objects.js';
 import { RestFixture } from '../../../../support/servers/rest-fixture.js';
+import { ServiceAccountTokens } from '../../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
 
 function createKey(namedCurve) {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve });
@@ -193,4 +194,33 @@ describe('a legacy token', () => {
     expect([labelWrites, user.extra, notes.warnings]).toEqual([expected, {}, []]);
     expect(notes.annotations['authentication.k8s.io/legacy-token-manual-secret']).toBe('a');
   });
+});
+
+it('no token is issued or recognized before the keys are loaded', async () => {
+  const unopened = new ServiceAccountTokens(tokens.rules, fixture.clock);
+  expect(await unopened.authenticate(await issue())).toBeUndefined();
+  await expect(unopened.issueForSecret('default', account, 'a')).rejects.toThrow(
+    'keys are not loaded yet',
+  );
+});
+
+it('a signature is verified again after ten seconds', async () => {
+  const token = await issue();
+  await verdictOf(token);
+  tokens.open(
+    () => ({ all: [] }),
+    () => ({ metadata: account }),
+  );
+  expect(await verdictOf(token)).toBe('valid');
+  fixture.clock.advance(10_001);
+  expect(await verdictOf(token)).toBe('invalid signature, no keys found');
+});
+
+it('a token without a signature part is unknown, and one with a wrong header or audience is refused', async () => {
+  const token = await issue();
+  expect(await verdictOf(token.replace(/\.[^.]+$/, ''))).toBe('unknown');
+  expect(await verdictOf(token.replace(/^[^.]+/, '!'))).toContain(
+    'error in cryptographic primitive',
+  );
+  expect(await tokens.authenticate(token, ['vault'])).toMatchObject({ type: 'refused' });
 });

@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { fullAuthority } from '../../../../../apiserver/auth/authorization/authorizer.js';
 import { NodeAuthorizer } from '../../../../../apiserver/auth/authorization/node/node-authorizer.js';
 import { attributesOf, userOf } from '../../attributes.js';
+import { createInformerDeps } from '../../informer-deps.js';
 
 it.each([
   ['system:node:a', 'system:nodes', true],
@@ -15,3 +16,23 @@ it.each([
     expect(new NodeAuthorizer([]).authorize(request).allowed).toBe(false);
   }
 });
+
+it.each(['volumeattachments.storage.k8s.io', 'resourceslices.resource.k8s.io'])(
+  'a node waits for the first sync, and can then read its own %s',
+  async (resource) => {
+    const [authorizer, deps] = [new NodeAuthorizer([]), createInformerDeps()];
+    const get = (node) =>
+      authorizer.authorize(
+        attributesOf(`get ${resource} x`, userOf(`system:node:${node}`, ['system:nodes'])),
+      );
+    authorizer.start(deps);
+    await expect(get('')).resolves.toEqual({
+      allowed: false,
+      reason: 'unknown node for user "system:node:"',
+    });
+    deps.set(resource.split('.')[0], 'x', { spec: { nodeName: 'a' } });
+    expect([get('a').allowed, get('b').allowed]).toEqual([true, false]);
+    deps.set(resource.split('.')[0], 'x', undefined);
+    expect(get('a').allowed).toBe(false);
+  },
+);

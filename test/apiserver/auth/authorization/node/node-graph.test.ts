@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.js';
+import { secretsOfVolume } from '../../../../../apiserver/auth/authorization/node/volume-secrets.js';
 
 let graph;
 beforeEach(() => {
@@ -73,4 +74,31 @@ describe('NodeGraph', () => {
     graph.setNodeScopedObject('volumeattachments/a', undefined);
     expect(read()).toEqual([[], []]);
   });
+});
+
+it('an object without a node is related to none, and a volume without Secrets lists none', () => {
+  setPod('a', '');
+  graph.setNodeScopedObject('resourceslices/a', {});
+  expect([
+    graph.isRelated('', 'pods', 'shop/a'),
+    graph.isRelated('', 'resourceslices', 'a'),
+  ]).toEqual([false, false]);
+  expect(secretsOfVolume({ spec: { csi: {} } })).toEqual([]);
+});
+
+it('a mirror Pod gives its node no access to what it references', () => {
+  graph.setPod('shop/a', {
+    metadata: { namespace: 'shop', annotations: { 'kubernetes.io/config.mirror': '' } },
+    spec: { nodeName: 'n', serviceAccountName: 'a' },
+  });
+  expect([nodesOf('pods', 'shop/a'), nodesOf('serviceaccounts', 'shop/a')]).toEqual([['n'], []]);
+});
+
+it('a Secret is not taken for a claim whose path is the end of its key', () => {
+  setVolume('disk', 'data');
+  graph.setPod('the-other-work-shop/a', {
+    metadata: { namespace: 'the-other-work-shop' },
+    spec: { nodeName: 'n', imagePullSecrets: [{ name: 'data' }] },
+  });
+  expect(nodesOf('persistentvolumes', 'disk')).toEqual([]);
 });

@@ -174,3 +174,25 @@ it.each([
     expect(limitPodCertificateRequests(request) === undefined).toBe(expected);
   },
 );
+
+it.each([
+  ['list nodes -', "node 'n' cannot read all nodes, only its own Node object"],
+  ['get secrets/status default/n', 'cannot read subresource'],
+  ['get persistentvolumes/status n', 'cannot get subresource'],
+  [
+    'create serviceaccounts/token default/-',
+    'can only create tokens for individual service accounts',
+  ],
+  ['delete serviceaccounts default/n', 'can only create tokens for individual service accounts'],
+  ['create serviceaccounts default/n', 'can only create token subresource of serviceaccount'],
+  [
+    'list leases.coordination.k8s.io kube-node-lease/-',
+    'can only get, create, update, patch, or delete a node lease',
+  ],
+  [
+    'proxy resourceslices.resource.k8s.io n',
+    'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection',
+  ],
+])('%s is never allowed: %s', (requestLine, reason) => {
+  expect(denialReason(requestLine)).toBe(reason);
+});

@@ -39,3 +39,10 @@ it.each([2, 8, 9, 50])(
     expect(grants.isEmpty).toBe(true);
   },
 );
+
+it.each([0, 1, 9])('ignores the removal of an unknown binding among %i', (count) => {
+  const grants = new BindingIndex();
+  for (let at = 0; at < count; at++) grants.add('eve', grantOf(`role${at}`, `a/${at}`));
+  grants.remove('eve', { name: 'unknown' }, 'unknown');
+  expect(bindingsOf(grants, 'eve')).toHaveLength(count);
+});

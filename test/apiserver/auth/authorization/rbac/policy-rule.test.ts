@@ -174,3 +174,27 @@ describe('the escalation check', () => {
     expect(count).toBeGreaterThan(500);
   });
 });
+
+it('readRules merges rules that are not adjacent, keeps similar ones apart and skips wrong types', () => {
+  const named = (name, ...verbs) => ({ verbs, resourceNames: [name] });
+  expect(
+    rulesOf(named('x', 'a'), null, named('x', 'a', 'b'), named('y', 'a', 1), named('y', 'a,b')),
+  ).toMatchObject([
+    { verbs: ['a'], resourceNames: ['x', 'y'] },
+    named('x', 'a', 'b'),
+    named('y', 'a,b'),
+  ]);
+});
+
+it('a long list of names allows exactly its entries', () => {
+  const [rule] = rulesOf({
+    verbs: ['get'],
+    apiGroups: [''],
+    resources: ['pods'],
+    resourceNames: [...'abcdefghijklmnopq'],
+  });
+  expect(['q', 'r'].map((name) => ruleAllows(rule, parseAttributes(`get pods ${name}`)))).toEqual([
+    true,
+    false,
+  ]);
+});

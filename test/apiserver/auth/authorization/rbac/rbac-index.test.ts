@@ -61,3 +61,19 @@ describe('RbacIndex', () => {
     expect([...index.grantsOf(anna, 'shop')]).toEqual([]);
   });
 });
+
+it('RbacIndex skips invalid subjects, and reports the first of two for the same user', () => {
+  const index = new RbacIndex();
+  const subjects = [
+    null,
+    { kind: 'User', name: ['anna'] },
+    { kind: 'ServiceAccount', name: 'robot' },
+    { kind: 'User', name: robot.name },
+  ];
+  index.setBinding('shop/a', { ...binding('view'), subjects });
+  expect(
+    [anna, robot].flatMap((user) => [...index.grantsOf(user, 'shop')].map(formatSubject)),
+  ).toEqual(['ServiceAccount "robot/shop"']);
+  index.setRole('view', undefined);
+  expect(index.changes).toBe(2);
+});

@@ -6,6 +6,7 @@ import {
 } from '../../../../../apiserver/auth/authorization/rbac/role-rule-cache.js';
 import { RbacIndex } from '../../../../../apiserver/auth/authorization/rbac/rbac-index.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { emptyRule } from '../../../../../apiserver/auth/authorization/authorizer.js';
 
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
@@ -111,4 +112,15 @@ it('detects that a binding was revoked while a decision waited for its role', ()
   expect([anna, otto].map((user) => index.hasBindingFor(user))).toEqual([false, true]);
   index.setBinding('team/b', undefined);
   expect(index.hasBindingFor(otto)).toBe(false);
+});
+
+it('counts names and paths, and keeps roles that fill the cache exactly', () => {
+  expect(
+    estimateRulesSize([{ ...emptyRule, resourceNames: ['a', 'b'], nonResourceURLs: ['c'] }]) -
+      estimateRulesSize([emptyRule]),
+  ).toBe(3);
+  const [roles, role] = [new RoleRuleCache(18), new StoredRole('get')];
+  for (const path of 'ab') roles.set(path, role);
+  for (const path of 'abab') roles.get(path);
+  expect(role.reads).toBe(2);
 });

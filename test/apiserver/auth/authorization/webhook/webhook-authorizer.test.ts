@@ -5,6 +5,7 @@ import { WebhookAuthorizer } from '../../../../../apiserver/auth/authorization/w
 import { WebhookMetrics } from '../../../../../apiserver/auth/authorization/webhook/webhook-metrics.js';
 import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
 import { attributesOf, userOf } from '../../attributes.js';
+import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.js';
 
 /** Each call takes two seconds. `status` may be an error. */
 function open(status, { conditions = [], ...settings } = {}) {
@@ -175,4 +176,54 @@ describe('WebhookAuthorizer', () => {
       hasMore: true,
     });
   });
+});
+
+it('a full queue and a canceled request do not fail open', async () => {
+  const waiter = { signal: AbortSignal.abort(new Error('gone')) };
+  const { authorizer, readMetrics } = open(new Error('aborted'));
+  await expect(authorizer.authorize({ ...request, waiter })).rejects.toThrow('gone');
+  expect(await readMetrics()).toEqual(Array(2).fill(expect.stringContaining('result="canceled"')));
+  await expect(open(queueFullError()).authorizer.authorize(request)).rejects.toMatchObject({
+    code: 429,
+  });
+});
+
+it.each([
+  ['allowed', 'bool'],
+  ['denied', 'bool'],
+  ['reason', 'string'],
+  ['evaluationError', 'string'],
+])('status.%s must be a %s', async (field, type) => {
+  expect(await open({ allowed: true, [field]: 1 }).authorizer.authorize(request)).toMatchObject({
+    allowed: false,
+    error: expect.stringContaining(`status.${field} of type ${type}`),
+  });
+});
+
+it('a match condition sees an omitted path as empty', async () => {
+  const { authorizer } = open(
+    { allowed: true },
+    { conditions: ["request.nonResourceAttributes.path == ''"] },
+  );
+  expect((await authorizer.authorize({ ...request, path: '' })).allowed).toBe(true);
+});
+
+it.each([
+  'user',
+  'groups[0]',
+  'extra.a[0]',
+  'nonResourceAttributes.verb',
+  'resourceAttributes.fieldSelector.rawSelector',
+  'resourceAttributes.labelSelector.requirements[0].operator',
+])('a match condition knows that request.%s is a string', (path) => {
+  expect(() => compileCondition(`request.${path}`)).toThrow('must evaluate to bool but got string');
+});
+
+it("the histograms have kube-apiserver's buckets", async () => {
+  const metrics = new WebhookMetrics();
+  metrics.recordCall('a', 'success', 0);
+  metrics.recordMatch('a', true, 0);
+  expect((await metrics.registry.metrics()).match(/(?<=le=")[^"]+/g).join(' ')).toBe(
+    '0.005 0.01 0.025 0.05 0.1 0.25 0.5 1 2.5 5 10 +Inf 0.001 0.005 0.01 0.025 0.1 0.2 0.25 +Inf',
+  );
 });

@@ -1,0 +1,74 @@
+import { expect, it } from '@jest/globals';
+import {
+  chainsToBundle,
+  parsePemCertificates,
+  verifiedChainOf,
+} from '../../../../apiserver/auth/authentication/certificate-chain.js';
+import {
+  clientOf,
+  root,
+  sibling,
+  team,
+  validity,
+} from '../../../support/certificates/ca-hierarchy.js';
+import { createIntermediate } from '../../../support/certificates/intermediate-ca.js';
+
+const bob = clientOf(team);
+const pems = {
+  root: root.certificate,
+  team: team.certificate,
+  sibling: sibling.certificate,
+  bob: bob.cert,
+  // The first has the name of a CA but another key, and the second is signed by a client.
+  forged: createIntermediate('team', root, validity).certificate,
+  eve: clientOf({ certificate: bob.cert, key: bob.key, commonName: 'bob' }, 'eve').cert,
+};
+const certificatesOf = (names) =>
+  parsePemCertificates(
+    names
+      .split(' ')
+      .map((name) => pems[name])
+      .join(''),
+  );
+
+/** Like Node.js, it links the issuers only on request, and links the last one to itself. */
+function socketOf(names) {
+  const links = certificatesOf(names).map(({ raw }) => ({ raw }));
+  for (const [index, link] of links.entries()) link.issuerCertificate = links[index + 1] ?? link;
+  return { getPeerCertificate: (isDetailed) => (isDetailed ? links[0] : { raw: links[0].raw }) };
+}
+
+it.each([
+  ['bob team root', 3],
+  ['bob team sibling', 2],
+  ['bob forged root', 1],
+  ['eve bob team', 1],
+  ['root '.repeat(9).trim(), 8],
+])('of the chain %s, the first %i are verified', (names, count) => {
+  expect(verifiedChainOf(socketOf(names), validity.notBeforeMs)).toHaveLength(count);
+});
+
+it.each([
+  ['bob team', 'sibling root', true],
+  ['bob', 'team', true],
+  ['bob', 'bob', true],
+  ['bob', 'root', false],
+  ['bob', 'forged', false],
+  ['eve', 'bob', false],
+  ['', 'root', false],
+])('the chain %j leads to the bundle %j: %s', (chain, bundle, expected) => {
+  expect(chainsToBundle(certificatesOf(chain), certificatesOf(bundle), validity.notBeforeMs)).toBe(
+    expected,
+  );
+});
+
+it('a CA is trusted only during its validity, including both ends', () => {
+  const { notBeforeMs, notAfterMs } = validity;
+  const isTrusted = (nowMs) => chainsToBundle(certificatesOf('bob'), certificatesOf('team'), nowMs);
+  expect([notBeforeMs - 1, notBeforeMs, notAfterMs, notAfterMs + 1].map(isTrusted)).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
+});
