@@ -31,6 +31,7 @@ export const managerApiVersions = (write: WriteContext): UpdateInput['apiVersion
 
 const statusOnly: readonly string[] = ['status'];
 const specAndStatus: readonly string[] = ['spec', 'status'];
+const specAndCertificate: readonly string[] = ['spec', 'status.certificate'];
 
 /** Returns the fields that a write to this endpoint may own. */
 export function ownableFields({
@@ -42,6 +43,7 @@ export function ownableFields({
     if (resource.strategy.hasImmutableSpec === true) return { ignoreFields: specAndStatus };
     return resource.subresources['status'] === undefined ? {} : { ignoreFields: statusOnly };
   }
+  if (subresource === 'approval') return { subresource, ignoreFields: specAndCertificate };
   if (subresource !== 'status') return { subresource };
   return deps.types.isBuiltIn(resource.schema)
     ? { subresource, ignoreFields: fieldsIgnoredByStatus(resource.plural) }
