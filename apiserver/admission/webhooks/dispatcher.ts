@@ -5,7 +5,7 @@ import { errorMessage } from '../../../runtime/error-message.js';
 import { type MaybePromise, andThen } from '../../../runtime/maybe-promise.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
-import { equalJson } from '../../apimachinery/json/json.js';
+import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../apimachinery/user-info.js';
 import { applyJsonPatch } from '../../patch/json-patch.js';
@@ -29,7 +29,7 @@ import {
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
 import { replaceFields } from '../plugin-helpers.js';
-import { countsAsChange } from './patch-effect.js';
+import { countsAsChange, isCustomScale } from './patch-effect.js';
 import type { Webhook } from './configurations.js';
 import {
   webhookDenialError,
@@ -98,18 +98,29 @@ interface WebhookInvocation {
   readonly oldObject: KubeObject | undefined;
 }
 
-/** Returns undefined if the webhook does not match the request. */
+/** The state of one pass over the mutating webhooks. */
+interface PassContext {
+  readonly reinvocation: ReinvocationContext;
+  /** A custom resource's Scale as the latest patch left it. See `isCustomScale`. */
+  unprunedScale?: KubeObject;
+}
+
+/**
+ * Returns undefined if the webhook does not match the request. If `unpruned` is given, the webhook
+ * sees it in place of the request's object.
+ */
 async function matchWebhook(
   deps: WebhookPluginDeps,
   hook: Webhook,
   request: AdmissionRequest,
+  unpruned?: KubeObject,
 ): Promise<WebhookInvocation | undefined> {
   const resource = matchedResource(hook.matching, request, deps.equivalents);
   if (resource === undefined || !matchesObjectSelector(hook.matching, request)) return undefined;
   if (!(await matchesNamespaceSelector(hook.matching, request, deps.namespaceLabels)))
     return undefined;
   const objects = await convertRequestObjects(request, resource).catch(throwConversionError);
-  const invocation = { hook, resource, ...objects };
+  const invocation = { hook, resource, ...objects, object: unpruned ?? objects.object };
   if (hook.conditions.length === 0) return invocation;
   const values = buildCelVariables(request, resource, deps.authorizer, invocation);
   const matches = await evaluateMatchConditions(hook.conditions, values, request, resource);
@@ -219,11 +230,12 @@ async function mutate(
   reinvocation: ReinvocationContext,
 ): Promise<void> {
   await reinvocation.beginPlugin(request.object);
+  const pass: PassContext = { reinvocation };
   for (const hook of hooks) {
     // The matchConditions can also fail in the second pass, for a webhook that is not reinvoked.
-    const invocation = await matchWebhook(deps, hook, request);
+    const invocation = await matchWebhook(deps, hook, request, pass.unprunedScale);
     if (invocation === undefined || !reinvocation.shouldInvoke(hook)) continue;
-    if (await applyWebhook(deps, invocation, request, reinvocation)) reinvocation.recordMutation();
+    if (await applyWebhook(deps, invocation, request, pass)) reinvocation.recordMutation();
     // Record the generation after mutating, so that a webhook's own change does not reinvoke it.
     if (hook.isReinvoked) reinvocation.markReinvocable(hook);
   }
@@ -234,7 +246,7 @@ async function applyWebhook(
   deps: WebhookPluginDeps,
   invocation: WebhookInvocation,
   request: AdmissionRequest,
-  reinvocation: ReinvocationContext,
+  pass: PassContext,
 ): Promise<boolean> {
   const { hook, resource } = invocation;
   const response = await callWebhook(deps, invocation, request, true);
@@ -250,13 +262,15 @@ async function applyWebhook(
   const after = await withPatchErrors(() =>
     runIncrementally(applyJsonPatch(before, [...response.patch])),
   );
-  const counts = countsAsChange(request, { before, after, isFirst: !reinvocation.isChanged });
+  const counts = countsAsChange(request, { before, after, isFirst: !pass.reinvocation.isChanged });
+  // Safe because the request fails below if the result is not a valid object.
+  if (isCustomScale(request)) pass.unprunedScale = cloneJson(after) as KubeObject;
   // Safe because `pruneAndDefault` throws if the result is not an object.
   const defaulted = await withPatchErrors(() =>
     deps.pruneAndDefault(resource, after as JsonObject),
   );
-  const isChanged =
-    counts || !equalJson(request.operation === 'CONNECT' ? object : before, defaulted);
+  const isSentAsIs = request.operation !== 'CONNECT' && !isCustomScale(request);
+  const isChanged = counts || !equalJson(isSentAsIs ? before : object, defaulted);
   replaceFields(object, await convertForAdmission(defaulted, resource, request.resource, request));
   return isChanged;
 }

@@ -12,12 +12,20 @@ interface AppliedPatch {
   readonly isFirst: boolean;
 }
 
+/**
+ * kube-apiserver decodes the patched Scale of a custom resource without a type, so the Scale keeps
+ * its unknown fields until the last webhook of the pass has run.
+ */
+export const isCustomScale = ({ resource, subresource }: AdmissionRequest): boolean =>
+  resource.isCustom === true && subresource === 'scale';
+
 export function countsAsChange(
   request: AdmissionRequest,
   { before, after, isFirst }: AppliedPatch,
 ): boolean {
-  const { isCustom, kind } = request.resource;
-  if (isCustom === true && before.kind === kind) return !equalJson(before, after);
+  // The first patch takes the type from the Scale, which is a difference.
+  if (isCustomScale(request) && isFirst) return true;
+  if (request.resource.isCustom === true) return !equalJson(before, after);
   // Go's decoder drops the unknown fields of a built-in kind. A new time in managedFields has a
   // fraction of a second there, which the first patch's JSON loses, so that patch always differs.
   return !contains(after, before) || (isFirst && hasNewManagerTime(request));
@@ -33,8 +41,17 @@ function hasNewManagerTime({
   if (operation !== 'UPDATE') return operation === 'CREATE';
   // kube-apiserver also has an entry for a Scale, and for the fields that a resize ignores.
   if (subresource === 'scale' || subresource === 'resize') return true;
-  return !equalJson(object?.metadata.managedFields, oldObject?.metadata.managedFields);
+  // A write that only removes fields, or an apply that only shares them, records no time.
+  const oldTimes = listManagerTimes(oldObject);
+  return listManagerTimes(object).some((time) => !oldTimes.includes(time));
 }
+
+const listManagerTimes = (object: KubeObject | undefined): string[] =>
+  (object?.metadata.managedFields ?? [])
+    .filter(({ time }) => time !== undefined)
+    .map(({ manager, operation, subresource, time }) =>
+      [manager, operation, subresource, time].join(),
+    );
 
 /** Returns true if `whole` has each field of `part`, with the same value. */
 function contains(whole: Json | undefined, part: Json | undefined): boolean {

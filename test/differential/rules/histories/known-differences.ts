@@ -17,11 +17,20 @@ export const knownDifferences = [
   },
   // kube-apiserver drops the managers that wrote an Event in its other API group.
   { input: /^seeded.* v1\/events /, real: /managedFields/, ours: /managedFields/ },
-  // These subresources leave other managers, mostly those of fields that they ignore.
+  // kube-apiserver makes the caller a manager of the fields that a resize ignores.
+  { input: /(patch|update) v1\/pods\/resize /, real: /managedFields = "admin,(alice|bob)"$/ },
+  // frontdesk's controller updates a FlowSchema's status instead of applying it. It therefore still
+  // owns the list of conditions after a client has replaced the items.
   {
-    input: /pods\/resize|\/approval|flowschemas\/status|widgets\/scale replaced/,
-    real: /managedFields/,
-    ours: /managedFields/,
+    input: /(patch|update) \S+flowschemas\/status /,
+    when: /managedFields = "admin,(alice|bob)"$/,
+    real: /managedFields = "admin,(alice|bob)"$/,
+    ours: /managedFields = "admin,(alice|bob),api-priority-and-fairness-config-consumer-v1"$/,
+  },
+  // On kube-apiserver, a webhook that drops this Scale's managedFields leaves the replicas unowned.
+  {
+    input: /(patch|update) \S+widgets\/scale replaced/,
+    ours: /^stored \.metadata\.managedFields = "admin,alice"$/,
   },
   // A create does not own an empty list, so later writes lack the creator's entry.
   { input: /csinodes/, real: /managedFields = "admin,\w+"/, ours: /managedFields = "applier"/ },
@@ -75,7 +84,6 @@ export const knownDifferences = [
   },
   // A custom resource's metadata is pruned after each patch, and not only after admission.
   { input: /widgets/, real: /^(?!stored).*\.metadata\.(unknown|finalizers) = (1|\[\]|undefined)$/ },
-  { input: /widgets\/scale/, real: /^(?!stored).* \.unknown = / },
   {
     input: /^seeded mutating.*widgets/,
     real: /remove nonexistent key/,

@@ -125,6 +125,7 @@ const smallPatches = {
   'default-after-patch': (object) => smallPatches.default(object),
   label: () => [add('/metadata/labels/changed', 'true')],
   unknown: () => [add('/unknown', 1)],
+  'unknown-after-patch': () => smallPatches.unknown(),
   'unknown-metadata': () => [add('/metadata/unknown', 1)],
   empty: () => [add('/metadata/finalizers', [])],
   default: ({ kind }) =>
