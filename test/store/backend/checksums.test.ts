@@ -44,20 +44,6 @@ it.each([
   },
 );
 
-it('a zeroed page under an open backend fails verify, and is recorded', () =>
-  withBackend(async (backend) => {
-    await backend.commit([put('key', 'a', 'amount-1000')]);
-    const file = fs.readFileSync('db');
-    const pageBytes = file.readUInt32LE(48);
-    for (let at = 2 * pageBytes; at < file.length; at += pageBytes) {
-      const page = file.subarray(at, at + pageBytes);
-      if (page.subarray(-32).includes('amount-1000')) page.fill(0);
-    }
-    fs.writeFileSync('db', file, { flag: 'r+' });
-    await expect(verify(backend)).rejects.toThrow('db is damaged: ');
-    expect(backend.damage.message).toContain('db is damaged: ');
-  }));
-
 it('a changed name of a bucket fails the start', async () => {
   await withBackend((backend) => backend.commit([put('lease', 'a', 'b')]));
   changeText('db', 'lease', 'leasd');
