@@ -19,6 +19,8 @@ export interface Condition {
   readonly electionMs?: number;
   /** The round trip between members, from their first start. */
   readonly roundTripMs?: number;
+  /** A separate limit for the first election, if split votes are likely. */
+  readonly firstElectionMs?: number;
   /** Begins the condition once the cluster has started. Returns the members that need not serve. */
   readonly begin?: (roles: Roles) => readonly Machine[];
   /** The time after the condition begins in which requests may fail because of an election. */
@@ -111,7 +113,14 @@ export const conditions: readonly Condition[] = [
   ...distance(100, 1_000),
   ...distance(320, 2_000),
   ...distance(600, 3_000),
-  { name: 'a round trip takes most of the election timeout', roundTripMs: 800, boundMs: 3_100 },
+  {
+    name: 'a round trip takes most of the election timeout',
+    roundTripMs: 800,
+    // Three members split the vote if their timeouts, which vary by 1,000 ms, lie within the one-way
+    // delay of 400 ms. That has a chance of about 35%, and costs 3 s, so this allows 20 attempts.
+    firstElectionMs: 60_000,
+    boundMs: 3_100,
+  },
   {
     name: "a follower's disk hangs",
     begin: ({ followers }) => hang(someOf(followers)),
@@ -177,8 +186,10 @@ class LastingRun {
 
   async run(): Promise<number> {
     const cluster = this.#cluster;
-    const { begin, electionMs = 1_000, failoverMs = 0, boundMs } = this.#condition;
+    const { begin, electionMs = 1_000, firstElectionMs, failoverMs = 0, boundMs } = this.#condition;
     cluster.startAll();
+    if (firstElectionMs !== undefined)
+      await this.#runFor(firstElectionMs, () => cluster.leader !== undefined);
     const isStarted = (): boolean =>
       cluster.running.every(({ node }) => node?.machine.members.list().every(hasStarted));
     await this.#runFor(15 * electionMs, isStarted);
