@@ -7,7 +7,7 @@ import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-o
 import { entriesPerStep, type Incremental } from '../apimachinery/incremental.js';
 import { redactIfSecret } from '../apimachinery/redacted.js';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
-import { goKind, goType, goValue } from './managed-fields/go-format.js';
+import { goKind, goValue } from './managed-fields/go-format.js';
 
 /**
  * Checks the patched object. Values that it shares with `target` are skipped as already valid.
@@ -68,20 +68,24 @@ class TypeChecker {
  * The leaf kinds checked here. Quantities, times, int-or-string and raw JSON have their own
  * decoders.
  */
-const scalars: Readonly<
-  Partial<Record<LeafKind, readonly [goType: string, acceptedKinds: string]>>
-> = {
-  string: ['string', 'string'],
-  int32: ['int32', 'int64'],
-  int64: ['int64', 'int64'],
-  double: ['number', 'int64 float64'],
-  bool: ['bool', 'bool'],
+const scalars: Readonly<Partial<Record<LeafKind, ScalarRule>>> = {
+  string: { accepts: ['string'], failsToConvert: 'int64' },
+  int32: { accepts: ['int64'], failsToConvert: 'float64' },
+  int64: { accepts: ['int64'], failsToConvert: 'float64' },
+  double: { accepts: ['int64', 'float64'] },
+  bool: { accepts: ['bool'] },
 };
 
+interface ScalarRule {
+  readonly accepts: readonly string[];
+  /** The kind that Go could convert, but not without a change of value. It has its own message. */
+  readonly failsToConvert?: string;
+}
+
 function leafMismatch(value: Json, leaf: LeafKind, fieldType: string): string | undefined {
-  const [name, kinds] = scalars[leaf] ?? ['', ''];
-  if (kinds === '' || kinds.split(' ').includes(goKind(value))) return undefined;
-  if (typeof value === 'string' || typeof value === 'boolean')
-    return `unrecognized type: ${fieldType}`;
-  return `cannot convert ${goType(value)} to ${leaf === 'string' ? fieldType : name}`;
+  const rule = scalars[leaf];
+  const kind = goKind(value);
+  if (rule === undefined || rule.accepts.includes(kind)) return undefined;
+  if (kind === rule.failsToConvert) return `cannot convert ${kind} to ${fieldType}`;
+  return `unrecognized type: ${leaf === 'double' ? 'float64' : leaf}`;
 }

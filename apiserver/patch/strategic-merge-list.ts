@@ -136,7 +136,7 @@ export function assertOrdered(items: readonly Json[], order: readonly Json[], ke
   let at = 0;
   for (const item of items) {
     const directive = directiveOf(item);
-    if (directive === 'delete' || (directive === 'replace' && at < order.length)) continue;
+    if (directive === 'delete' || (directive !== undefined && at < order.length)) continue;
     const identity = at < order.length ? identityOf(item, key) : undefined;
     while (at < order.length && identityOf(order[at] ?? null, key) !== identity) at++;
     if (at++ < order.length) continue;
@@ -182,8 +182,7 @@ function* assertUniformItems(
     throw unclassifiedError(
       `list element types are not identical: ${goValue([[...before], [...items]])}`,
     );
-  const first = before[0] ?? items[0];
-  if (first === undefined) return;
+  const [first] = before.length > 0 ? before : items;
   if (first === null) throw badRequest('list elements may not be null');
   if (Array.isArray(first)) throw inapplicablePatchError('lists of lists are not supported');
   if (isJsonObject(first) && key === '')

@@ -4,7 +4,7 @@ import { badRequest } from '../apimachinery/api-error.js';
 import {
   invalid,
   invalidObject,
-  notSupported,
+  unsupported,
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, jsonKind, type Json, type JsonObject } from '../apimachinery/kube-object.js';
@@ -36,7 +36,7 @@ export async function deleteOptions(request: RestRequest): Promise<DeleteOptions
     errors.push(invalid('propagationPolicy', propagationPolicy, why));
   }
   if (propagationPolicy !== undefined && !propagations.includes(propagationPolicy)) {
-    errors.push(notSupported('propagationPolicy', propagationPolicy, [...propagations, 'nil']));
+    errors.push(unsupported('propagationPolicy', propagationPolicy, [...propagations, 'nil']));
   }
   errors.push(...dryRunErrors(raw.dryRun));
   if (raw.gracePeriodSeconds !== undefined && raw.gracePeriodSeconds < 0) {

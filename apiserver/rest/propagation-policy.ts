@@ -13,10 +13,10 @@ export function propagationFinalizers(
   options: DeleteOptions,
 ): string[] {
   const { finalizers = [] } = stored.metadata;
+  if (isEvent(resource)) return finalizers.filter((name) => !isPolicyFinalizer(name));
   const policy = requestedPolicy(options) ?? defaultPolicy(resource, finalizers);
   if (policy === undefined || ignoresPolicy(resource, stored, policy)) return [...finalizers];
-  const wanted =
-    policy === 'Background' || isEvent(resource) ? undefined : policyFinalizers[policy];
+  const wanted = policy === 'Background' ? undefined : policyFinalizers[policy];
   const kept = finalizers.filter((name) => name === wanted || !isPolicyFinalizer(name));
   return wanted === undefined || kept.includes(wanted) ? kept : [...kept, wanted];
 }
@@ -40,6 +40,6 @@ function ignoresPolicy(resource: Resource, stored: KubeObject, policy: Policy): 
 export const isCrd = ({ group, plural }: Resource): boolean =>
   group === 'apiextensions.k8s.io' && plural === 'customresourcedefinitions';
 
-/** Events have no dependents, so propagation policies add no finalizer to them. */
+/** Events have no dependents, so a deletion leaves them none of the collector's finalizers. */
 const isEvent = ({ group, plural }: Resource): boolean =>
   plural === 'events' && (group === '' || group === 'events.k8s.io');

@@ -6,9 +6,9 @@ import {
   forbiddenField,
   invalid,
   invalidObject,
-  notSupported,
   required,
   tooLong,
+  unsupported,
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
 
@@ -62,7 +62,7 @@ export function writeParameters(
   errors.push(...fieldManagerErrors(fieldManager));
   errors.push(...dryRunErrors(query.getAll('dryRun')));
   if (fieldValidation !== '' && !fieldValidations.includes(fieldValidation)) {
-    errors.push(notSupported('fieldValidation', fieldValidation, ['', ...fieldValidations]));
+    errors.push(unsupported('fieldValidation', fieldValidation, ['', ...fieldValidations]));
   }
   if (errors.length > 0) throw invalidObject({ group, kind }, '', errors);
   return {
@@ -98,7 +98,7 @@ const noParameters: WriteParameters = {
 export function dryRunErrors(values: readonly string[]): FieldError[] {
   return values.every((value) => value === 'All')
     ? []
-    : [notSupported('dryRun', [...values], ['All'])];
+    : [unsupported('dryRun', [...values], ['All'])];
 }
 
 function fieldManagerErrors(manager: string): FieldError[] {
@@ -161,7 +161,7 @@ function* listErrors(list: ListParameters): Generator<FieldError> {
       yield forbiddenMatch('resourceVersionMatch is forbidden unless resourceVersion is provided');
     if (list.continueToken !== '') yield forbiddenMatch(forbiddenWithContinue);
     if (match !== 'Exact' && match !== 'NotOlderThan')
-      yield notSupported('resourceVersionMatch', match, ['Exact', 'NotOlderThan', '']);
+      yield unsupported('resourceVersionMatch', match, ['Exact', 'NotOlderThan', '']);
     if (match === 'Exact' && list.resourceVersion === '0')
       yield forbiddenMatch('resourceVersionMatch "exact" is forbidden for resourceVersion "0"');
   }
@@ -178,7 +178,7 @@ function* watchErrors(watch: ListParameters): Generator<FieldError> {
     yield forbiddenMatch(
       'resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided',
     );
-  if (match !== 'NotOlderThan') yield notSupported('resourceVersionMatch', match, ['NotOlderThan']);
+  if (match !== 'NotOlderThan') yield unsupported('resourceVersionMatch', match, ['NotOlderThan']);
   if (watch.continueToken !== '') yield forbiddenMatch(forbiddenWithContinue);
 }
 

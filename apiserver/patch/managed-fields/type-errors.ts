@@ -11,7 +11,7 @@ import type {
   Type,
   UnknownFields,
 } from '../../apimachinery/compiled-type.js';
-import { goKind, goValue } from './go-format.js';
+import { goKind, goType, goValue } from './go-format.js';
 import { displayElement } from './path-element.js';
 import { resolveValueKind, ListItemError, itemElement } from './typed-value.js';
 
@@ -134,7 +134,7 @@ function scalarError(
   if (value === null) return undefined;
   switch (type) {
     case 'numeric':
-      return isNumber ? undefined : `expected numeric (int or float), got ${kind}`;
+      return isNumber ? undefined : `expected numeric (int or float), got ${goType(value)}`;
     case 'string':
       return kind === 'string'
         ? undefined

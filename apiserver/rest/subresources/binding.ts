@@ -76,7 +76,7 @@ async function bind(write: WriteContext, { body, preconditions }: Admitted): Pro
     // The stages modify only the top level of the metadata and the spec.
     const metadata = { ...old.metadata };
     const next = { ...old, metadata, spec: { ...getObject(old, 'spec') } };
-    assign(next, getString(body, 'target', 'name'), write.now);
+    assign(next, getString(body, 'target', 'name'), write);
     if (annotations !== undefined)
       metadata.annotations = { ...metadata.annotations, ...annotations };
     if (labels !== undefined && write.deps.release.isEnabled('PodTopologyLabelsAdmission'))
@@ -123,13 +123,14 @@ function checkTarget(name: string, target: JsonObject, release: Release): void {
 /** The resource named in conflict errors. */
 const bindings = { group: '', plural: 'pods/binding' };
 
-function assign(pod: KubeObject, nodeName: string, now: string): void {
+function assign(pod: KubeObject, nodeName: string, { deps, now }: WriteContext): void {
   const { name = '' } = pod.metadata;
   const why = unbindableReason(pod);
   if (why !== undefined) throw conflict(bindings, name, `pod ${name} ${why}`);
   getOrCreateObject(pod, 'spec')['nodeName'] = nodeName;
   const status = { ...getObject(pod, 'status') };
-  delete status['nominatedNodeName'];
+  if (deps.release.hasRule('ClearingNominatedNodeNameAfterBinding'))
+    delete status['nominatedNodeName'];
   pod['status'] = status;
   setPodCondition(pod, 'PodScheduled', now);
 }

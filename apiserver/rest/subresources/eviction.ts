@@ -133,9 +133,14 @@ function allowsUnreadyEviction(budget: KubeObject): boolean {
 function decrementBudget(budget: KubeObject, podName: string, now: string): void {
   const status = getObject(budget, 'status') ?? {};
   const { name = '', generation = 0 } = budget.metadata;
-  const observed = status['observedGeneration'];
-  if (typeof observed === 'number' && observed < generation) {
-    throw violation(`The disruption budget ${name} is still being processed by the server.`, 10);
+  const observed = getInt(status, 'observedGeneration');
+  if (observed < generation) {
+    // Without a disruption controller, Retry-After would make client-go retry in vain for 100 s.
+    const retryAfterSeconds = observed === 0 ? 0 : 10;
+    throw violation(
+      `The disruption budget ${name} is still being processed by the server.`,
+      retryAfterSeconds,
+    );
   }
   const left = Number(status['disruptionsAllowed'] ?? 0);
   if (left <= 0) {

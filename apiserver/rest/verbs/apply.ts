@@ -76,7 +76,6 @@ export function* applyTo(
   const metadata = isJsonObject(configuration['metadata']) ? configuration.metadata : {};
   configuration.metadata = metadata;
   if (live !== undefined && metadata.name === undefined) metadata.name = request.name ?? '';
-  if (request.namespace !== undefined) metadata.namespace ??= request.namespace;
   reportDuplicates(write, duplicates, kind);
   const steps = applyConfiguration({
     live,

@@ -289,7 +289,7 @@ describe('a delete', () => {
     [
       'with an unknown policy',
       '422 Invalid',
-      'propagationPolicy: Unsupported value: "x": supported values: "Background", "Foreground", "Orphan", "nil"',
+      'propagationPolicy: Unsupported value: "x": supported values: "Foreground", "Background", "Orphan", "nil"',
       `${path}?propagationPolicy=x`,
     ],
     [

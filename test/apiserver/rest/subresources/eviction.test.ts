@@ -157,6 +157,7 @@ describe('concurrent evictions', () => {
       currentHealthy: 12,
       desiredHealthy: 8,
       expectedPods: 12,
+      observedGeneration: 1,
     };
     const body = { status: { ...status, observedGeneration: 1 } };
     const budget = { ...budgets, name: 'b' };

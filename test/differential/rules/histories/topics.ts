@@ -1,5 +1,6 @@
 // The topics that are histories of requests, by the file of their recording. ../../README.md
 // describes their fields.
+import { scriptTopics } from '../../../apiserver/rest/scripts/topics.js';
 import { builtInPluginTopics } from './topics/built-in-plugins.js';
 import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
@@ -14,6 +15,7 @@ export const historiesByFile = {
   'admission-plugins': builtInPluginTopics,
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
   writes: writeTopics,
+  scripts: scriptTopics,
 };
 
 export const histories = Object.entries(historiesByFile).flatMap(([file, topics]) =>
