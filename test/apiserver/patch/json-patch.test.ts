@@ -3,7 +3,8 @@ import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import * as jsonPatch from '../../../apiserver/patch/json-patch.js';
 import { findLocation } from '../../../apiserver/patch/json-pointer.js';
 import { statusOf } from './kubernetes-types.js';
-import { runToCompletion } from './script.js';
+import { runToCompletion, catchApiError } from './script.js';
+import { countYields, nest, range } from './sizes.js';
 
 const { maxJsonPatchOperations: maxOperations } = jsonPatch;
 const applyJsonPatch = (document: Json, patch: Json): Json =>
@@ -281,4 +282,52 @@ describe('a JSON patch', () => {
     ];
     expect(statusOf(() => applyJsonPatch({ a: 1 }, replacements)).code).toBe(422);
   });
+});
+
+describe('the cause of a failed patch, which the author of a webhook sees', () => {
+  it.each([
+    [{}, 'Unexpected kind: unknown'],
+    [{ op: 'add' }, 'add operation failed to decode path'],
+    [{ op: 'remove', path: '/b' }, "error in remove for path: '/b': Unable to remove"],
+    [{ op: 'test', path: '/a' }, 'testing value /a failed'],
+    [{ op: 'replace', path: '', value: 1 }, 'must be object or array'],
+    [{ op: 'replace', path: '', value: null }, 'must be object or array'],
+    [{ op: 'add', path: '/a', value: nest(1100, (it) => [1, it]) }, 'exceeded max depth'],
+  ])('names the fault (%#)', (operation, message) => {
+    const error = catchApiError(() => applyJsonPatch({ a: 1 }, [operation]));
+    expect(error.cause.message).toContain(message);
+    expect(jsonPatch.isFailedTest(error)).toBe(operation.op === 'test');
+  });
+
+  it.each([1, null])('names the document %j', (document) => {
+    expect(catchApiError(() => applyJsonPatch(document, [])).cause.message).toContain('neither');
+  });
+});
+
+it('the empty pointer addresses the whole document', () => {
+  const patch = ['replace', 'test'].map((op) => ({ op, path: '', value: { b: null } }));
+  expect(applyJsonPatch({ a: 1 }, patch)).toEqual({ b: null });
+});
+
+it('copies can add exactly 3 MiB', () => {
+  const copy = (from) => ({ op: 'copy', from, path: '/c' });
+  const target = { a: 'x'.repeat(3 * 2 ** 20 - 2), b: 1 };
+  expect(applyJsonPatch(target, [copy('/a')]).c).toBe(target.a);
+  const { cause } = catchApiError(() => applyJsonPatch(target, [copy('/a'), copy('/b')]));
+  expect(cause.message).toContain('is 3145729, exceeding the limit 3145728');
+});
+
+it('maxPatchedBytes doubles the size for each copy', () => {
+  const patch = [{ op: 'copy' }, null, { op: 'add' }, { op: 'copy' }];
+  expect([jsonPatch.maxPatchedBytes(patch, 3), jsonPatch.maxPatchedBytes({}, 3)]).toEqual([12, 3]);
+});
+
+it.each([
+  [10_000, { op: 'add', value: 1 }, 100],
+  [3, { op: 'add', value: null }, 1],
+  [3, { op: 'add', value: {} }, 3],
+  [3, { op: 'copy', from: '/a' }, 3],
+])('%i operations %j take %i steps before the final check', (count, operation, expected) => {
+  const patch = range(count).map(() => ({ path: '/b', ...operation }));
+  expect(countYields(jsonPatch.applyJsonPatch({ a: 1 }, patch))).toBe(expected + 1);
 });

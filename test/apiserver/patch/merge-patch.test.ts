@@ -4,6 +4,7 @@ import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { runToCompletion } from '../../../apiserver/apimachinery/incremental.js';
 import * as steps from '../../../apiserver/patch/merge-patch.js';
 import { statusOf } from './kubernetes-types.js';
+import { countYields, mapOf } from './sizes.js';
 
 const applyMergePatch = (target: Json, patch: Json): Json =>
   runToCompletion(steps.applyMergePatch(target, patch));
@@ -64,4 +65,19 @@ describe('a merge patch', () => {
   it('treats inherited property names as ordinary keys', () => {
     expect(applyMergePatch({}, { toString: { a: 1 } })).toEqual({ toString: { a: 1 } });
   });
+});
+
+it('a merge patch yields once for each 1,000 properties at any depth', () => {
+  expect(countYields(steps.applyMergePatch({}, { a: mapOf(1500), b: mapOf(600) }))).toBe(2);
+});
+
+it('a merge patch ignores undefined properties, and cannot be null', () => {
+  expect(applyMergePatch({ a: 1 }, { a: undefined })).toEqual({ a: 1 });
+  expect(() => applyMergePatch({}, null)).toThrow('Invalid JSON Patch');
+});
+
+it('dropNullsInLists keeps the nulls that delete a property', () => {
+  const patch = { a: null, b: { c: null, d: [null, { e: null, f: { g: null, h: 'i' } }] } };
+  steps.dropNullsInLists(patch);
+  expect(patch).toEqual({ a: null, b: { c: null, d: [null, { f: { h: 'i' } }] } });
 });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
+import { anything } from '../../../apiserver/apimachinery/compiled-type.js';
 import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.js';
 import { deploymentType, podType, serviceType, statusOf, typeNamed } from './kubernetes-types.js';
 import { runToCompletion } from './script.js';
+import { countYields, range, mapOf } from './sizes.js';
 
 const patched = (type: Type, target: JsonObject, patch: JsonObject): JsonObject =>
   runToCompletion(applyStrategicMergePatch(target, patch, type));
@@ -371,5 +373,55 @@ describe('a strategic merge patch', () => {
       message:
         'Request entity too large: the patch changes the same items of a list too often: more than 50000 fields',
     });
+  });
+});
+
+describe('the work of a strategic merge patch', () => {
+  const run = (target, patch, type = anything) => applyStrategicMergePatch(target, patch, type);
+
+  it.each([
+    ['999 fields', mapOf(999), 0],
+    ['1,000 fields, which are parsed and then merged', mapOf(1000), 2],
+    ['1,001 fields, which also end each stage', mapOf(1001), 4],
+    ['a new map', { a: mapOf(2500) }, 3],
+    ['a new list', { a: range(2500) }, 3],
+  ])('is split for %s', (_, patch, count) => {
+    expect(countYields(run({}, patch))).toBe(count);
+  });
+
+  it('counts the items of several lists together', () => {
+    const env = range(300).map((index) => ({ name: `e${index}` }));
+    const withEnv = (env) => ({
+      spec: { containers: range(4).map((it) => ({ name: `c${it}`, env })) },
+    });
+    // The merge of 1,200 items takes two steps, and the type check visits twice as many values.
+    expect(countYields(run(withEnv([]), withEnv(env), podType))).toBe(4);
+  });
+
+  it('is limited to 50,000 fields in items that the patch repeats', () => {
+    const container = { name: 'a', image: null, args: range(4997).map(String) };
+    const repeat = (count) => {
+      const containers = range(1 + count).map(() => ({ name: 'a' }));
+      return runToCompletion(
+        run({ spec: { containers: [container] } }, { spec: { containers } }, podType),
+      );
+    };
+    expect(repeat(10).spec.containers).toHaveLength(1);
+    expect(() => repeat(11)).toThrow('more than 50000 fields');
+  });
+
+  it.each([
+    [{ a: null, b: undefined }, { b: [1] }],
+    [
+      { a: { x: { $patch: 'delete' } }, c: [{ $patch: 'delete' }] },
+      { a: {}, b: [1], c: [] },
+    ],
+    [
+      { '$deleteFromPrimitiveList/a': [1], b: 2 },
+      { a: 1, b: 2 },
+    ],
+    [{ $retainKeys: ['a'], '$deleteFromPrimitiveList/b': [1] }, { a: 1 }],
+  ])('leaves no undefined value for %j', (patch, expected) => {
+    expect(runToCompletion(run({ a: 1, b: [1] }, patch))).toStrictEqual(expected);
   });
 });

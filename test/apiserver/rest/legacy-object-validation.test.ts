@@ -1,6 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  tolerateInheritedErrors,
+  validateAgainstNormalizedOld,
+} from '../../../apiserver/rest/legacy-object-validation.js';
 import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
+import { runToCompletion } from '../patch/script.js';
+import { openRest } from './open-rest.js';
 import { storeAsIs } from './store-as-is.js';
 
 // Tests updates to objects stored by the first release, which kept empty strings and lacked some
@@ -234,4 +240,85 @@ describe('stored quantities', () => {
     const patch = { ...target, ...merge, body: { data: { a: '1m' } } };
     expect((await fixture.refusal('patch', patch)).code).toBe(422);
   });
+});
+
+it('a Pod inherits only the formerly unchecked errors of its own controller', async () => {
+  const rest = await openRest();
+  const containers = [{ name: 'c', image: 'i' }];
+  const invalid = { preemptionPolicy: 'x', runtimeClassName: '!' };
+  const template = { spec: { containers, ...invalid, hostname: '!' } };
+  await storeAsIs(
+    rest.fixture,
+    { group: 'apps', resource: 'replicasets' },
+    { metadata: { uid: 'u' }, spec: { selector: {}, template } },
+    'a',
+  );
+  const owner = {
+    apiVersion: 'apps/v1',
+    kind: 'ReplicaSet',
+    name: 'a',
+    uid: 'u',
+    controller: true,
+  };
+  const create = (spec, reference) =>
+    rest.outcome('create pods?dryRun=All', {
+      metadata: { name: 'a', ownerReferences: reference && [{ ...owner, ...reference }] },
+      spec: { containers, ...invalid, ...spec },
+    });
+  expect(await create({}, {})).toBe('ok');
+  for (const spec of [{ hostname: '!' }, { preemptionPolicy: 'y' }])
+    expect(await create(spec, {})).toMatch(/^422/);
+  for (const reference of [
+    undefined,
+    { controller: false },
+    { uid: 'b' },
+    { name: 'b' },
+    { kind: 'Other' },
+  ])
+    expect(await create({}, reference)).toMatch(/^422/);
+});
+
+it('the controller is consulted for each field that 0.4.0 did not check, and not for a valid object', () => {
+  const attempt = (...fields) => ({
+    write: {},
+    object: { metadata: {} },
+    errors: fields.map((it) => ({ field: `spec.${it}` })),
+  });
+  const policies = [
+    'fsGroupChange',
+    'nodeAffinity',
+    'nodeTaints',
+    'podReplacement',
+    'supplementalGroups',
+  ].map((it) => `${it}Policy`);
+  const fields = [
+    'cachingMode',
+    'completionMode',
+    'kind',
+    'mountPropagation',
+    'os',
+    'recursiveReadOnly',
+    ...policies,
+  ];
+  expect(tolerateInheritedErrors(attempt(...fields))).toBeInstanceOf(Promise);
+  expect(tolerateInheritedErrors(attempt())).toBeUndefined();
+});
+
+it('validateAgainstNormalizedOld validates again only if that can help, and takes the shorter result', async () => {
+  const { deps } = await openRest();
+  for (const [isCustom, data, results, expected] of [
+    [false, {}, [[]], []],
+    [true, {}, [['a']], ['a']],
+    [false, 1, [['a']], ['a']],
+    [false, {}, [['a'], ['b']], ['a']],
+    [false, {}, [['a', 'b'], ['b']], ['b']],
+  ]) {
+    const resource = { ...deps.resources.find('', 'v1', 'configmaps'), isCustom };
+    const steps = validateAgainstNormalizedOld(
+      { deps, resource },
+      { metadata: {}, data, unknown: 1 },
+      () => results.shift(),
+    );
+    expect([runToCompletion(steps), results]).toEqual([expected, []]);
+  }
 });

@@ -1,9 +1,11 @@
 // Tests what only the in-process client does. test/contracts/client.test.ts has the rest.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
+import { systemTimer } from '../../../runtime/timer.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
+import { countLargeSteps } from './open-rest.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
 const pod = {
@@ -121,5 +123,140 @@ describe('writes of one object', () => {
       ...Array.from({ length: 10 }, () => 'rejected'),
       'fulfilled',
     ]);
+  });
+});
+
+describe('the in-process client', () => {
+  const withDeps = (deps, options) => localClient({ ...fixture.deps, ...deps }, alice, options);
+  const nodes = { apiVersion: 'v1', kind: 'Node' };
+
+  it.each(
+    [
+      ['get', [{ ...configMaps, name: 'a' }], ['default', 'a', '']],
+      [
+        'get',
+        [{ ...nodes, name: 'a', namespace: 'b' }, { subresource: 'status' }],
+        ['', 'a', 'status'],
+      ],
+      ['delete', [{ apiVersion: 'v1', kind: 'Namespace', name: 'a' }], ['a', 'a', '']],
+      ['list', [nodes], ['', '', ''], { fields: [], labels: [] }],
+      [
+        'list',
+        [nodes, { fieldSelector: 'metadata.name=a', labelSelector: 'b' }],
+        ['', 'a', ''],
+        { fields: [{ value: 'a' }], labels: [{ key: 'b' }] },
+      ],
+    ].map((row) => [...row, {}].slice(0, 4)),
+  )(
+    'authorizes a %s of %j for %j',
+    async (verb, args, [namespace, name, subresource], selection) => {
+      const authorize = jest.fn(() => ({ allowed: false, reason: '' }));
+      await expect(withDeps({ authorizer: { authorize } })[verb](...args)).rejects.toMatchObject({
+        code: 403,
+      });
+      const [[asked]] = authorize.mock.calls;
+      expect(asked).toMatchObject({
+        user: alice,
+        verb,
+        path: '',
+        resource: { version: 'v1', namespace, name, subresource },
+      });
+      expect(asked.resource.selection?.() ?? { fields: [], labels: [] }).toMatchObject(selection);
+    },
+  );
+
+  it('reports writes to the audit hook, and each request to its observers', async () => {
+    const seen = [];
+    const record =
+      (label) =>
+      ({ verb }) =>
+        seen.push(`${label} ${verb}`);
+    const auditHook = (request, work) => record('audit')(request) && work(request);
+    const observers = {
+      readObservers: new Set([record('read')]),
+      writeObservers: new Set([record('write')]),
+    };
+    const observed = withDeps({ auditHook, ...observers }, { onRejectedWrite: record('rejected') });
+    await expect(observed.get(map('a'))).rejects.toThrow('not found');
+    await expect(observed.update(map('a'))).rejects.toThrow('not found');
+    await observed.list(configMaps);
+    await observed.watch({ apiVersion: 'v1', kind: 'Namespace' })[Symbol.asyncIterator]().next();
+    expect(seen).toEqual([
+      'read get',
+      'audit update',
+      'write update',
+      'rejected update',
+      'read list',
+      'read watch',
+    ]);
+  });
+
+  it('passes on all warnings, and lists in the request those that a real server sends', async () => {
+    const [onWarning, onAnyWarning, requests] = [jest.fn(), jest.fn(), []];
+    const observe = (request) => requests.push(request) && request.warn('a', 'simulation');
+    const observed = withDeps(
+      { writeObservers: new Set([observe]) },
+      { onAnyWarning, keepsStoredFields: true },
+    );
+    await observed.create({ ...map('a'), b: 1 }, { onWarning });
+    expect(onWarning.mock.calls.flat().sort()).toEqual(['a', 'unknown field "b"']);
+    expect(onAnyWarning.mock.calls).toEqual(onWarning.mock.calls);
+    await client.create({ ...map('b'), b: 1 });
+    expect(requests[0]).toMatchObject({
+      warnings: ['unknown field "b"'],
+      userAgent: 'alice',
+      keepsStoredFields: undefined,
+    });
+  });
+
+  it('returns pages, only metadata on request, and a deleted object only if it remains', async () => {
+    const brief = withDeps({}, { returnsOnlyMetadata: true });
+    const onlyMetadata = { metadata: expect.objectContaining({ name: 'a' }) };
+    expect([await brief.create(map('a')), await brief.get(map('a'))]).toEqual([
+      onlyMetadata,
+      onlyMetadata,
+    ]);
+    const kept = await client.create({
+      ...configMaps,
+      metadata: { name: 'b', finalizers: ['a/a'] },
+    });
+    const { resourceVersion } = kept.metadata;
+    expect((await client.list(configMaps)).metadata).toStrictEqual({ resourceVersion });
+    expect(await client.list(configMaps, { limit: 1 })).toMatchObject({
+      kind: 'ConfigMapList',
+      items: [onlyMetadata],
+      metadata: { continue: expect.any(String), remainingItemCount: 1 },
+    });
+    const deleted = [map('a'), await client.create(pod), kept].map((it) => client.delete(it));
+    expect(await Promise.all(deleted)).toMatchObject([undefined, undefined, configMaps]);
+    await expect(client.list({ apiVersion: 'v1', kind: 'Other' })).rejects.toThrow('Other');
+  });
+
+  it.each([
+    [undefined, []],
+    [0, []],
+    [700, [700_000]],
+  ])('sets for a watch with the timeout %s the timers %j', async (timeoutSeconds, delays) => {
+    const after = jest.spyOn(systemTimer, 'after');
+    const events = client
+      .watch({ apiVersion: 'v1', kind: 'Namespace' }, { timeoutSeconds })
+      [Symbol.asyncIterator]();
+    await events.next();
+    await events.return();
+    const seen = after.mock.calls.map(([delayMs]) => delayMs);
+    after.mockRestore();
+    expect(seen).toEqual(delays);
+  });
+
+  it.each([
+    [1, 0],
+    [70_000, 2],
+  ])('yields around the parsing of %i bytes %i times', async (size, count) => {
+    const created = await client.create(map('a', { a: 'x'.repeat(size) }));
+    expect(await countLargeSteps(() => client.get(created))).toBe(count);
+    const steps = await countLargeSteps(() =>
+      client.change(created, (it) => void (it.data.b = 'b')),
+    );
+    expect(steps > 2 * count).toBe(count > 0);
   });
 });

@@ -1,5 +1,7 @@
 // Checks that a local client watch runs until its signal aborts and misses no events.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { getEventListeners } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { iterateWatch } from '../../../apiserver/rest/local-watch.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
@@ -84,5 +86,53 @@ describe('a watch', () => {
       if (seen.size === names.length) break;
     }
     expect(seen.size).toBe(names.length);
+  });
+});
+
+describe('iterateWatch', () => {
+  const events = (count, size = 2) =>
+    Array(count).fill({ type: 'ADDED', object: { bytes: Buffer.from('{}'.padEnd(size)) } });
+  const isSettled = (promise) => Promise.race([promise.then(() => true), setImmediate(false)]);
+
+  function open(signal, timeoutMs) {
+    const watch = { stop: jest.fn() };
+    const start = (sink) => Object.assign(watch, { sink }).stop;
+    const iterator = iterateWatch(start, signal, timeoutMs);
+    const first = iterator.next();
+    return { ...watch, iterator, first };
+  }
+
+  it.each([
+    [1000, 2],
+    [2, 2 ** 19],
+  ])('pauses the sender at %i events of %i bytes, until all are consumed', async (count, size) => {
+    const { sink, iterator, first } = open();
+    expect(await isSettled(sink.drained())).toBe(true);
+    expect([sink.send(events(count - 1, size)), sink.send(events(1, size))]).toEqual([true, false]);
+    const drained = sink.drained();
+    await first;
+    expect([sink.send([]), await isSettled(drained)]).toEqual([true, false]);
+    for (let index = 1; index < count; index++) await iterator.next();
+    expect([await isSettled(iterator.next()), await isSettled(drained)]).toEqual([false, true]);
+  });
+
+  it('releases the sender, the signal and the watch when it ends', async () => {
+    const controller = new AbortController();
+    const { sink, iterator, stop } = open(controller.signal);
+    expect(getEventListeners(controller.signal, 'abort')).toHaveLength(1);
+    sink.send(events(2));
+    const drained = sink.drained();
+    sink.end();
+    expect(await isSettled(Promise.all([drained, sink.drained()]))).toBe(true);
+    await iterator.return();
+    expect([getEventListeners(controller.signal, 'abort'), stop.mock.calls.length]).toEqual([
+      [],
+      1,
+    ]);
+  });
+
+  it('ends after its timeout, and does not start if it has been aborted', async () => {
+    expect(open(AbortSignal.abort()).sink).toBeUndefined();
+    expect((await open(undefined, 0).first).done).toBe(true);
   });
 });

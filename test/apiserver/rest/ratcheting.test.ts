@@ -1,9 +1,16 @@
 // Tests validation ratcheting: an update may keep an invalid value that the stored
 // object has.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  untouched,
+  sameValue,
+  previouslyInvalid,
+} from '../../../apiserver/kinds/validation/ratcheting.js';
+import { Ratcheting } from '../../../apiserver/rest/ratcheting.js';
 import { cases } from '../../differential/validation-cases.js';
 import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
+import { runToCompletion } from '../patch/script.js';
 import { storeAsIs } from './store-as-is.js';
 
 let fixture: RestFixture;
@@ -287,4 +294,86 @@ it('a ReplicaSet that is now invalid can get Pods, and be labeled, scaled and de
   await fixture.request('delete', target);
   await patch({ metadata: { finalizers: null } });
   expect((await fixture.refusal('get', target)).code).toBe(404);
+});
+
+describe('Ratcheting', () => {
+  /** An error is written as `FIELD [MESSAGE [REASON]]`. */
+  function parse(text) {
+    const [field, message = '', reason] = text.split(' ');
+    return { field, message, reason, text };
+  }
+
+  function filter(
+    { ratchets, subresource, subresources = { status: {} }, isCustom, old, next },
+    before,
+    after,
+  ) {
+    const write = {
+      resource: { strategy: { ratchets }, subresources, isCustom },
+      request: { subresource },
+    };
+    const find = jest.fn(() => before.map(parse));
+    const ratcheting = new Ratcheting(write, next, { metadata: {}, ...old }, find);
+    const counted = runToCompletion(ratcheting.filter(after.map(parse))).map(({ text }) => text);
+    return { counted, validationCount: find.mock.calls.length };
+  }
+
+  const fields = ['status.a', 'spec.status', 'metadata.a', 'status.storedVersions'];
+  const terminating = { metadata: { deletionTimestamp: 't' } };
+  it.each([
+    [{}, [], fields, fields.slice(1)],
+    [{ subresource: 'status' }, [], fields, fields.toSpliced(1, 1)],
+    [{ subresource: 'resize' }, [], fields, fields],
+    [{ subresources: {} }, [], fields, fields],
+    [{ isCustom: true }, fields, fields, fields],
+    [
+      {},
+      [...fields, 'spec', 'a.status.storedVersions'],
+      [...fields, 'spec', 'a.status.storedVersions'],
+      ['status.storedVersions', 'spec'],
+    ],
+    [
+      {},
+      ['a[10] x', 'a[2] x'],
+      ['a x', 'a[0] y', 'a[1] x', 'a[2] x', 'a[3] x'],
+      ['a x', 'a[0] y', 'a[3] x'],
+    ],
+    [{ old: terminating }, ['spec'], ['spec'], []],
+    [{ old: terminating, subresource: 'resize' }, ['spec'], ['spec'], ['spec']],
+    [{ ratchets: [sameValue(/^a/)] }, ['a x', 'b y'], ['ab x', 'ac x', 'a y'], ['a y']],
+    [
+      { ratchets: [previouslyInvalid(/^a/, /x/)] },
+      ['a x1 r'],
+      ['a x2 r', 'a x3 r', 'a y r', 'a x s', 'ab x r'],
+      ['a y r', 'a x s', 'ab x r'],
+    ],
+    [{ ratchets: [{ ...previouslyInvalid(/^a/), oldErrorField: /^b/ }] }, ['b x r'], ['a y s'], []],
+    [{ ratchets: [{ ...previouslyInvalid(/^a/), oldErrorField: /^b/ }] }, ['a'], ['a'], ['a']],
+    [
+      { ratchets: [untouched(/^(a)/), sameValue(/^a/)], old: { a: 1 }, next: { a: 2 } },
+      ['a'],
+      ['a'],
+      [],
+    ],
+  ])('with %p and the old errors %j, counts of %j only %j', (setup, before, after, expected) => {
+    const { counted, validationCount } = filter(setup, before, after);
+    expect(counted).toEqual(expected);
+    expect(validationCount).toBeLessThanOrEqual(1);
+  });
+
+  it('tolerates an untouched field without validating the old object', () => {
+    const object = (value) => ({ list: [{ 'a.b': 1, cd: value }, value] });
+    const setup = { ratchets: [untouched(/^(.*)$/)], old: object(1), next: object(2) };
+    const changed = ['list[0].cd', 'list[0][cd]', 'list[1]'];
+    const all = ['list[0][a.b]', 'missing.a', ...changed];
+    expect(filter(setup, all, all)).toEqual({ counted: changed, validationCount: 0 });
+  });
+
+  it.each([
+    [999, 0],
+    [1000, 1000],
+  ])('counts of %i old errors %i, because more can be unreported', (size, count) => {
+    const errors = Array(size).fill('a');
+    expect(filter({}, errors, errors).counted.length).toBe(count);
+  });
 });

@@ -1,12 +1,20 @@
 // Like kube-apiserver, the server drops fields of disabled feature gates unless the existing object
 // already uses them.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
-import { dropDisabledFields } from '../../../apiserver/rest/release-rules.js';
-import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
+import { defaultRelease, Release } from '../../../apiserver/releases/release.js';
+import {
+  dropDisabledFields,
+  remedy,
+  keepsDisabledFields,
+  findRejectedValues,
+  findUnknownFields,
+} from '../../../apiserver/rest/release-rules.js';
+import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
 import { testCluster } from '../../../cluster/testing/index.js';
+import { pod } from '../../support/objects/objects.js';
 import { objectOf } from '../kinds/support.js';
+import { openRest } from './open-rest.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 const sources = [{ clusterTrustBundle: { name: 'a', path: 'b' } }, { configMap: { name: 'c' } }];
@@ -140,4 +148,93 @@ it('keeps disabled fields that the old object already has', () => {
   const next = objectOf('Pod', 'p', { spec: structuredClone(spec) });
   dropDisabledFields(deps, 'io.k8s.api.core.v1.Pod', next, objectOf('Pod', 'p', { spec }));
   expect(next['spec']).toEqual(spec);
+});
+
+it.each([
+  [{ replacement: 'b' }, 34, 'does not exist in this form; write b'],
+  [{ removed: 34 }, 34, 'was removed in Kubernetes 1.34'],
+  [{ since: 35 }, 34, 'requires Kubernetes 1.35'],
+  [{ gate: 'EnvFiles' }, 33, 'requires Kubernetes 1.35'],
+  [{ gate: 'EnvFiles' }, 34, 'requires the feature gate EnvFiles'],
+  [{ gate: 'CSIVolumeHealth' }, 34, 'requires the feature gate CSIVolumeHealth'],
+])('the feature %j in 1.%i %s', (feature, minor, text) => {
+  expect(remedy(feature, new Release({ minor }))).toBe(text);
+});
+
+it.each([
+  [32, 'Pod', { subresource: 'status' }, true],
+  [33, 'Pod', { subresource: 'status' }, false],
+  [32, 'Node', { subresource: 'status' }, false],
+  [32, 'Pod', {}, false],
+  [32, 'Pod', { subresource: 'status', value: {} }, false],
+])('in 1.%i, a write of a %s with %j keeps disabled fields: %s', (minor, kind, request, isKept) => {
+  expect(
+    keepsDisabledFields({ deps: { release: new Release({ minor }) }, resource: { kind }, request }),
+  ).toBe(isKept);
+});
+
+describe('an older release', () => {
+  const gates = { RelaxedDNSSearchValidation: false };
+  const depsOf = (minor) => ({ release: new Release({ minor, gates }), types: loadBuiltInTypes() });
+  const relaxed = { dnsConfig: { searches: ['_a'] } };
+
+  it.each([
+    [33, 'Deployment', 1],
+    [33, 'ReplicaSet', 0],
+    [33, 'StatefulSet', 0],
+    [34, 'StatefulSet', 1],
+  ])('1.%i rejects in the template of an owned %s %i values', (minor, kind, count) => {
+    const metadata = { ownerReferences: [{ kind: 'Deployment', controller: true }] };
+    const errors = findRejectedValues(depsOf(minor), `io.k8s.api.apps.v1.${kind}`, {
+      kind,
+      metadata,
+      spec: { template: { spec: relaxed } },
+    });
+    const message =
+      'Invalid value: "_a": this value requires the feature gate RelaxedDNSSearchValidation';
+    expect(errors.map((it) => it.message)).toEqual(Array(count).fill(message));
+  });
+
+  it("keeps kube-apiserver's message, with the remedy as a hint", () => {
+    expect(
+      findRejectedValues(depsOf(34), 'io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler', {
+        spec: { minReplicas: 0 },
+      }),
+    ).toMatchObject([
+      {
+        message: 'Invalid value: 0: must be greater than or equal to 1',
+        hint: 'this value requires the feature gate HPAScaleToZero',
+      },
+    ]);
+  });
+
+  it('drops an unknown field that is added after decoding', () => {
+    const template = { spec: { hostnameOverride: 'a' } };
+    const args = [depsOf(33), 'io.k8s.api.apps.v1.StatefulSet', { spec: { template } }];
+    expect([...findUnknownFields(...args).values()]).toEqual([['hostnameOverride']]);
+    dropDisabledFields(...args);
+    expect([template.spec, findUnknownFields(...args)]).toEqual([{}, undefined]);
+  });
+
+  it('lets an update keep the features that the stored object uses, and add no other', async () => {
+    const rest = await openRest();
+    const withSpec = (fields) => ({
+      metadata: { name: 'a' },
+      template: { spec: pod('a', { hostnameOverride: 'a', ...fields }).spec },
+    });
+    await rest.send('create podtemplates', withSpec());
+    rest.deps.release = depsOf(33).release;
+    const { template } = await rest.send(
+      'update podtemplates/a',
+      withSpec({ schedulingGroup: {} }),
+    );
+    expect([template.spec.hostnameOverride, rest.warnings]).toEqual([
+      'a',
+      ['unknown field "template.spec.schedulingGroup"'],
+    ]);
+    expect(await rest.outcome('update podtemplates/a', withSpec(relaxed))).toMatch(/^422/);
+    expect(await rest.outcome('update podtemplates/a', withSpec(), { namespace: 'other' })).toMatch(
+      /^404/,
+    );
+  });
 });

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { emptyRule } from '../../../apiserver/auth/authorization/authorizer.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { countLargeSteps, openRest } from './open-rest.js';
 
 let fixture, asked, answer;
 beforeAll(async () => {
@@ -170,4 +171,79 @@ it('a token review authenticates only a valid token', async () => {
   });
   expect(await check({ token: 'bad' })).toEqual({ user: {}, error: 'invalid bearer token' });
   await expect(check({})).rejects.toThrow('token is required');
+});
+
+it.each([
+  [9998, 'allowed'],
+  [9999, 'spec.groups, spec.extra: Too many: 10001'],
+])('an access review with %i groups and an extra value is %s', async (count, text) => {
+  const spec = { groups: Array(count).fill('a'), extra: { a: ['b'] }, nonResourceAttributes };
+  expect(await review('subjectaccessreviews', spec).then(JSON.stringify, String)).toContain(text);
+});
+
+it('an access review accepts a selector of 1,000 parts, and any field key', async () => {
+  const requirements = [{ ...requirement('In', ...'a'.repeat(999)), key: '!' }];
+  expect((await reviewAccess({ fieldSelector: { requirements } })).allowed).toBe(true);
+  expect([asked.path, asked.fairnessKey]).toEqual(['', 'admin']);
+});
+
+it.each([
+  ['', { name: 'a', managedFields: [{}] }, /metadata: .* must be empty$/],
+  ['', { resourceVersion: '1' }, /must be empty$/],
+  ['local', { name: 'a' }, /must be empty except for namespace$/],
+  ['', { managedFields: [{}], uid: 'a' }, /allowed/],
+  ['local', { managedFields: [{}] }, /allowed/],
+])('a %ssubjectaccessreview with the metadata %j gets %s', async (prefix, metadata, outcome) => {
+  const body = { metadata, spec: { user: 'a', resourceAttributes: { namespace: 'default' } } };
+  const request = {
+    group: 'authorization.k8s.io',
+    resource: `${prefix}subjectaccessreviews`,
+    body,
+  };
+  expect(await fixture.create(request).then(JSON.stringify, String)).toMatch(outcome);
+});
+
+it.each([
+  [2 ** 16, 0, 'why'],
+  [2 ** 21, 2, 'why'],
+  [2 ** 21 + 1, 2, 'why, only 1 of 2 rules are listed'],
+])(
+  'a rules review of %i bytes yields %i times, and reports %j',
+  async (size, count, evaluationError) => {
+    // A rule with one string has an overhead of 63 bytes.
+    answer = {
+      missing: 'why',
+      rules: ['x'.repeat(size - 2 * 63), ''].map((verb) => ({ ...emptyRule, verbs: [verb] })),
+    };
+    const request = {
+      group: 'authorization.k8s.io',
+      resource: 'selfsubjectrulesreviews',
+      body: { spec: { namespace: 'a' } },
+    };
+    let response;
+    expect(await countLargeSteps(async () => (response = await fixture.create(request)))).toBe(
+      count,
+    );
+    expect([response.spec, response.status.evaluationError, response.status.incomplete]).toEqual([
+      {},
+      evaluationError,
+      size > 2 ** 21,
+    ]);
+  },
+);
+
+it('reviews report the whole user, and the audiences in the order of the request', async () => {
+  const details = { uid: '1', groups: ['g'], extra: { a: ['b'] } };
+  const user = { name: 'anna', ...details };
+  const rest = await openRest({ reviewToken: () => ({ user, audiences: ['b', 'a'] }) });
+  expect(await rest.send('create selfsubjectreviews', {}, { user })).toMatchObject({
+    metadata: { creationTimestamp: '2026-01-01T00:00:00Z' },
+    status: { userInfo: { username: 'anna', ...details } },
+  });
+  const { metadata, status } = await rest.send('create tokenreviews', {
+    spec: { token: 't', audiences: ['a', 'c', 'b'] },
+  });
+  expect([metadata, status.audiences]).toEqual([{}, ['a', 'b']]);
+  expect((await rest.send('list componentstatuses')).items).toEqual([]);
+  expect(await rest.outcome('get componentstatuses/a')).toMatch(/^404/);
 });

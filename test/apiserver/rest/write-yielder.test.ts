@@ -1,8 +1,10 @@
 // Checks that requests on large objects yield to the event loop between their steps.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
+import { WriteYielder } from '../../../apiserver/rest/write-yielder.js';
 import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
 import { countLoopIterationsUntil } from './loop-iterations.js';
+import { countLargeSteps } from './open-rest.js';
 
 let fixture: RestFixture;
 beforeEach(async () => {
@@ -156,3 +158,30 @@ describe('an eviction', () => {
     expect((await evict('b')) - withoutBudgets).toBeGreaterThanOrEqual(2);
   });
 });
+
+it.each([
+  [64 * 1024, 0],
+  [64 * 1024 + 1, 5],
+])(
+  'WriteYielder for %i bytes yields %i times in three stages with two more steps',
+  async (bytes, count) => {
+    const done = [];
+    const stages = [
+      () => void done.push(1),
+      () => Promise.resolve().then(() => void done.push(2)),
+      function* () {
+        yield;
+        yield;
+        done.push(3);
+      },
+    ];
+    const yielder = new WriteYielder(bytes, fixture);
+    expect([await countLargeSteps(() => yielder.runStages(stages)), done]).toEqual([
+      count,
+      [1, 2, 3],
+    ]);
+    const results = [yielder.next(), yielder.runStages([stages[0], stages[2]])];
+    expect(results.map((it) => it instanceof Promise)).toEqual([count > 0, count > 0]);
+    await Promise.all(results);
+  },
+);

@@ -1,10 +1,20 @@
 // Tests server-side apply as sequences of writes and the field ownership after each.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { applyConfiguration } from '../../../../apiserver/patch/managed-fields/apply.js';
 import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';
 import { typeNamed } from '../kubernetes-types.js';
-import { configMap, containers, deployment, catchApiError, Script } from '../script.js';
+import {
+  configMap,
+  containers,
+  deployment,
+  catchApiError,
+  Script,
+  runToCompletion,
+} from '../script.js';
+import { entry, managed } from './entries.js';
 
 describe('applying a configuration', () => {
   it('creates the object and owns its leaves', () => {
@@ -290,5 +300,40 @@ describe('migration from client-side apply', () => {
     expect(catchApiError(() => script.apply('kubectl', configMap({ x: '2' }))).message).toContain(
       '"edit"',
     );
+  });
+});
+
+describe('applyConfiguration', () => {
+  const applied = managed(undefined, { a: 1 });
+  const applier = entry('a', { operation: 'Apply', time: '1' });
+  const managersAfter = (input) =>
+    runToCompletion(
+      applyConfiguration({ type: anything, manager: 'a', now: '2', applied, ...input }),
+    ).metadata.managedFields;
+
+  it('reuses the entry unless the value or the version changes', () => {
+    expect(managersAfter({ live: managed([applier], { a: 1 }) })[0]).toBe(applier);
+    expect(managersAfter({ live: managed([applier], { a: 2 }) })).toEqual([
+      { ...applier, time: '2' },
+    ]);
+    expect(managersAfter({ live: managed([{ ...applier, apiVersion: 'v0' }], { a: 1 }) })).toEqual([
+      applier,
+    ]);
+  });
+
+  it('names a manager without a name, and can leave an untracked object unowned', () => {
+    const input = {
+      live: managed(undefined, { a: 2, b: 1 }),
+      manager: '',
+      leavesLiveUnowned: true,
+    };
+    expect(managersAfter(input)).toEqual([{ ...applier, manager: 'unknown', time: '2' }]);
+  });
+
+  it.each([
+    [{ live: managed([applier]), apiVersions: new Set() }, 'to an invalid group/version: v1'],
+    [{ unknownFields: new Map([[applied, ['a']]]) }, '.a: field not declared in schema'],
+  ])('rejects an unknown version or field (%#)', (input, message) => {
+    expect(() => managersAfter(input)).toThrow(message);
   });
 });

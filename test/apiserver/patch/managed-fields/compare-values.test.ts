@@ -1,5 +1,5 @@
 // Tests which fields differ between two versions of an object.
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
 import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
 import {
@@ -10,6 +10,8 @@ import {
 import { pathsOf, type FieldSet } from '../../../../apiserver/patch/managed-fields/field-set.js';
 import { displayPath } from '../../../../apiserver/patch/managed-fields/path-element.js';
 import { customType, podType } from '../kubernetes-types.js';
+import { describeSet } from '../script.js';
+import { topologies } from './topologies.js';
 
 /** Formats a comparison with `+` for added, `~` for modified and `-` for removed paths. */
 const formatComparison = ({ added, modified, removed }: Comparison): string =>
@@ -113,4 +115,29 @@ describe('fields that Go always serializes', () => {
 it('compares two values under a given path element', () => {
   expect(formatComparison(compareField('f:it', anything, 1, 2))).toBe('~.it');
   expect(formatComparison(compareField('f:it', anything, {}, { x: 1 }))).toBe('+.it.x');
+});
+
+it.each([
+  ['atomic', { a: 1 }, { a: 2 }, ['', '.atomic', '']],
+  ['free', [1], [2], ['', '.free', '']],
+  ['set', [1, 1], [1, 1, 2], ['.set[=2]', '', '']],
+  ['set', [1, 1, 2], [2], ['', '', '.set[=1]']],
+])(
+  'compareValues of the %s %j and %j adds, modifies and removes %j',
+  (field, before, after, expected) => {
+    const { added, modified, removed } = compareValues(
+      topologies,
+      { [field]: before },
+      { [field]: after },
+    );
+    expect([added, modified, removed].map(describeSet)).toEqual(expected);
+  },
+);
+
+it('compareValues does not read a value that both versions share', () => {
+  const ownKeys = jest.fn(Reflect.ownKeys);
+  const shared = new Proxy({ number: 1 }, { ownKeys });
+  compareValues(topologies, shared, shared);
+  compareValues(topologies, { struct: shared }, { struct: shared });
+  expect(ownKeys).not.toHaveBeenCalled();
 });

@@ -14,6 +14,8 @@ import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields
 import { stripUnownedFields } from '../../../../apiserver/patch/managed-fields/ownership.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { customType, podType } from '../kubernetes-types.js';
+import { range, mapOf } from '../sizes.js';
+import { topologies } from './topologies.js';
 
 const scalars = fc.constantFrom<Json>('a', 'b', 1, true, null);
 const { any } = fc.letrec<{ any: Json }>((tie) => ({
@@ -96,4 +98,17 @@ it('does not retain large strings from a request', async () => {
   }
   await collectGarbage();
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(8_000_000);
+});
+
+it('getCreatedFields reuses the last eight small results that have the same filters', () => {
+  const type = { ...topologies };
+  const get = (size, filters) =>
+    getCreatedFields({ type, ...filters }, { metadata: {}, map: mapOf(size) });
+  const first = get(1);
+  expect([get(1, { ignoreFields: ['map'] }), get(1, { onlyFields: ['set'] })]).toEqual([{}, {}]);
+  expect(get(500)).not.toBe(get(500));
+  for (const index of range(5)) get(2 + index);
+  expect(get(1)).toBe(first);
+  get(7);
+  expect(get(1)).not.toBe(first);
 });

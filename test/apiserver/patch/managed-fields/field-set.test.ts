@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import { describeSet } from '../script.js';
 import {
@@ -15,12 +15,14 @@ import {
   type FieldSet,
   type MutableFieldSet,
   type Path,
+  emptySet,
 } from '../../../../apiserver/patch/managed-fields/field-set.js';
 import {
   keyElement,
   valueElement,
 } from '../../../../apiserver/patch/managed-fields/path-element.js';
 import { parseFieldsV1, toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
+import { mapOf } from '../sizes.js';
 
 const element = fc.oneof(
   fc.constantFrom('a', 'b', 'c').map((name) => `f:${name}`),
@@ -101,5 +103,61 @@ describe('a field set', () => {
     expect(describeSet(read)).toBe('[a=2,b=1]');
     for (const bad of [{ f: {} }, { 'k:nonsense': {} }, { 'i:x': {} }, { 'f:a': 'b' }, 'text'])
       expect(() => parseFieldsV1(bad)).toThrow();
+  });
+});
+
+describe('the operations on small sets', () => {
+  const parse = (text) => structuredClone(fieldSetFromPaths(text.split(' ').filter(Boolean)));
+  const samples = ['', 'a', 'b', 'a.b', 'a a.b', 'a.b a.c', 'a a.c b'];
+  const isBelow = (path, other) => `${path}.`.startsWith(`${other}.`);
+
+  it.each([
+    ['difference', difference, (path, others) => !others.includes(path)],
+    ['intersection', intersection, (path, others) => others.includes(path)],
+    [
+      'recursiveDifference',
+      recursiveDifference,
+      (path, others) => !others.some((it) => isBelow(path, it)),
+    ],
+    [
+      'restrict',
+      restrict,
+      (path, others) => others.some((it) => isBelow(path, it) || isBelow(it, path)),
+    ],
+  ])('%s filters the paths, and returns its input if it keeps all', (_, operation, keeps) => {
+    for (const a of samples.slice(1))
+      for (const b of samples) {
+        const kept = a
+          .split(' ')
+          .filter((path) => keeps(path, b.split(' ')))
+          .join(' ');
+        const input = parse(a);
+        const result = operation(input, parse(b));
+        expect([a, b, result, result === input]).toEqual([a, b, parse(kept), kept === a]);
+      }
+  });
+
+  it.each(samples)('union and equalSets agree with the paths of %j', (a) => {
+    const set = parse(a);
+    expect(union(set, set)).toBe(set);
+    expect([equalSets(set, set), hasPath(set, []), hasPath(set, ['f:x', 'f:y'])]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+    for (const b of samples)
+      expect([union(set, parse(b)), equalSets(set, parse(b))]).toEqual([
+        parse(`${a} ${b}`),
+        a === b,
+      ]);
+  });
+
+  it.each([
+    [100, 2],
+    [101, 1],
+  ])('two calls of isEmpty list %i keys %i times', (size, count) => {
+    const ownKeys = jest.fn(Reflect.ownKeys);
+    const set = new Proxy(mapOf(size, emptySet), { ownKeys });
+    expect([isEmpty(set), isEmpty(set), ownKeys.mock.calls.length]).toEqual([false, false, count]);
   });
 });

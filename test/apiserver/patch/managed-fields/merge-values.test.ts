@@ -10,6 +10,7 @@ import { anything, type Type } from '../../../../apiserver/apimachinery/compiled
 import { mergeValues } from '../../../../apiserver/patch/managed-fields/merge-values.js';
 import { customType } from '../kubernetes-types.js';
 import { Script } from '../script.js';
+import { topologies } from './topologies.js';
 
 const specType = (properties: Record<string, SchemaNode>): Type =>
   customType({ type: 'object', properties: { spec: { type: 'object', properties } } });
@@ -159,4 +160,18 @@ it('applies and prunes fields nested 900 levels deep', () => {
   };
   const script = new Script().apply('a', nest({ x: 1, y: 2 })).apply('a', nest({ y: 2 }));
   expect(script.spec).toEqual(nest({ y: 2 })['spec']);
+});
+
+it.each([
+  ['number', [1], [2], [2]],
+  ['number', { a: 1 }, { b: 1 }, { b: 1 }],
+  ['map', 'a', null, null],
+  ['set', [], null, null],
+  ['set', [1], null, [1]],
+  ['set', [1, 1], [1], [1]],
+  ['keyed', [{ a: 1, number: 1 }, { a: 1 }], [{ a: 1 }], [{ a: 1 }]],
+])('the stored %s %j with %j applied is %j', (field, live, applied, expected) => {
+  expect(mergeValues(topologies, { [field]: live }, { [field]: applied })).toStrictEqual({
+    [field]: expected,
+  });
 });

@@ -7,6 +7,7 @@ import { union } from '../../../../apiserver/patch/managed-fields/field-set.js';
 import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
 import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
 import { customType, deploymentType, podType } from '../kubernetes-types.js';
+import { topologies } from './topologies.js';
 
 const text = fc.constantFrom('a', 'b', '<', 'é', '\u{1f600}', '\uffee');
 const names = fc.constantFrom(
@@ -68,4 +69,19 @@ describe('the fields of a new object', () => {
         { numRuns: 500 },
       );
     });
+});
+
+it('newFields equals a comparison for every combination of type, zero value and value', () => {
+  const values = [null, 1, [], [1], {}, { a: 1 }];
+  for (const name of ['number', 'list', 'set', 'map', 'atomic']) {
+    const field = topologies.map.fields.get(name);
+    const withZero = (zero) => ({
+      map: { ...topologies.map, fields: new Map([[name, { ...field, zero }]]) },
+    });
+    for (const type of [field.type, ...[null, 0, {}].map(withZero)])
+      for (const value of values) {
+        const { added, modified } = compareValues(type, {}, { [name]: value });
+        expect(newFields(type, { [name]: value })).toStrictEqual(union(added, modified));
+      }
+  }
 });

@@ -4,6 +4,7 @@ import {
   scaleManagedFields,
 } from '../../../../apiserver/patch/managed-fields/scale-fields.js';
 import { deployment, Script } from '../script.js';
+import { entry } from './entries.js';
 
 const replicasPath = 'spec.replicas';
 const parentEntries = (): ReturnType<typeof scaleManagedFields> =>
@@ -51,4 +52,10 @@ describe('ownership across /scale', () => {
       parent,
     );
   });
+});
+
+it('a manager of other fields of the Scale owns nothing in the parent', () => {
+  expect(
+    parentManagedFields([], [entry('metadata')], { replicasPath: '.a', apiVersion: 'v1' }),
+  ).toBeUndefined();
 });

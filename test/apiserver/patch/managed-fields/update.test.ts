@@ -1,10 +1,20 @@
 // Field ownership of writes that are not applies, and of custom resources.
 import { describe, expect, it } from '@jest/globals';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
 import { restoreTimestampsIfNoOp } from '../../../../apiserver/patch/managed-fields/apply.js';
+import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.js';
 import { customType } from '../kubernetes-types.js';
-import { configMap, containers, deployment, catchApiError, Script } from '../script.js';
+import {
+  configMap,
+  containers,
+  deployment,
+  catchApiError,
+  Script,
+  runToCompletion,
+} from '../script.js';
+import { entry, managed } from './entries.js';
 
 describe('a write other than apply', () => {
   it('owns the fields that a create sets, except non-pointer structs', () => {
@@ -247,4 +257,58 @@ describe('a custom resource', () => {
     );
     expect(error.message).toContain('.unknownField: field not declared in schema');
   });
+});
+
+describe('recordUpdate', () => {
+  const entries = [entry('a'), entry('b', { apiVersion: 'v0' })];
+  const apiVersions = new Set(['v1']);
+
+  it.each([
+    ['names a writer without a name', {}, [...entries, entry('unknown')]],
+    [
+      'accepts the versions that exist',
+      { apiVersions: new Set(['v0', 'v1']) },
+      [...entries, entry('unknown')],
+    ],
+    ['clears all managers if the version of one is gone', { apiVersions }, undefined],
+    [
+      'drops only that manager on /scale',
+      { apiVersions, subresource: 'scale' },
+      [entry('a'), entry('unknown', { subresource: 'scale' })],
+    ],
+    ['keeps the managers that a create sends', { live: undefined }, [...entries, entry('unknown')]],
+  ])('%s', (_, input, expected) => {
+    const updated = managed(entries, { unknown: 1 });
+    runToCompletion(
+      recordUpdate({ type: anything, manager: '', live: managed(entries), updated, ...input }),
+    );
+    expect(updated.metadata).toStrictEqual(managed(expected).metadata);
+  });
+
+  it('shares the field set between creates of similar objects', () => {
+    const [first, second] = [1, 2].map((a) => {
+      const updated = managed(undefined, { a });
+      runToCompletion(recordUpdate({ type: anything, manager: 'a', updated }));
+      return updated.metadata.managedFields[0].fieldsV1;
+    });
+    expect(second).toBe(first);
+  });
+
+  it('keeps the time of a writer that only removes fields', () => {
+    const live = managed([entry('a', { time: '1' })], { a: 1, b: 1 });
+    const updated = managed(undefined, { a: 1 });
+    runToCompletion(recordUpdate({ type: anything, manager: 'a', now: '2', live, updated }));
+    expect(updated.metadata).toEqual(live.metadata);
+  });
+});
+
+it.each([
+  [[entry('a'), entry('b')], [entry('b'), entry('a', { time: '1' })], true],
+  [[entry('a'), entry('b')], [entry('a'), entry('b', { fieldsV1: {} })], false],
+  [[entry('a'), entry('b')], [entry('a')], false],
+  [undefined, undefined, true],
+])('restoreTimestampsIfNoOp ignores only the times and the order (%#)', (before, after, isNoOp) => {
+  const updated = managed(after);
+  expect(restoreTimestampsIfNoOp(managed(before), updated)).toBe(isNoOp);
+  expect(updated.metadata.managedFields).toBe(isNoOp ? before : after);
 });

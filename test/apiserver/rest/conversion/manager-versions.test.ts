@@ -4,6 +4,7 @@ import { startCluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/clients/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { until } from '../../../support/until.js';
+import { openRest, withProperties, widget } from '../open-rest.js';
 
 const version = (name: string, properties: object) => ({
   name,
@@ -93,4 +94,22 @@ it('an apply is not checked against a version that only a simulated webhook coul
     watts: 40,
     colour: 'red',
   });
+});
+
+it.each([
+  [
+    'is no longer served',
+    [{}, { ...withProperties({ a: { type: 'integer' } }), served: false }],
+    /^500 failed to convert new object: \.b: field not/,
+  ],
+  ['has been removed', [{}], /invalid group\/version: example.com\/v2$/],
+])('an apply fails on a manager whose version %s', async (_, versions, outcome) => {
+  const rest = await openRest();
+  rest.serveWidgets([{}, {}]);
+  await rest.send('create widgets.v2', widget({ a: 1 }, 'v2'));
+  rest.deps.resources.remove('example.com', 'widgets');
+  rest.serveWidgets(versions);
+  expect(await rest.outcome('apply widgets/a?fieldManager=test', widget({ b: 1 }))).toMatch(
+    outcome,
+  );
 });

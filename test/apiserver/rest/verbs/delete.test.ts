@@ -4,9 +4,10 @@ import { createControllerApi } from '../../../../cluster/server/create-controlle
 import { optionalControllers, startControllers } from '../../../../controllers/registry.js';
 import { StoreError } from '../../../../store/index.js';
 import type { LocalStore } from '../../../support/stores/local-store.js';
-import { pod as podManifest } from '../../../support/objects/objects.js';
+import { pod as podManifest, crd } from '../../../support/objects/objects.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { until } from '../../../support/until.js';
+import { openRest } from '../open-rest.js';
 
 describe('the deletion of an unscheduled Pod', () => {
   const namespace = { resource: 'namespaces', name: 'team' };
@@ -87,3 +88,58 @@ describe('a second deletion after 20 of 30 seconds', () => {
     },
   );
 });
+
+it.each([
+  [5, 20, 20, 20],
+  [20, 20, 20, 20],
+  [25, 20, 25, 1],
+  [5, 0, 5, 0],
+  [40, 30, 30, 30],
+])(
+  '%i s into a grace period of 30 s, one of %i s ends at %i s and counts as %i s',
+  async (elapsed, requested, deadline, period) => {
+    const rest = await openRest();
+    await rest.send('create pods', podManifest('a', { nodeName: 'n' }, { finalizers: ['a/a'] }));
+    await rest.send('delete pods/a');
+    rest.fixture.clock.advance(elapsed * 1000);
+    const { metadata } = await rest.send(`delete pods/a?gracePeriodSeconds=${requested}`);
+    expect([Date.parse(metadata.deletionTimestamp), metadata.deletionGracePeriodSeconds]).toEqual([
+      Date.UTC(2026, 0, 1, 0, 0, deadline),
+      period,
+    ]);
+  },
+);
+
+it.each([
+  [['Foreground'], []],
+  [['Orphan'], ['orphan']],
+  [['Background', 'Foreground'], ['foregroundDeletion']],
+])('deleting a CRD with the policies %j adds the finalizers %j', async (policies, finalizers) => {
+  const rest = await openRest();
+  let { metadata } = await rest.send('create customresourcedefinitions', crd('widgets', 'Widget'));
+  for (const propagationPolicy of policies)
+    ({ metadata } = await rest.send(`delete customresourcedefinitions/${metadata.name}`, {
+      propagationPolicy,
+    }));
+  expect([metadata.finalizers.sort(), metadata.generation]).toEqual([
+    ['customresourcecleanup.apiextensions.k8s.io', ...finalizers],
+    1,
+  ]);
+});
+
+it.each([[false], [true]])(
+  'a Pod can be removed between the two writes of its deletion (recreated: %s)',
+  async (isRecreated) => {
+    const rest = await openRest();
+    const { uid } = (await rest.send('create pods', podManifest('a'))).metadata;
+    const storage = rest.storage('pods');
+    jest.spyOn(storage, 'delete').mockImplementationOnce(async (...args) => {
+      const marked = await storage.delete(...args);
+      await rest.send('delete pods/a');
+      if (isRecreated) await rest.send('create pods', podManifest('a'));
+      return marked;
+    });
+    expect((await rest.send('delete pods/a')).metadata.uid).toBe(uid);
+    expect((await rest.send('list pods')).items).toHaveLength(Number(isRecreated));
+  },
+);

@@ -1,0 +1,31 @@
+// The rules are those of each kind's status strategy in kube-apiserver.
+import { expect, it } from '@jest/globals';
+import {
+  fieldsIgnoredByStatus,
+  metadataWrittenByStatus,
+} from '../../../apiserver/rest/status-fields.js';
+
+const identity = 'name generateName uid deletionGracePeriodSeconds';
+const all = `labels annotations finalizers ownerReferences ${identity} deletionTimestamp`;
+
+it.each([
+  ['services', all, 'spec'],
+  ['certificatesigningrequests', all, 'spec status.conditions'],
+  ['customresourcedefinitions', all, 'spec metadata'],
+  ['deployments', all.replace('labels ', ''), 'spec metadata.labels'],
+  [
+    'pods',
+    `labels annotations finalizers ${identity}`,
+    'spec metadata.ownerReferences metadata.deletionTimestamp',
+  ],
+  ['apiservices', `${identity} deletionTimestamp`, 'spec metadata'],
+  ['servicecidrs', identity, 'spec metadata'],
+  ['resourceclaims', identity, 'spec'],
+  ['flowschemas', '', 'spec metadata'],
+  ['prioritylevelconfigurations', '', 'spec metadata'],
+])('the status of %s takes the metadata %j, and does not own %j', (plural, written, ignored) => {
+  expect([
+    metadataWrittenByStatus(plural).join(' '),
+    fieldsIgnoredByStatus(plural).join(' '),
+  ]).toEqual([written, ignored]);
+});
