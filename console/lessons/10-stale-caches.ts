@@ -62,4 +62,5 @@ export const staleCaches: Lesson = {
     'Informers are such caches. The StatefulSet controller uses fixed names. The ReplicaSet controller generates names, so it counts the Pods that it expects, and creates no more until its watch has reported them.',
   cleanup:
     'frontdesk learn heal && kubectl delete pod fixed naive-{1..3} --ignore-not-found; rm -f cache.txt',
+  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -68,4 +68,5 @@ export const partitionedLeader: Lesson = {
     'etcd behaves in the same way. `etcdctl get --consistency=s` makes a serializable read from the member in `--endpoints`. A Kubernetes read with `resourceVersion=0` can also be stale.',
   cleanup: 'kubectl delete configmap light lost --ignore-not-found',
   abort: 'frontdesk learn heal',
+  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -13,7 +13,7 @@ export const secretsAtRest: Lesson = {
   steps: [
     {
       instruction:
-        'Create a Secret. If you have taken lesson 16, run `frontdesk learn stop-encryption` first.',
+        'Create a Secret. If lesson 16’s encryption is still on, run `frontdesk learn stop-encryption` first.',
       command: 'kubectl create secret generic login --from-literal=password=swordfish',
       completesOn: { type: 'put', plural: 'secrets', version: 1 },
       explanation: 'Like any other object, it is one key in the store.',

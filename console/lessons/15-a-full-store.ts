@@ -14,7 +14,7 @@ export const aFullStore: Lesson = {
       command: 'frontdesk learn limit-space',
       completesOn: { type: 'storage', action: 'limit-space' },
       explanation:
-        'About 3 MB are left. If you leave this lesson early, run `frontdesk learn heal` to restore the quota.',
+        'About 3 MB are left. `frontdesk learn heal` restores the quota, as does opening another lesson in the console.',
     },
     {
       instruction: 'Create an object of 1 MB, and keep updating it.',
@@ -57,4 +57,5 @@ export const aFullStore: Lesson = {
     'etcd’s default quota is 2 GiB. Use `etcdctl endpoint status`, `compact`, `defrag` and `alarm disarm`. Unlike etcd, `frontdesk serve` counts only the size in use, and disarms the alarm itself.',
   cleanup:
     'frontdesk learn heal; kubectl delete configmap bulk tiny --ignore-not-found; rm -f bulk.txt',
+  undo: [{ type: 'heal', member: 'all' }],
 };

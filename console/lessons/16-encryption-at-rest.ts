@@ -56,4 +56,5 @@ export const encryptionAtRest: Lesson = {
     'Restart kube-apiserver with `--encryption-provider-config`, listing `identity` (no encryption) last to read old Secrets. `etcdctl get` shows Protobuf, where an unencrypted PIN is plain `314159`.',
   cleanup:
     'frontdesk learn stop-encryption; kubectl delete secret bank --ignore-not-found; rm -f old.db',
+  undo: [{ type: 'storage', action: 'stop-encryption' }],
 };

@@ -102,4 +102,9 @@ export const replicationAndQuorum: Lesson = {
     'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here all three share your machine.',
   cleanup: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
   abort: 'frontdesk learn heal',
+  undo: [
+    { type: 'unhold', breakpoint: 'followers' },
+    { type: 'release', id: '' },
+    { type: 'heal', member: 'all' },
+  ],
 };

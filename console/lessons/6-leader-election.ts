@@ -51,4 +51,5 @@ export const leaderElection: Lesson = {
     'etcd elects its leader in the same way. By default, it sends a heartbeat every 100 ms and has an election timeout of one second. Requests can time out during an election, so clients retry.',
   cleanup: 'kubectl delete configmap before after --ignore-not-found',
   abort: 'frontdesk learn heal',
+  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -90,4 +90,5 @@ export const writeLatency: Lesson = {
   cleanup:
     'kubectl delete configmap warm-up all-fast one-slow two-slow big {serial,parallel}-{1..5} --ignore-not-found; rm -f big.txt',
   abort: 'frontdesk learn heal',
+  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -60,4 +60,5 @@ export const deploymentToPods: Lesson = {
   cleanup:
     'kubectl delete deployment shop --cascade=foreground --wait --ignore-not-found && frontdesk learn stop-controllers',
   abort: 'frontdesk learn start-controllers',
+  undo: [{ type: 'controllers', isRunning: false }],
 };

@@ -32,6 +32,11 @@ export interface Lesson {
   readonly cleanup?: string;
   /** A command that precedes `cleanup` if the lesson was left before its last step. */
   readonly abort?: string;
+  /**
+   * Ends the faults and settings that would change the results of another lesson or challenge. The
+   * UI sends these commands when the learner opens one, so they must be harmless after any step.
+   */
+  readonly undo?: readonly ControlCommand[];
 }
 
 /** Returns the command after which a lesson can start again, at whichever step it was left. */

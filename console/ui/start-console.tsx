@@ -118,6 +118,14 @@ function KeyFilter({ app }: { readonly app: AppState }) {
   );
 }
 
+/** Only a cluster for learning is changed without a command from the user. */
+async function sendPendingUndo(app: AppState, { pendingUndo }: LessonsState): Promise<void> {
+  const commands = pendingUndo.value;
+  if (commands.length === 0 || app.hello.value?.canKill !== true) return;
+  pendingUndo.value = [];
+  for (const command of commands) await app.controls.send(command);
+}
+
 interface StartOptions {
   /** Returns the permalink of the view to restore after each connection. */
   readonly readLink: () => string;
@@ -145,6 +153,9 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   effect(() => {
     const focus = app.focus.value;
     app.view.value = focus === 'controllers' || focus === 'raft' ? focus : 'timeline';
+  });
+  effect(() => {
+    void sendPendingUndo(app, lessons);
   });
   requestedLesson.subscribe((number) => {
     if (number === undefined) return;

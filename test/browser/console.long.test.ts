@@ -2,9 +2,11 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { request } from 'node:http';
 import type { Page } from 'playwright-core';
+import { lessons } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
 import type { LearnProcess } from '../support/servers/learn-process.js';
+import { until } from '../support/until.js';
 import { it, useConsolePage } from './console-page.js';
 
 describeWithBrowser('the console', (executablePath) => {
@@ -125,6 +127,48 @@ describeWithBrowser('the console', (executablePath) => {
     expect(await create('without-it')).toContain('created');
     await page.getByRole('button', { name: `restart: ${leader}` }).click();
     await ui.row(new RegExp(`${leader}\\s+follower`)).waitFor();
+  });
+
+  const openLesson = (number: number) =>
+    page.getByRole('button', { name: `${number}. ${lessons[number - 1].title}` }).click();
+
+  async function leaveAfterTwoSteps(number: number): Promise<void> {
+    await openLesson(number);
+    for (const { command } of lessons[number - 1].steps.slice(0, 2)) await learn.run(command);
+    await page.getByText('step 3 of').waitFor();
+    await page.getByRole('button', { name: 'All lessons' }).click();
+  }
+
+  it('restores the quota when the learner leaves lesson 15 for another lesson', async () => {
+    if (!(await page.locator('#lessons').isVisible()))
+      await page.getByRole('button', { name: 'Lessons', exact: true }).click();
+    await leaveAfterTwoSteps(15);
+    expect(await create('while-full')).toContain('space exceeded');
+    await openLesson(1);
+    await until(async () => (await create('after-full')).includes('created'), 60_000);
+    expect(await learn.run('frontdesk learn heal')).toBe('Nothing to heal.\n');
+    await page.getByRole('button', { name: 'All lessons' }).click();
+  });
+
+  it('releases the held write when the learner leaves lesson 5', async () => {
+    const [hold, write] = lessons[4].steps;
+    await openLesson(5);
+    await learn.run(hold.command);
+    const writing = learn.run(write.command);
+    await page.getByText('step 3 of').waitFor();
+    await page.getByRole('button', { name: 'All lessons' }).click();
+    await openLesson(1);
+    expect(await writing).toBe('configmap/three-disks created\n');
+    await page.getByRole('button', { name: 'All lessons' }).click();
+  });
+
+  it('stops encryption when the learner leaves lesson 16, also after a reload', async () => {
+    await leaveAfterTwoSteps(16);
+    await page.reload();
+    await Promise.all([page.waitForResponse('**/commands'), openLesson(12)]);
+    await learn.run('kubectl create secret generic plain --from-literal=pin=314159');
+    const stored = await learn.run('frontdesk learn bytes /registry/secrets/default/plain');
+    expect(stored).toContain(btoa('314159'));
   });
 
   it('rejects requests with no valid token or with a foreign Host or Origin', async () => {

@@ -8,7 +8,7 @@ import { lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { ActionDetector } from '../../lessons/action-detector.js';
-import type { ConsoleEvent, Time } from '../../events.js';
+import type { ConsoleEvent, ControlCommand, Time } from '../../events.js';
 import type { Hello } from '../../api-types.js';
 import { embedder } from './embedder.js';
 
@@ -32,6 +32,8 @@ interface SavedLessons {
   readonly now?: (OpenLesson & { readonly title: string }) | undefined;
   /** The titles of the lessons that may have left objects in the cluster. */
   readonly attempted?: readonly string[] | undefined;
+  /** The title of the lesson or challenge whose faults and settings may still be in effect. */
+  readonly inEffect?: string | undefined;
   /** The cluster in which the steps of those lessons were made. */
   readonly cluster?: Pick<Hello, 'kubeconfig' | 'startedAt'> | undefined;
 }
@@ -62,12 +64,17 @@ export class LessonsState {
   readonly measured = signal<readonly WriteLatency[]>([]);
   /** If set, the commands are shown with `frontdesk` in place of `kubectl`. */
   readonly lacksKubectl = signal(false);
+  /** The `undo` commands of what the learner has left. The caller sends and removes them. */
+  readonly pendingUndo = signal<readonly ControlCommand[]>([]);
   /**
    * The lesson that the learner has left for the list. It can be resumed until another one opens,
    * which may change the cluster and ends the command in the second terminal.
    */
   #suspended: TrackedLesson | undefined;
   readonly #attempted: Set<string>;
+  #inEffect: string | undefined;
+  /** The ID of the request that was held last, until it ends. */
+  #heldId: string | undefined;
   #detector = new ActionDetector();
   #latency = new WriteLatencyTracker();
   #cluster: SavedLessons['cluster'];
@@ -75,7 +82,8 @@ export class LessonsState {
   #latestEventAt = 0;
 
   constructor() {
-    const { done, introduced, now, attempted, cluster, lacksKubectl = false } = load();
+    const { done, introduced, now, attempted, inEffect, cluster, lacksKubectl = false } = load();
+    this.#inEffect = inEffect;
     this.#attempted = new Set(attempted);
     this.lacksKubectl.value = lacksKubectl;
     this.introduced.value = new Set(introduced);
@@ -110,7 +118,10 @@ export class LessonsState {
     // cluster lacks the objects of the earlier steps.
     const isSameCluster = kubeconfig !== '' && before?.kubeconfig === kubeconfig;
     this.#suspended = undefined;
-    if (!isSameCluster) this.#attempted.clear();
+    if (!isSameCluster) {
+      this.#attempted.clear();
+      this.#inEffect = this.challenge.peek()?.title;
+    }
     if (open === undefined) return;
     const { lesson, position: saved } = open.progress;
     const position = { ...(isSameCluster ? saved : { step: 0, skipped: [] }), since: now };
@@ -136,6 +147,7 @@ export class LessonsState {
     for (const event of events) {
       this.#latestEventAt = Math.max(this.#latestEventAt, event.at);
       this.#latency.handleEvent(event);
+      this.#trackHeldWrite(event);
       for (const action of this.#detector.handleEvent(event)) {
         if (progress?.handleAction(action) !== true) continue;
         const revealAt = action.at + (action.type === 'held' ? heldRevealDelayMs : 0);
@@ -146,6 +158,12 @@ export class LessonsState {
         this.#save();
       }
     }
+  }
+
+  #trackHeldWrite(event: ConsoleEvent): void {
+    if (event.type === 'held') this.#heldId = event.id;
+    if ((event.type === 'response' || event.type === 'ended') && event.id === this.#heldId)
+      this.#heldId = undefined;
   }
 
   /** Shows the steps and measurements that were complete at this time. */
@@ -167,9 +185,12 @@ export class LessonsState {
 
   /** Opens a lesson or a challenge, or returns to the list if `title` is undefined. */
   select(title: string | undefined): void {
+    if (title !== undefined && title !== this.#inEffect) this.#requestUndo();
     const left = this.current.peek() ?? this.#suspended;
     const isResumable = left !== undefined && !left.progress.isOver;
     this.challenge.value = challenges.find((each) => each.title === title);
+    // A challenge has no steps that would tell whether the learner has changed the cluster.
+    if (this.challenge.value !== undefined) this.#inEffect = title;
     this.#suspended = title === undefined && isResumable ? left : undefined;
     this.unrevealed.value = [];
     if (isResumable && left.progress.lesson.title === title) {
@@ -185,6 +206,16 @@ export class LessonsState {
     // A challenge with a counter may still have its own client there.
     if (title !== undefined && this.challenge.value?.counter === undefined)
       embedder.peek()?.interrupt('second');
+  }
+
+  #requestUndo(): void {
+    const left = [...lessons, ...challenges].find(({ title }) => title === this.#inEffect);
+    this.#inEffect = undefined;
+    // The server rejects a release if no write is held.
+    const commands = (left?.undo ?? []).filter(
+      ({ type }) => type !== 'release' || this.#heldId !== undefined,
+    );
+    this.pendingUndo.value = [...this.pendingUndo.peek(), ...commands];
   }
 
   /** Begins the first step, after the learner has removed what an earlier attempt left. */
@@ -240,6 +271,7 @@ export class LessonsState {
     const { progress, beganAt = 0, choice, needsReset } = this.current.value ?? {};
     const { lesson, position, isOver } = progress ?? this.#suspended?.progress ?? {};
     if (lesson && position && position.step > position.skipped.length) {
+      this.#inEffect = lesson.title;
       if (isOver === true && lesson.cleanup === undefined) this.#attempted.delete(lesson.title);
       else this.#attempted.add(lesson.title);
     }
@@ -259,6 +291,7 @@ export class LessonsState {
         needsReset,
       },
       attempted: [...this.#attempted],
+      inEffect: this.#inEffect,
       cluster: this.#cluster,
       lacksKubectl: this.lacksKubectl.value,
     });
@@ -273,8 +306,8 @@ function load(): SavedLessons {
       cookie === undefined ? localStorage.getItem(storageKey) : decodeURIComponent(cookie);
     // Safe because `save` wrote it, though possibly in an older version.
     const saved = JSON.parse(text ?? '') as Partial<SavedLessons>;
-    const { done = [], introduced = [], now, attempted, cluster, lacksKubectl } = saved;
-    return { done, introduced, attempted, cluster, lacksKubectl, now: cluster && now };
+    const { done = [], introduced = [], now, attempted, inEffect, cluster, lacksKubectl } = saved;
+    return { done, introduced, attempted, inEffect, cluster, lacksKubectl, now: cluster && now };
   } catch {
     return { done: [], introduced: [] };
   }

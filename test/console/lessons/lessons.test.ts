@@ -1,7 +1,26 @@
 import { expect, it } from '@jest/globals';
+import { challenges } from '../../../console/lessons/challenges/challenges.js';
 import { lessons, lessonsBySubject, numberOf } from '../../../console/lessons/lessons.js';
 
 it('lessonsBySubject lists each lesson once', () => {
   const numbers = Object.values(lessonsBySubject).flat().map(numberOf);
   expect(numbers.sort((a, b) => a - b)).toEqual(lessons.map(numberOf));
+});
+
+it.each([
+  [
+    /learn (kill|pause|cut-|partition|slow-disk|limit-space|\w+-watches|heal)/,
+    { type: 'heal', member: 'all' },
+  ],
+  [/learn hold/, { type: 'unhold', breakpoint: 'followers' }],
+  [/learn hold/, { type: 'release', id: '' }],
+  [/learn start-controllers/, { type: 'controllers', isRunning: false }],
+  [/learn start-encryption/, { type: 'storage', action: 'stop-encryption' }],
+])('each lesson or challenge that runs %s is undone by %j', (pattern, command) => {
+  const matching = [
+    ...lessons.filter(({ steps }) => steps.some((step) => pattern.test(step.command))),
+    ...challenges.filter(({ solution }) => solution.some((line) => pattern.test(line))),
+  ];
+  for (const { title, undo } of matching)
+    expect({ title, undo }).toEqual({ title, undo: expect.arrayContaining([command]) });
 });
