@@ -11,6 +11,7 @@ import type { Resource } from '../kinds/resource.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Tracer } from '../../store/index.js';
+import { dropEmptyMetadata } from './empty-metadata.js';
 import { makeInputsRenewable } from './inputs.js';
 import { ReinvocationContext } from './reinvocation.js';
 import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
@@ -126,6 +127,7 @@ export class AdmissionChain {
     });
     return andThen(passes, () => {
       restoreInvalidManagedFields(request, managedFields);
+      if (reinvocation.isChanged && object !== undefined) dropEmptyMetadata(object);
       this.#markTrace('mutated', request);
     });
   }

@@ -9,6 +9,7 @@ import { podCertificateSigning } from '../../../apiserver/admission/plugins/cert
 import type { Clock } from '../../../runtime/clock.js';
 import { csrImpersonationCheck } from '../../../apiserver/admission/plugins/csr-impersonation-check.js';
 import { equivalentResourceMapper } from '../../../apiserver/admission/conversion.js';
+import { findEmptyMetadata } from '../../../apiserver/admission/empty-metadata.js';
 import { resourceClaimStatusAuthorization } from '../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
 import { draAdminAccess } from '../../../apiserver/admission/plugins/dra-admin-access.js';
 import {
@@ -168,9 +169,12 @@ const createMutationDecoder =
       fieldValidation: 'Ignore',
       warn: () => undefined,
     } as const;
+    const empty =
+      resource.isCustom === true && schema === resource.schema ? findEmptyMetadata(value) : {};
     const object = withMutationErrors(() =>
       readObject(value, [], { ...options, types, validator }),
     );
+    Object.assign(object.metadata, empty);
     if (schema === resource.schema) resource.strategy.applyDefaults?.(object);
     return object;
   };

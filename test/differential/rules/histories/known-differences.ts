@@ -1,5 +1,6 @@
 // The differences that remain in the histories. An entry applies to the cases whose `TITLE: INPUT`
 // matches `input`, and in which a line of kube-apiserver matches `when`, and none matches `unless`.
+// If it has a `context`, that must match the rules in force or the history's first object.
 // It excuses each line that only kube-apiserver has and that `real` matches, and likewise for `ours`.
 // If a line that `diverges` matches differs, the servers have stored different objects, so the later
 // cases with the same context are skipped. Each entry is also in ../../README.md or
@@ -85,8 +86,8 @@ export const knownDifferences = [
     real: /expirationSeconds = 3600/,
     ours: /expirationSeconds = (null|3600)/,
   },
-  // A custom resource's metadata is pruned after each patch, and not only after admission.
-  { input: /widgets/, real: /^(?!stored).*\.metadata\.(unknown|finalizers) = (1|\[\]|undefined)$/ },
+  // A custom resource's unknown metadata is pruned after each patch, and not only after admission.
+  { input: /widgets/, real: /^(?!stored).*\.metadata\.unknown = (1|undefined)$/ },
   {
     input: /^seeded mutating.*widgets/,
     real: /remove nonexistent key/,
@@ -149,6 +150,26 @@ export const knownDifferences = [
     unless: /^code 201/,
     real: /^/,
     ours: /^code 409|^\.spec\.internalTrafficPolicy \(FieldManagerConflict/,
+  },
+  // An update drops the hidden value, and a patch to another type reveals it.
+  {
+    input: /^seeded writes: update Service\/ .*\{"spec\.type":"ExternalName"\}/,
+    unless: /^stored/,
+    real: /^(all|selected) MODIFIED$/,
+  },
+  {
+    input: /^seeded writes: (json|merge|strategic|apply) Service\/ (?!.*internalTrafficPolicy)/,
+    when: /^stored \.spec\.ipFamilyPolicy = "/,
+    real: /^stored \.spec\.internalTrafficPolicy = "Local"$/,
+    ours: /^stored \.spec\.internalTrafficPolicy = "Cluster"$/,
+  },
+  // Both servers reject a second create. frontdesk has reserved the ExternalName Service's nodePort.
+  {
+    input: /^seeded writes: create Service.*"spec\.type":"(NodePort|LoadBalancer)"/,
+    context: /"nodePort".*"type":"ExternalName"/,
+    when: /^AlreadyExists/,
+    real: /^(code 409|AlreadyExists|warning: spec\.externalName is ignored)/,
+    ours: /^(code 422|spec\.ports\[0\]\.nodePort \(FieldValueInvalid\))$/,
   },
   // Both servers reject a selector for this headless Service, and frontdesk gives a second reason.
   { input: /^seeded writes/, when: /^spec\.ipFamilyPolicy/, ours: /^spec\.ipFamilies\[1\]/ },

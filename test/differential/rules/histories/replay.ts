@@ -17,6 +17,7 @@ export function findDifferences({ title }, realAnswers, cases, onSkipped) {
     const realLines = realAnswers[index] ?? [];
     const known = knownDifferences
       .filter((entry) => entry.input.test(subject))
+      .filter((entry) => entry.context?.test(context) ?? true)
       .filter(({ when }) => when === undefined || realLines.some((line) => when.test(line)))
       .filter(({ unless }) => !realLines.some((line) => unless?.test(line)));
     const isUnknownIn = (side) => (line) => !known.some((entry) => entry[side]?.test(line));
