@@ -50,7 +50,7 @@ function ownedListNode(
   const node = createNode(ownsSelf);
   for (const [element, [item, duplicate]] of groups) {
     // Items with a duplicate key are owned together, as one leaf.
-    const isUnique = item !== undefined && duplicate === undefined;
+    const isUnique = duplicate === undefined;
     node[element] = (isUnique ? ownedNode(list.item, item, true) : undefined) ?? leaf;
   }
   return node;
@@ -61,9 +61,10 @@ function ownedMapNode(
   value: JsonObject | undefined,
   ownsSelf: boolean,
 ): FieldSet | undefined {
+  if (value === undefined) return undefined;
   const names = definedKeys(value);
   // An empty map is a leaf.
-  if (value === undefined || names.length === 0) return value === undefined ? undefined : leaf;
+  if (names.length === 0) return leaf;
   let node: MutableFieldSet | undefined;
   for (const name of names) {
     const fieldValue = value[name] ?? null;

@@ -40,8 +40,9 @@ function readNode(node: Json, inSet: boolean, depth: number): FieldSet {
   let result: MutableFieldSet | undefined;
   for (const text of Object.keys(node)) {
     const value = node[text];
-    const element = value === undefined || text === '.' ? undefined : canonicalElement(text);
-    if (value === undefined || element === undefined) continue;
+    if (value === undefined || text === '.') continue;
+    const element = canonicalElement(text);
+    if (element === undefined) continue;
     const hasSelf = isJsonObject(value) && '.' in value;
     (result ??= createNode(inSet))[element] = readNode(value, hasSelf, depth - 1);
   }

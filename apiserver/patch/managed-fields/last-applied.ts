@@ -26,7 +26,7 @@ export function fieldsOfLastApplied(type: Type, live: KubeObject): FieldSet {
 
 function readAnnotation(live: KubeObject): JsonObject | undefined {
   const text = live.metadata.annotations?.[lastAppliedAnnotation];
-  if (typeof text !== 'string' || text === '') return undefined;
+  if (text === undefined) return undefined;
   try {
     const value = parseJson(text);
     return isJsonObject(value) ? value : undefined;

@@ -155,7 +155,6 @@ export function capUpdateManagers(managers: Managers): void {
   if (managers.size <= maxUpdateManagers) return;
   const updates = [...managers].filter(([, { operation }]) => operation === 'Update');
   let excess = updates.length - maxUpdateManagers;
-  if (excess <= 0) return;
   updates.sort(
     ([idA, a], [idB, b]) => compareUtf8(a.time ?? '', b.time ?? '') || compareUtf8(idA, idB),
   );

@@ -6,23 +6,10 @@ import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.j
 import { asMap, tryItemElement, groupItems, mapFieldType, definedKeys } from './typed-value.js';
 
 /**
- * Merges two values, either of which may be absent. Mutates neither; the result may share structure
- * with both.
+ * Mutates neither value; the result may share structure with both. Atomic values are replaced by the
+ * applied value. An applied null or empty value removes nothing from a granular map or list.
  */
-export const mergeValues = (
-  type: Type,
-  live: Json | undefined,
-  applied: Json | undefined,
-): Json | undefined => {
-  if (live === undefined) return applied;
-  return applied === undefined ? live : mergeNode(type, live, applied);
-};
-
-/**
- * Atomic values are replaced by the applied value. An applied null or empty value removes nothing
- * from a granular map or list.
- */
-function mergeNode(type: Type, live: Json, applied: Json): Json {
+export function mergeValues(type: Type, live: Json, applied: Json): Json {
   const { map, list } = type;
   if (typeof live !== 'object' || live === null) return applied;
   if (Array.isArray(live)) {
@@ -38,15 +25,14 @@ function mergeNode(type: Type, live: Json, applied: Json): Json {
 
 function mergeMaps(map: MapType, live: JsonObject, applied: JsonObject): JsonObject {
   const result: JsonObject = {};
-  for (const name of definedKeys(live)) {
+  for (const name of Object.keys(live)) {
     const [old, appliedValue] = [live[name], ownValue(applied, name)];
+    if (old === undefined) continue;
     const value =
-      old === undefined || appliedValue === undefined
-        ? old
-        : mergeNode(mapFieldType(map, name), old, appliedValue);
-    if (value !== undefined) setKey(result, name, value);
+      appliedValue === undefined ? old : mergeValues(mapFieldType(map, name), old, appliedValue);
+    setKey(result, name, value);
   }
-  for (const name of definedKeys(applied)) {
+  for (const name of Object.keys(applied)) {
     const appliedValue = applied[name];
     if (appliedValue !== undefined && ownValue(live, name) === undefined)
       setKey(result, name, appliedValue);
@@ -75,12 +61,11 @@ function mergeLists(list: ListType, live: readonly Json[], applied: readonly Jso
   const result = new ListMerger(liveOnly);
   for (const [element, [item]] of appliedByKey) {
     const old = shared.get(element);
-    if (item === undefined) continue;
     if (old === undefined) result.addNew(item);
     else
       result.addShared(
         old.indexes,
-        old.indexes.length > 1 ? item : mergeNode(list.item, old.item, item),
+        old.indexes.length > 1 ? item : mergeValues(list.item, old.item, item),
       );
   }
   return result.finish();

@@ -71,7 +71,6 @@ export function displayElement(element: string): string {
 export const displayPath = (path: readonly string[]): string => path.map(displayElement).join('');
 
 function displayValue(value: Json): string {
-  if (value === null) return 'null';
   if (typeof value === 'string') return quote(value);
   if (Array.isArray(value)) return `[${value.map(displayValue).join(',')}]`;
   if (!isJsonObject(value)) return String(value);
@@ -125,9 +124,10 @@ function compareSortable(a: SortableElement, b: SortableElement): number {
 }
 
 function compareKeys(left: Keys, right: Keys): number {
-  for (let index = 0; index < Math.min(left.length, right.length); index++) {
-    const [leftName, leftValue] = left[index] ?? ['', null];
-    const [rightName, rightValue] = right[index] ?? ['', null];
+  for (const [index, [leftName, leftValue]] of left.entries()) {
+    const other = right[index];
+    if (other === undefined) break;
+    const [rightName, rightValue] = other;
     const order = compareUtf8(leftName, rightName) || compareScalars(leftValue, rightValue);
     if (order !== 0) return order;
   }

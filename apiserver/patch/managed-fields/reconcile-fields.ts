@@ -4,6 +4,7 @@
 import type { Type } from '../../apimachinery/compiled-type.js';
 import {
   childElements,
+  childSet,
   copyNode,
   emptySet,
   isEmpty,
@@ -14,12 +15,10 @@ import { fieldName, isField } from './path-element.js';
 
 /** Returns `set` itself if nothing changed. */
 export function reconcileFields(type: Type, set: FieldSet): FieldSet {
-  const elements = childElements(set);
-  if (elements.length === 0) return set;
   let changed: MutableFieldSet | undefined;
-  for (const element of elements) {
-    const node = set[element];
-    if (node === undefined || isEmpty(node)) continue;
+  for (const element of childElements(set)) {
+    const node = childSet(set, element);
+    if (isEmpty(node)) continue;
     const inner = isField(element) ? childType(type, fieldName(element)) : type.list?.item;
     if (inner === undefined) continue;
     const reconciled = reconcileNode(inner, node);

@@ -13,28 +13,13 @@ import { valueElement } from './path-element.js';
 
 export type ValueKind = 'map' | 'scalar' | 'list';
 
-/** Returns the kinds that a type allows for a value, in order of preference. Null matches all. */
-export function allowedKinds(type: Type, value: Json): readonly ValueKind[] {
-  if (typeof value !== 'object') {
-    if (type.scalar !== undefined) return scalarOnly;
-  } else if (Array.isArray(value)) {
-    if (type.list !== undefined) return listOnly;
-  } else if (value !== null && type.map !== undefined) return mapOnly;
-  return declaredKinds(type);
+/** Returns the value's own kind if the type allows it, or else the kind that the type expects. */
+export function resolveValueKind(type: Type, value: Json): ValueKind {
+  if (typeof value !== 'object' && type.scalar !== undefined) return 'scalar';
+  if (Array.isArray(value) && type.list !== undefined) return 'list';
+  if (type.map !== undefined) return 'map';
+  return type.scalar === undefined ? 'list' : 'scalar';
 }
-
-const mapOnly: readonly ValueKind[] = ['map'];
-const scalarOnly: readonly ValueKind[] = ['scalar'];
-const listOnly: readonly ValueKind[] = ['list'];
-const anyKind: readonly ValueKind[] = ['map', 'scalar', 'list'];
-
-function declaredKinds({ map, scalar, list }: Type): readonly ValueKind[] {
-  if (scalar === undefined) return map === undefined ? listOnly : mapOnly;
-  return map === undefined ? scalarOnly : list === undefined ? mapOnly : anyKind;
-}
-
-export const resolveValueKind = (type: Type, value: Json): ValueKind =>
-  allowedKinds(type, value)[0] ?? 'scalar';
 
 export const asMap = (value: Json | undefined): JsonObject | undefined =>
   isJsonObject(value) ? value : undefined;
@@ -46,8 +31,7 @@ export const asList = (value: Json | undefined): readonly Json[] | undefined =>
  * Returns the keys with defined values. Call it once per traversal, because listing the keys of a
  * large map costs more than visiting them.
  */
-export function definedKeys(map: JsonObject | undefined): string[] {
-  if (map === undefined) return [];
+export function definedKeys(map: JsonObject): string[] {
   const names = Object.keys(map);
   const areAllDefined = names.every((name) => map[name] !== undefined);
   return areAllDefined ? names : names.filter((name) => map[name] !== undefined);
@@ -105,8 +89,8 @@ function itemProblem({ kind, keys }: ListType, item: Json): string {
 }
 
 /** Groups items by path element, in order of first appearance. Skips items that have none. */
-export function groupItems(type: ListType, list: readonly Json[]): Map<string, Json[]> {
-  const groups = new Map<string, Json[]>();
+export function groupItems(type: ListType, list: readonly Json[]): Map<string, [Json, ...Json[]]> {
+  const groups = new Map<string, [Json, ...Json[]]>();
   for (const item of list) {
     const element = tryItemElement(type, item);
     if (element === undefined) continue;

@@ -82,7 +82,7 @@ function currentManagers({ live, updated, subresource }: UpdateInput): Managers 
   if ((subresource ?? '') === '' && sent !== undefined && !equalJson(sent, liveEntries)) {
     if (isReset(sent)) return new Map();
     const managers = tryDecodeManagers(sent);
-    if (managers !== undefined && managers.size > 0) return managers;
+    if (managers !== undefined) return managers;
   }
   return decodeStoredManagers(liveEntries);
 }

@@ -425,3 +425,12 @@ describe('the work of a strategic merge patch', () => {
     expect(runToCompletion(run({ a: 1, b: [1] }, patch))).toStrictEqual(expected);
   });
 });
+
+it.each([
+  [{ $retainKeys: ['a'], a: 1, b: 1 }, 'invalid patch format of retainKeys'],
+  [{ hostname: { '$setElementOrder/b': [] } }, 'unable to find api field'],
+  [{ hostname: { a: {} } }, 'unrecognized type: string'],
+])('the patch %j of a Pod with a map in place of a string is rejected', (spec, message) => {
+  const steps = applyStrategicMergePatch({ spec: { hostname: { a: {} } } }, { spec }, podType);
+  expect(() => runToCompletion(steps)).toThrow(message);
+});

@@ -11,6 +11,7 @@ import { pathsOf, type FieldSet } from '../../../../apiserver/patch/managed-fiel
 import { displayPath } from '../../../../apiserver/patch/managed-fields/path-element.js';
 import { customType, podType } from '../kubernetes-types.js';
 import { describeSet } from '../script.js';
+import { nest } from '../sizes.js';
 import { topologies } from './topologies.js';
 
 /** Formats a comparison with `+` for added, `~` for modified and `-` for removed paths. */
@@ -140,4 +141,25 @@ it('compareValues does not read a value that both versions share', () => {
   compareValues(topologies, shared, shared);
   compareValues(topologies, { struct: shared }, { struct: shared });
   expect(ownKeys).not.toHaveBeenCalled();
+});
+
+it.each([
+  [3, false],
+  [4, true],
+])('equal lists inside %i changed lists are matched by key: %s', (depth, isMatched) => {
+  const item = jest.fn(() => topologies);
+  const probe = { list: Object.defineProperty({ kind: 'set' }, 'item', { get: item }) };
+  const struct = (name, type) => ({
+    map: { isAtomic: false, fields: new Map([[name, { type }]]) },
+  });
+  const { list } = topologies.map.fields.get('keyed').type;
+  const type = nest(
+    depth,
+    (inner) => struct('in', { list: { ...list, item: inner } }),
+    struct('set', probe),
+  );
+  const value = (number) =>
+    nest(depth, (inner) => ({ a: 1, in: [inner] }), { a: 1, set: [1], number });
+  compareValues(type, value(1), value(2));
+  expect(item.mock.calls.length > 0).toBe(isMatched);
 });

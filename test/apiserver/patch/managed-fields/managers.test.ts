@@ -45,6 +45,10 @@ it.each(['operation', 'apiVersion', 'fieldsV1'])(
   },
 );
 
+it('an object without managedFields has no managers', () => {
+  expect(decodeClientManagers(undefined).size).toBe(0);
+});
+
 it('encodeManagers returns the unchanged entries by operation, time, name, version and subresource', () => {
   const entries = [
     entry('z', { operation: 'Apply', time: '3' }),

@@ -175,3 +175,9 @@ it.each([
     [field]: expected,
   });
 });
+
+it('mergeValues treats undefined fields as absent', () => {
+  expect(
+    mergeValues(anything, { a: 1, b: undefined }, { a: undefined, c: undefined }),
+  ).toStrictEqual({ a: 1 });
+});

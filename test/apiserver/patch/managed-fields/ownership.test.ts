@@ -1,6 +1,9 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { fieldSetFromPaths } from '../../../../apiserver/patch/managed-fields/field-set.js';
-import { removeFromOtherManagers } from '../../../../apiserver/patch/managed-fields/ownership.js';
+import {
+  removeFromOtherManagers,
+  findConflicts,
+} from '../../../../apiserver/patch/managed-fields/ownership.js';
 
 it('removeFromOtherManagers spares the writer, and drops a manager without fields', () => {
   const fields = fieldSetFromPaths(['a']);
@@ -10,4 +13,12 @@ it('removeFromOtherManagers spares the writer, and drops a manager without field
   ]);
   removeFromOtherManagers(managers, { added: fields, modified: {}, removed: {} }, 'writer');
   expect([...managers]).toEqual([['writer', { fields }]]);
+});
+
+it('a write without changes reads the fields of no manager', () => {
+  const get = jest.fn(() => ({}));
+  const managers = new Map([['other', Object.defineProperty({}, 'fields', { get })]]);
+  const changes = { added: {}, modified: {}, removed: {} };
+  removeFromOtherManagers(managers, changes, 'writer');
+  expect([findConflicts(managers, changes, 'writer').size, get.mock.calls]).toEqual([0, []]);
 });

@@ -1,5 +1,5 @@
 // Field ownership of writes that are not applies, and of custom resources.
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
@@ -311,4 +311,16 @@ it.each([
   const updated = managed(after);
   expect(restoreTimestampsIfNoOp(managed(before), updated)).toBe(isNoOp);
   expect(updated.metadata.managedFields).toBe(isNoOp ? before : after);
+});
+
+it('restoreTimestampsIfNoOp does not read the spec if the status has changed', () => {
+  const get = jest.fn();
+  const live = Object.defineProperty(managed([], { status: 1 }), 'spec', { get, enumerable: true });
+  expect([restoreTimestampsIfNoOp(live, managed([], { status: 2 })), get.mock.calls]).toEqual([
+    false,
+    [],
+  ]);
+  expect(restoreTimestampsIfNoOp(managed([], { status: 1 }), managed([], { status: 1 }))).toBe(
+    true,
+  );
 });
