@@ -18,6 +18,7 @@ import { requestType } from '../cel/admission-variables.js';
 import { costPerTimeSlice, Paused } from '../cel/interpreter/frame.js';
 import { jsonToCel } from '../cel/schema/json-to-cel.js';
 import type { Json } from '../apimachinery/kube-object.js';
+import { CelError } from '../cel/interpreter/values.js';
 import { fairnessKey } from '../apimachinery/user-info.js';
 import type { Resource } from '../kinds/resource.js';
 import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
@@ -109,6 +110,14 @@ export async function runUntilComplete<T>(run: () => T): Promise<T> {
     }
   }
 }
+
+/** The result of one expression that exceeds its cost limit. */
+export const overBudget = new CelError('operation cancelled: actual cost limit exceeded');
+
+/** The result once a list of expressions has exceeded the budget that they share. */
+export const outOfBudget = new CelError(
+  'validation failed due to running out of cost budget, no further validation rules will be run',
+);
 
 export type CelVariables = Readonly<Record<string, CelResult>>;
 

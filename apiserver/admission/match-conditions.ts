@@ -1,6 +1,6 @@
 // Compiles and evaluates matchConditions. A webhook or policy is skipped if any of them is false.
 import { compileMatchCondition } from '../cel/admission-variables.js';
-import type { CompiledExpression } from '../cel/environment.js';
+import { perCallCostLimit, type CompiledExpression } from '../cel/environment.js';
 import { CompileBudget } from '../cel/compile-budget.js';
 import { CelError } from '../cel/interpreter/values.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
@@ -8,11 +8,16 @@ import type { Incremental } from '../apimachinery/incremental.js';
 import { getObjects, getString } from '../apimachinery/field-accessors.js';
 import { formatAggregate } from '../apimachinery/api-error.js';
 import type { Resource } from '../kinds/resource.js';
-import { evaluate, toConditionVariables, type CelVariables } from './cel-evaluation.js';
+import {
+  evaluate,
+  outOfBudget,
+  overBudget,
+  toConditionVariables,
+  type CelVariables,
+} from './cel-evaluation.js';
 import type { AdmissionRequest } from './chain.js';
 
 export interface MatchCondition {
-  readonly name: string;
   readonly expression: string;
   /** A string is the compilation error. */
   readonly program: CompiledExpression | string;
@@ -27,7 +32,6 @@ export function* compileMatchConditions(
   for (const condition of getObjects(parent, 'matchConditions')) {
     const expression = getString(condition, 'expression');
     conditions.push({
-      name: getString(condition, 'name'),
       expression,
       program: compileMatchCondition(expression, parent['paramKind'] !== undefined),
     });
@@ -36,9 +40,12 @@ export function* compileMatchConditions(
   return conditions;
 }
 
+/** kube-apiserver's RuntimeCELCostBudgetMatchConditions. */
+const maxConditionsCost = 2_500_000;
+
 /**
  * Returns whether all conditions are true, or an error message if one failed to evaluate and none
- * was false.
+ * was false. Exceeding their cost budget is an error even after a false condition.
  */
 export async function evaluateMatchConditions(
   conditions: readonly MatchCondition[],
@@ -50,13 +57,20 @@ export async function evaluateMatchConditions(
   const { signal } = request;
   const values = toConditionVariables(variables, request, matched);
   const errors: string[] = [];
+  let isMatch = true;
+  let totalCost = 0;
   for (const { expression, program } of conditions) {
-    const outcome = typeof program === 'string' ? program : await evaluate(program, values, signal);
-    if (typeof outcome === 'string')
-      errors.push(`expression '${expression}' resulted in error: ${outcome}`);
-    else if (outcome.result instanceof CelError)
-      errors.push(`expression '${expression}' resulted in error: ${outcome.result.message}`);
-    else if (outcome.result !== true) return false;
+    const outcome =
+      typeof program === 'string'
+        ? { result: new CelError(program), cost: 0 }
+        : await evaluate(program, values, signal);
+    const { result, cost } =
+      outcome === 'over budget' ? { result: overBudget, cost: perCallCostLimit } : outcome;
+    totalCost += cost;
+    if (totalCost > maxConditionsCost) return outOfBudget.message;
+    if (result instanceof CelError)
+      errors.push(`expression '${expression}' resulted in error: ${result.message}`);
+    else if (result !== true) isMatch = false;
   }
-  return errors.length === 0 ? true : formatAggregate([...new Set(errors)]);
+  return isMatch && errors.length > 0 ? formatAggregate([...new Set(errors)]) : isMatch;
 }

@@ -8,12 +8,8 @@ import {
 } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
 import { CelError } from '../../cel/interpreter/values.js';
-import { evaluate, type CelVariables } from '../cel-evaluation.js';
-import { overBudget, LazyVariables } from './variables.js';
-
-export const outOfBudget = new CelError(
-  'validation failed due to running out of cost budget, no further validation rules will be run',
-);
+import { evaluate, outOfBudget, overBudget, type CelVariables } from '../cel-evaluation.js';
+import { LazyVariables } from './variables.js';
 
 /** A messageExpression cannot use the authorizer, directly or through a variable. */
 const withoutAuthorizer = (values: CelVariables): CelVariables =>

@@ -1,6 +1,7 @@
 // The ValidatingAdmissionPolicy plugin. Evaluates the CEL validations of each bound policy.
 // Depending on the binding's validationActions, a failure denies the request, adds a warning or is
 // audited. The first denial is returned.
+import type { CelResult } from '../../cel/checker/declarations.js';
 import { CelError } from '../../cel/interpreter/values.js';
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
@@ -18,7 +19,8 @@ import {
   type PolicySource,
   type PolicyDeps,
 } from './binding-dispatcher.js';
-import { PolicyEvaluation, outOfBudget } from './evaluation.js';
+import { outOfBudget, type CelVariables } from '../cel-evaluation.js';
+import { PolicyEvaluation } from './evaluation.js';
 import type { PolicyRule, ValidatingPolicy } from './policy.js';
 
 export interface ValidatingPolicyDeps extends PolicySource<ValidatingPolicy> {
@@ -100,7 +102,7 @@ async function evaluateBinding(
   bound: BoundPolicy<ValidatingPolicy>,
   request: AdmissionRequest,
 ): Promise<readonly Violation[]> {
-  const { failsClosed, conditions, variables } = bound.policy;
+  const { failsClosed, conditions } = bound.policy;
   const invocations = await resolveInvocations(bound, request, policyDeps);
   if ('misconfigured' in invocations) {
     const { detail: message, misconfigured: forcedBy } = invocations;
@@ -118,32 +120,42 @@ async function evaluateBinding(
   for (const invocation of invocations) {
     const inputs = withParam(values, invocation);
     const matches = await evaluateMatchConditions(conditions, inputs, request, first.resource);
-    if (matches === true) {
-      const evaluation = new PolicyEvaluation(variables, inputs, request.signal);
-      const isComplete = await evaluateValidations(bound, evaluation, violations, request);
-      if (!isComplete) return violations;
-    } else if (typeof matches === 'string' && failsClosed)
+    if (matches === true) violations.push(...(await evaluateValidations(bound, inputs, request)));
+    else if (typeof matches === 'string' && failsClosed)
       violations.push({ ...bound, message: matches, reason: 'Invalid' });
   }
   return violations;
 }
 
-/**
- * Evaluates the validations and audit annotations. Returns false if the cost budget is exhausted.
- */
+/** Evaluates the validations and then the audit annotations, each with a cost budget of its own. */
 async function evaluateValidations(
   bound: BoundPolicy<ValidatingPolicy>,
-  evaluation: PolicyEvaluation,
-  violations: Violation[],
-  { annotate }: AdmissionRequest,
-): Promise<boolean> {
-  const { failsClosed, rules, annotations, name: policy } = bound.policy;
+  inputs: CelVariables,
+  request: AdmissionRequest,
+): Promise<readonly Violation[]> {
+  const { failsClosed, rules, variables } = bound.policy;
+  const evaluation = new PolicyEvaluation(variables, inputs, request.signal);
+  const violations: Violation[] = [];
   for (const [index, rule] of rules.entries()) {
-    const failure = await evaluateValidation(rule, evaluation);
-    if (failure !== undefined && (failsClosed || !failure.isError))
-      violations.push({ ...bound, ...failure, index });
-    if (failure?.message === outOfBudget.message) return false;
+    const outcome = await evaluation.run(rule.program);
+    if (outcome === true) continue;
+    // As in kube-apiserver, this error replaces the failures of earlier validations.
+    if (outcome === outOfBudget)
+      return failsClosed ? [{ ...bound, message: outOfBudget.message, reason: 'Invalid' }] : [];
+    if (failsClosed || !(outcome instanceof CelError))
+      violations.push({ ...bound, ...(await describeFailure(rule, outcome, evaluation)), index });
   }
+  return [...violations, ...(await evaluateAnnotations(bound, inputs, request))];
+}
+
+async function evaluateAnnotations(
+  bound: BoundPolicy<ValidatingPolicy>,
+  inputs: CelVariables,
+  { annotate, signal }: AdmissionRequest,
+): Promise<readonly Violation[]> {
+  const { failsClosed, annotations, variables, name: policy } = bound.policy;
+  const evaluation = new PolicyEvaluation(variables, inputs, signal);
+  const violations: Violation[] = [];
   for (const { name, expression, program } of annotations) {
     const value = await evaluation.run(program);
     if (typeof value === 'string' && value.trim() !== '')
@@ -152,38 +164,24 @@ async function evaluateValidations(
     const message = formatExpressionError(expression, value);
     violations.push({ ...bound, message, reason: 'Invalid', forcedBy: 'binding' });
   }
-  return true;
+  return violations;
 }
 
 const formatExpressionError = (expression: string, { message }: CelError): string =>
   `expression '${expression}' resulted in error: ${message}`;
 
-interface ValidationFailure {
-  readonly message: string;
-  readonly reason: string;
-  readonly isError: boolean;
-}
-
-/** Returns undefined if the validation passes. */
-async function evaluateValidation(
+async function describeFailure(
   rule: PolicyRule,
+  outcome: CelResult,
   evaluation: PolicyEvaluation,
-): Promise<ValidationFailure | undefined> {
-  const { expression, program, reason } = rule;
-  const outcome = await evaluation.run(program);
-  if (outcome === true) return undefined;
-  if (outcome === outOfBudget)
-    return { message: outOfBudget.message, reason: 'Invalid', isError: true };
+): Promise<Pick<Violation, 'message' | 'reason'>> {
+  const { expression, reason } = rule;
   if (outcome instanceof CelError)
-    return {
-      message: formatExpressionError(expression, outcome),
-      reason: 'Invalid',
-      isError: true,
-    };
+    return { message: formatExpressionError(expression, outcome), reason: 'Invalid' };
   const message =
     (await evaluateMessage(rule, evaluation)) ??
     (rule.message || `failed expression: ${expression.trim()}`);
-  return { message, reason, isError: false };
+  return { message, reason };
 }
 
 /** kube-apiserver's MaxEvaluatedMessageExpressionSizeBytes. */

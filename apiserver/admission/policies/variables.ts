@@ -5,9 +5,12 @@ import type { PolicyVariable } from '../../cel/policy-expressions.js';
 import { CelError, CelMap, type CelValue } from '../../cel/interpreter/values.js';
 import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
 import { chargeIteration, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { runUntilComplete, PendingResultError, type CelVariables } from '../cel-evaluation.js';
-
-export const overBudget = new CelError('operation cancelled: actual cost limit exceeded');
+import {
+  runUntilComplete,
+  overBudget,
+  PendingResultError,
+  type CelVariables,
+} from '../cel-evaluation.js';
 
 /**
  * The maximum nesting of variable references. A deeper variable is evaluated separately first, and

@@ -5,7 +5,7 @@ import { compile } from '../../../apiserver/cel/environment.js';
 
 it('stops evaluating match conditions when the request is aborted', async () => {
   const expression = '[1, 2, 3].all(a, a > 0)';
-  const condition = { name: 'a', expression, program: compile(expression, { variables: {} }) };
+  const condition = { expression, program: compile(expression, { variables: {} }) };
   const abortController = new AbortController();
   const request = { signal: abortController.signal };
   expect(await evaluateMatchConditions([condition], {}, request)).toBe(true);

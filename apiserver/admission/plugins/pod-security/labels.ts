@@ -58,9 +58,6 @@ export function resolveStandards(namespaceLabels: Labels, defaults: Labels = {})
  */
 export const formatPolicyLabels = (labels: Labels): string =>
   modes
-    .filter((mode) =>
-      [mode, `${mode}-version`].some((name) => labels[podSecurityLabelPrefix + name] !== undefined),
-    )
     .map((mode) => [mode, parseStandard(labels, mode)] as const)
     .filter(([, { level }]) => level !== 'privileged')
     .map(([mode, standard]) => `${mode}=${formatStandard(standard)}`)

@@ -182,6 +182,7 @@ async function validateNamespace(
   if (request.oldObject === undefined || !isTightened(enforce, old.enforce)) return;
   const podNamesBySummary = new Map<string, string[]>();
   for await (const pod of iterateNamespace(pods, name)) {
+    if (settings.hasExemptRuntimeClass(pod)) continue;
     const violations = await runNowOrIncrementally(findViolations(pod, enforce));
     const titles = violations.map(({ title }: Violation) => title);
     if (titles.length === 0) continue;

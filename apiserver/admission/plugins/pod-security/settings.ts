@@ -12,12 +12,14 @@ export interface PodSecuritySettings {
   /** Returns the kind of exemption that applies, or undefined if there is none. */
   findExemption(request: AdmissionRequest, pod: JsonObject): string | undefined;
   isExempt(namespace: string): boolean;
+  hasExemptRuntimeClass(pod: JsonObject): boolean;
 }
 
 export const defaultPodSecuritySettings: PodSecuritySettings = {
   defaults: {},
   findExemption: () => undefined,
   isExempt: () => false,
+  hasExemptRuntimeClass: () => false,
 };
 
 const versions = ['v1', 'v1beta1', 'v1alpha1'].map(
@@ -50,20 +52,22 @@ export function parsePodSecurityConfiguration(configuration: JsonObject): PodSec
   );
   const [error] = labelErrors(defaults);
   if (error !== undefined) throw new Error(`defaults: ${error.field}: ${error.message}`);
-  const [users, namespaces, classes] = ['usernames', 'namespaces', 'runtimeClasses'].map(
-    (field) => new Set(getStrings(configuration, 'exemptions', field)),
-  );
-  const isExempt = (namespace: string): boolean => namespaces?.has(namespace) === true;
+  const exempted = (field: string) => new Set(getStrings(configuration, 'exemptions', field));
+  const users = exempted('usernames');
+  const namespaces = exempted('namespaces');
+  const classes = exempted('runtimeClasses');
+  const hasExemptRuntimeClass = (pod: JsonObject): boolean => {
+    const runtimeClass = getString(pod, 'spec', 'runtimeClassName');
+    return runtimeClass !== '' && classes.has(runtimeClass);
+  };
   return {
     defaults,
-    isExempt,
+    isExempt: (namespace) => namespaces.has(namespace),
+    hasExemptRuntimeClass,
     findExemption: ({ namespace = '', user }, pod) => {
-      if (isExempt(namespace)) return 'namespace';
-      if (users?.has(user.name) === true) return 'user';
-      const runtimeClass = getString(pod, 'spec', 'runtimeClassName');
-      return runtimeClass !== '' && classes?.has(runtimeClass) === true
-        ? 'runtimeClass'
-        : undefined;
+      if (namespaces.has(namespace)) return 'namespace';
+      if (users.has(user.name)) return 'user';
+      return hasExemptRuntimeClass(pod) ? 'runtimeClass' : undefined;
     },
   };
 }

@@ -204,6 +204,58 @@ describe('the cost', () => {
     },
   );
 
+  // The verdicts are those of kube-apiserver 1.34.
+  const conditionsOf = (count, ...first) => ({
+    matchConditions: [...expressionsOf(...first), ...directly(count).validations],
+  });
+  const failsFirst = { validations: [...never.validations, ...directly(12).validations] };
+
+  it.each([
+    ['two match conditions', conditionsOf(2), 'admitted'],
+    ['three match conditions', conditionsOf(3), 'out of cost budget'],
+    ['match conditions after a false one', conditionsOf(3, 'false'), 'out of cost budget'],
+    [
+      'ignored match conditions',
+      { ...conditionsOf(3), ...never, failurePolicy: 'Ignore' },
+      'admitted',
+    ],
+    [
+      'one long match condition',
+      conditionsOf(0, `${search} && ${search}`),
+      'actual cost limit exceeded',
+    ],
+    ['validations after a failure', failsFirst, 'out of cost budget'],
+    ['ignored validations after a failure', { ...failsFirst, failurePolicy: 'Ignore' }, 'admitted'],
+    [
+      'an annotation after eleven validations',
+      { ...directly(11), auditAnnotations: [{ valueExpression: `string(${search})` }] },
+      'admitted',
+    ],
+  ])('of %s is charged to the right budget', async (_, spec, expected) => {
+    expect((await run(spec, { object: textOf(900_000) })).verdict).toContain(expected);
+  });
+
+  it('of a canceled expression counts', async () => {
+    expect((await run(directly(11), { object: textOf(1_100_000) })).verdict).toContain(
+      'out of cost budget',
+    );
+  });
+
+  it('for one param does not hide a failure for the next', async () => {
+    const validations = expressionsOf(
+      ...Array(12).fill(`params.metadata.name == 'a' && ${search}`),
+    );
+    const spec = {
+      paramKind: { apiVersion: 'v1', kind: 'Secret' },
+      failurePolicy: 'Ignore',
+      validations,
+    };
+    expect(
+      (await run(spec, { object: textOf(900_000), binding: { paramRef: { selector: {} } } }))
+        .verdict,
+    ).toContain('failed expression');
+  });
+
   it('of a variable counts once', async () => {
     const spec = {
       ...throughVariables(1),
@@ -287,10 +339,6 @@ it('audit annotations are trimmed, and left out if they are empty or the request
 it.each([
   ["namespaceObject.metadata.name == 'shop' && oldObject == null", {}],
   ['namespaceObject == null', { namespace: undefined }],
-  [
-    "size(dyn(variables)) == 1 && dyn(variables).exists(name, name == 'v') && !('w' in dyn(variables))",
-    {},
-  ],
 ])('an expression sees that %s', async (expression, options) => {
   expect(
     (

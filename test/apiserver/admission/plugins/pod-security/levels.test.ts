@@ -5,6 +5,7 @@ import {
   formatViolations,
 } from '../../../../../apiserver/admission/plugins/pod-security/levels.js';
 import { runToCompletion } from '../../../../../runtime/scheduler/incremental.js';
+import { safeSysctlsOf } from '../../../../../apiserver/admission/plugins/pod-security/baseline.js';
 
 const check = (pod, level, version) =>
   formatViolations(runToCompletion(findViolations(pod, { level, version, newest: 37 })));
@@ -89,11 +90,11 @@ it.each(['runtime/default', 'docker/default', 'localhost/a', 'unconfined'])(
 
 it('baseline reports AppArmor fields together with the sorted annotations', () => {
   const key = 'container.apparmor.security.beta.kubernetes.io/';
-  const metadata = { annotations: { [`${key}b`]: 'x', [`${key}a`]: 'x' } };
+  const metadata = { annotations: { [`${key}b`]: 'unconfined', [`${key}a`]: 'unconfined' } };
   expect(
     check({ metadata, ...secured({ appArmorProfile: { type: 'Unconfined' } }) }, 'baseline'),
   ).toBe(
-    `forbidden AppArmor profiles (container "c" and annotations must not set AppArmor profile type to "Unconfined", "${key}a="x"", "${key}b="x"")`,
+    `forbidden AppArmor profiles (container "c" and annotations must not set AppArmor profile type to "Unconfined", "${key}a="unconfined"", "${key}b="unconfined"")`,
   );
 });
 
@@ -102,4 +103,15 @@ it('a Pod with up to 500 containers is checked in one step', () => {
     findViolations({ spec: { containers: Array(500).fill({}) } }, { level: 'baseline' }).next()
       .done,
   ).toBe(true);
+});
+
+it('baseline allows a container port without a host port', () => {
+  expect(check(withContainer({ ports: [{ containerPort: 80 }] }), 'baseline')).toBe('');
+});
+
+it("a kubelet's safe sysctls are those of baseline in its release", () => {
+  expect([31, 32].map((minor) => safeSysctlsOf(minor).has('net.ipv4.tcp_rmem'))).toEqual([
+    false,
+    true,
+  ]);
 });

@@ -28,7 +28,11 @@ async function request(line, fields, modes = {}) {
   const { getEntry } = lookupsOf({ 'namespaces/shop': namespaceOf(modes) });
   const plugin = podSecurity(
     getEntry,
-    () => [hostPod, { metadata: { name: 'b' } }],
+    () => [
+      hostPod,
+      { metadata: { name: 'b' } },
+      { spec: { hostPID: true, runtimeClassName: 'sandbox' } },
+    ],
     parsePodSecurityConfiguration(configuration),
   );
   const [warnings, audit] = [[], {}];
@@ -74,10 +78,13 @@ describe('Pod Security', () => {
   it.each([
     ['podtemplates', { template: hostPod }],
     ['cronjobs.batch', { spec: { jobTemplate: { spec: { template: hostPod } } } }],
-    ...['replicationcontrollers', 'daemonsets.apps', 'jobs.batch'].map((name) => [
-      name,
-      { spec: { template: hostPod } },
-    ]),
+    ...[
+      'replicationcontrollers',
+      'daemonsets.apps',
+      'replicasets.apps',
+      'statefulsets.apps',
+      'jobs.batch',
+    ].map((name) => [name, { spec: { template: hostPod } }]),
   ])('only warns about and audits %s', async (resource, object) => {
     const modes = { enforce: 'baseline', 'warn-version': 'v1.25', audit: 'baseline' };
     const violation = (version) =>
@@ -278,3 +285,14 @@ it.each(['v1beta1', 'v1alpha1'])(
     ).toEqual(namespaceOf(defaults).metadata.labels);
   },
 );
+
+it('Pod Security reads no Pods for a privileged namespace, and ignores a workload without a template', async () => {
+  const fields = {
+    oldObject: namespaceOf({}),
+    object: namespaceOf({ 'enforce-version': 'v1.25' }),
+  };
+  expect(await admit(podSecurity(), 'UPDATE namespaces', fields)).toBe('admitted');
+  expect(await admit(podSecurity(), 'CREATE replicationcontrollers', { object: {} })).toBe(
+    'admitted',
+  );
+});
