@@ -4,6 +4,11 @@ import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { host, hostCrd, startConverter } from '../../support/mock-servers/converted-hosts.js';
 import type { Review, WebhookServer } from '../../support/mock-servers/webhook-server.js';
+import {
+  convertForAdmission,
+  equivalentResourceMapper,
+} from '../../../apiserver/admission/conversion.js';
+import { builtInRegistry, requestOf } from './plugins/admit.js';
 
 const version = (name: string, own: string, storage: boolean, served = true) => ({
   name,
@@ -214,4 +219,36 @@ it('a policy denies a request if conversion fails, unless failurePolicy is Ignor
   } finally {
     hook.respond = respond;
   }
+});
+
+it.each([
+  ['events', ['events.k8s.io/v1']],
+  ['horizontalpodautoscalers.autoscaling', ['autoscaling/v2']],
+  ['pods', []],
+])('the equivalents of %s in v1 are %j', (name, expected) => {
+  const { resource } = requestOf(`CREATE ${name}`);
+  const namesakes = [
+    { ...resource, storage: { path: 'other' } },
+    { ...resource, plural: 'other' },
+    { ...resource, virtual: true },
+  ];
+  const equivalents = equivalentResourceMapper({
+    all: () => [...builtInRegistry.all(), ...namesakes],
+  });
+  expect(equivalents(resource).map((each) => `${each.group}/${each.version}`)).toEqual(expected);
+});
+
+it('an Event is converted between its groups, and the kind of a subresource is not', async () => {
+  const [core, events] = ['', 'events.k8s.io'].map((group) =>
+    builtInRegistry.find(group, 'v1', 'events'),
+  );
+  const [event, scale] = [
+    { apiVersion: 'v1', kind: 'Event', metadata: {}, message: 'a' },
+    { kind: 'Scale' },
+  ];
+  const converted = await convertForAdmission(event, core, events, {});
+  expect(converted).toMatchObject({ apiVersion: 'events.k8s.io/v1', note: 'a' });
+  expect(await convertForAdmission(converted, events, core, {})).toMatchObject(event);
+  expect(await convertForAdmission(event, core, core, {})).toBe(event);
+  expect(await convertForAdmission(scale, core, events, {})).toBe(scale);
 });

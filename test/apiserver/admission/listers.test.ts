@@ -1,11 +1,13 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import {
   createEntryGetter,
   createEntryLister,
   memoizeByEntry,
+  createNamespaceIterator,
 } from '../../../apiserver/admission/listers.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { builtInRegistry } from './plugins/admit.js';
 
 it('the listers read one namespace or all, and give the range that must stay unchanged', async () => {
   const fixture = await new RestFixture().open();
@@ -33,4 +35,22 @@ it('memoizeByEntry reads each entry once', () => {
   let count = 0;
   const [first, second] = [{ read: () => ++count }, { read: () => ++count }];
   expect([first, second, first].map(memoizeByEntry((object) => object))).toEqual([1, 2, 1]);
+});
+
+it('a cache miss is confirmed against the store, and an iteration ends after 3,000 objects', async () => {
+  const cache = {
+    at: () => undefined,
+    get: jest.fn(),
+    ready: jest.fn(),
+    all: () => Array(3001).fill({ read: () => 1 }),
+  };
+  const [deps, pods] = [
+    [builtInRegistry, { for: () => cache }],
+    { group: '', version: 'v1', plural: 'pods' },
+  ];
+  await createEntryGetter(...deps)(pods, 'shop/a');
+  expect(cache.get.mock.calls).toEqual([['shop/a', { type: 'fresh' }]]);
+  let count = 0;
+  for await (const one of createNamespaceIterator(...deps)(pods, 'shop')) count += one;
+  expect([count, cache.ready.mock.calls]).toEqual([3000, [[{ type: 'any' }]]]);
 });

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
+import { ReinvocationContext } from '../../../apiserver/admission/reinvocation.js';
 
 let hook: WebhookServer;
 let cluster: Cluster;
@@ -206,3 +207,18 @@ it('exposes params to match conditions only if the policy has a paramKind', asyn
   expect(await admin.create(first)).toMatchObject({ data: { a: 'b' } });
   expect(await admin.create(configMap({ name: 'b' }))).toMatchObject({ data: { a: 'b', p: '1' } });
 });
+
+it.each([
+  [true, {}, true],
+  [false, {}, false],
+  [true, undefined, false],
+])(
+  'if a webhook has opted in (%s), a change of %j between the passes counts: %s',
+  async (hasOptedIn, object, expected) => {
+    const context = new ReinvocationContext();
+    if (hasOptedIn) context.markReinvocable('a');
+    await context.startSecondPass(object);
+    await context.beginPlugin({ changed: true });
+    expect([context.isChanged, context.shouldInvoke('a')]).toEqual([expected, expected]);
+  },
+);

@@ -48,7 +48,7 @@ describe('an update of', () => {
   });
 
   it.each([
-    ['11:55:00', 'within 5 minutes'],
+    ['11:55:00', 'status.notBefore: Invalid value'],
     ['12:04:59', 'admitted'],
     ['12:05:00', 'within 5 minutes'],
   ])("a Pod's certificate at noon, with notBefore %s: %s", async (time, expected) => {

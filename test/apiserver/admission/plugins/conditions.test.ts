@@ -24,6 +24,9 @@ import { certificateRequest } from '../../../support/certificates/certificate-re
 import { admit, lookupsOf, permitting, runAdmission, withoutMutation } from './admit.js';
 import { requireInput } from '../../../../apiserver/admission/inputs.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { draAdminAccess } from '../../../../apiserver/admission/plugins/dra-admin-access.js';
+import { optionalPlugins } from '../../../../apiserver/admission/plugins/optional/optional-plugins.js';
+import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.js';
 
 const claim = (storage, storageClassName, annotations) => ({
   metadata: { annotations },
@@ -362,4 +365,23 @@ it('CertificateSubjectRestriction rejects a request that it cannot read', () => 
       spec: { signerName: 'kubernetes.io/kube-apiserver-client' },
     }),
   ).toContain('unable to parse CSR');
+});
+
+it.each([
+  ['resourceclaimtemplates.resource.k8s.io', draAdminAccess()],
+  ['validatingadmissionpolicies.admissionregistration.k8s.io', policyParamAuthorization({})],
+  ['pods', optionalPlugins.OwnerReferencesPermissionEnforcement({})],
+])('the deletion of %s needs no further permission', async (resource, plugin) => {
+  expect(await admit(plugin, `DELETE ${resource}`, { oldObject: {} })).toBe('admitted');
+});
+
+it('any author of a policy may remove its paramKind', async () => {
+  const fields = { oldObject: { spec: { paramKind: { kind: 'Secret' } } }, object: {} };
+  expect(
+    await admit(
+      policyParamAuthorization({}),
+      'UPDATE mutatingadmissionpolicies.admissionregistration.k8s.io',
+      fields,
+    ),
+  ).toBe('admitted');
 });

@@ -239,6 +239,7 @@ describe('the default plugins', () => {
     'namespaces',
     'persistentvolumeclaims',
     'priorityclasses.scheduling.k8s.io',
+    'deployments.apps',
   ])('admit the deletion of %s without reading an input', async (resource) => {
     expect((await runAdmission(open(), `DELETE ${resource}`, { oldObject: {} })).inputs).toEqual(
       [],

@@ -1,11 +1,15 @@
 // A write during a store outage must fail without leaving an unhandled promise rejection, which
 // would terminate the server.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { runIfBound } from '../../../../apiserver/admission/policies/binding-dispatcher.js';
 import { readBinding } from '../../../../apiserver/admission/policies/policy.js';
 import { ConfigurationCache } from '../../../../apiserver/admission/configuration-cache.js';
 import { StoreOutage } from '../../../support/stores/interrupted-store.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import { requireInput } from '../../../../apiserver/admission/inputs.js';
+import { mutatingPolicies } from '../../../../apiserver/admission/policies/mutating-policies.js';
+import { validatingPolicies } from '../../../../apiserver/admission/policies/validating-policies.js';
+import { runAdmission } from '../plugins/admit.js';
 
 const interruption = new StoreOutage();
 let fixture: RestFixture;
@@ -30,3 +34,20 @@ it('does not start policy evaluation if the bindings cannot be read', async () =
   await expect(waiting).rejects.toThrow();
   expect(startCount).toBe(0);
 });
+
+it('stays synchronous if there is no binding', () => {
+  expect(runIfBound({ bindings: { all: () => [] } }, () => Promise.resolve())).toBeUndefined();
+});
+
+it.each([mutatingPolicies, validatingPolicies])(
+  '%p is not run again when the inputs of a write are renewed',
+  async (createPlugin) => {
+    const all = jest.fn(() => []);
+    const { request } = await runAdmission(createPlugin({ bindings: { all } }), 'CREATE pods', {
+      hasCalledWebhook: true,
+      preconditions: [requireInput({})],
+    });
+    await request.preconditions[0].renew();
+    expect(all).toHaveBeenCalledTimes(1);
+  },
+);

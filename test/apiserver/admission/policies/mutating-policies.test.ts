@@ -41,6 +41,25 @@ const unconvertible = { deps: failingConversion(new ApiError(500, '', 'down')) }
 
 it.each([
   ['applies once', append(), {}, 'a+'],
+  [
+    'reads variables',
+    { ...append('variables.v'), variables: [{ name: 'v', expression: "'v'" }] },
+    {},
+    'av',
+  ],
+  [
+    'is not reinvoked for a param that did not match at first',
+    {
+      ...append('params.metadata.name'),
+      paramKind,
+      reinvocationPolicy: 'IfNeeded',
+      matchConditions: [
+        { expression: "params.metadata.name == 'b' || object.metadata.name != 'a'" },
+      ],
+    },
+    { binding: { paramRef: { selector: {} } } },
+    'abb',
+  ],
   ['is reinvoked after its own change', { ...append(), reinvocationPolicy: 'IfNeeded' }, {}, 'a++'],
   [
     'is reinvoked for each param',

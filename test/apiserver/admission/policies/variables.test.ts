@@ -1,9 +1,16 @@
 // Tests the compilation and type checking of admission policy variables and expressions.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../../cluster/index.js';
 import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../../support/clients/until-object.js';
+import {
+  PendingResultError,
+  runUntilComplete,
+} from '../../../../apiserver/admission/cel-evaluation.js';
+import { readValidatingPolicy } from '../../../../apiserver/admission/policies/policy.js';
+import { LazyVariables } from '../../../../apiserver/admission/policies/variables.js';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -170,4 +177,20 @@ describe('a mutating policy', () => {
       `error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.tolerations`,
     );
   });
+});
+
+it('evaluates any number of variables side by side, and postpones one that is 30 levels deep', async () => {
+  const variables = Array.from({ length: 40 }, (_, index) => ({
+    name: `v${index}`,
+    expression: index === 0 ? '0' : `variables.v${index - 1} + 1`,
+  }));
+  const declared = runToCompletion(
+    readValidatingPolicy({ metadata: {}, spec: { variables } }),
+  ).variables;
+  const [flat, deep] = [new LazyVariables(declared, {}), new LazyVariables(declared, {})];
+  expect([...flat.keys()].map((name) => Number(flat.get(name)))).toEqual([...variables.keys()]);
+  expect([flat.size, flat.get('other')]).toEqual([40, undefined]);
+  const read = jest.fn(() => Number(deep.get('v39')));
+  expect(await runUntilComplete(read)).toBe(39);
+  expect(read.mock.results[0].value).toBeInstanceOf(PendingResultError);
 });

@@ -53,7 +53,10 @@ async function run(createPlugin, hooks, { deps, line = 'UPDATE configmaps', ...f
   };
 }
 
-describe.each([mutatingWebhooks, validatingWebhooks])('%p', (plugin) => {
+describe.each([
+  ['a mutating', mutatingWebhooks],
+  ['a validating', validatingWebhooks],
+])('%s webhook', (_, plugin) => {
   it.each([
     [{}, 'v1', 10_000],
     [{ timeoutSeconds: 3, admissionReviewVersions: ['v2', 'v1beta1', 'v1'] }, 'v1beta1', 3000],
@@ -102,7 +105,7 @@ describe.each([mutatingWebhooks, validatingWebhooks])('%p', (plugin) => {
       'Internal error occurred: down',
     ],
     [converted, { deps: failingConversion(queueFullError()) }, queueFullError().message],
-  ])('with %j and %j: %s', async (hook, options, verdict) => {
+  ])('gives the verdict that its settings require, case %#', async (hook, options, verdict) => {
     expect((await run(plugin, [hook, {}], options)).verdict).toBe(verdict);
   });
 
@@ -140,6 +143,25 @@ it.each([
   async (_, response, line, order) => {
     const hook = { reinvocationPolicy: 'IfNeeded', failurePolicy: 'Ignore' };
     const { calls } = await run(mutatingWebhooks, [hook, { ...hook, response }], { line });
+    expect(calls.map(({ name }) => name).join('')).toBe(order);
+  },
+);
+
+it.each([
+  ['UPDATE pods', set('/list/0/unknown', 1), '01'],
+  ['UPDATE pods', patchOf({ op: 'remove', path: '/list/1/a' }), '010'],
+  ['UPDATE pods', set('/list', null), '010'],
+
+  ['UPDATE pods/resize', set('/unknown', 1), '010'],
+])(
+  'for %s, a patch that decoding undoes can reinvoke a webhook, case %#',
+  async (line, response, order) => {
+    const pruneAndDefault = () => ({ kind: 'Pod', metadata: {}, list: [{}, { a: 1 }] });
+    const { calls } = await run(
+      mutatingWebhooks,
+      [{ reinvocationPolicy: 'IfNeeded' }, { response }],
+      { line, object: pruneAndDefault(), deps: { pruneAndDefault } },
+    );
     expect(calls.map(({ name }) => name).join('')).toBe(order);
   },
 );

@@ -72,3 +72,20 @@ it('a CA is trusted only during its validity, including both ends', () => {
     false,
   ]);
 });
+
+// OpenSSL's own check lets a certificate without a keyUsage extension issue others.
+it.each([
+  [true, false, true],
+  [false, true, true],
+  [false, false, false],
+])(
+  'an anchor without keyUsage that is a CA (%s) or self-signed (%s) can issue: %s',
+  (ca, isSelfSigned, expected) => {
+    const [anchor] = certificatesOf('team');
+    Object.defineProperties(anchor, {
+      ca: { value: ca },
+      checkIssued: { value: () => isSelfSigned },
+    });
+    expect(chainsToBundle(certificatesOf('bob'), [anchor], validity.notBeforeMs)).toBe(expected);
+  },
+);

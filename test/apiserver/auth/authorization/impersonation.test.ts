@@ -182,3 +182,9 @@ describe('a further action of an impersonated user', () => {
     expect(checked.authorize(attributesOf('get secrets'))).toEqual({ allowed: true });
   });
 });
+
+it('the verb impersonate for a user does not extend to groups', async () => {
+  await expect(
+    impersonate(permitting('impersonate users otto'), { groups: ['dev'] }),
+  ).rejects.toThrow('cannot impersonate resource "groups"');
+});

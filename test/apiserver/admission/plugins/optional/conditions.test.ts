@@ -6,6 +6,7 @@ import { userOf } from '../../../auth/attributes.js';
 import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
 import { admit, lookupsOf, withoutMutation, runAdmission } from '../admit.js';
 import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.js';
+import { checkConfigurationKind } from '../../../../../apiserver/admission/plugins/optional/configuration.js';
 
 const open = (name, configuration, { annotations, ...deps } = {}) =>
   optionalPlugins[name](
@@ -387,4 +388,36 @@ describe('the backend of ImagePolicyWebhook', () => {
     }
     expect(call.mock.calls.map(([, body]) => JSON.parse(body))).toEqual([review, review]);
   });
+});
+
+it('EventRateLimit of the type Server has one bucket with an empty key', async () => {
+  const limits = [{ type: 'Server', qps: 1, burst: 1, cacheSize: 1_000_000 }];
+  const plugin = open('EventRateLimit', {
+    apiVersion: 'eventratelimit.admission.k8s.io/v1alpha1',
+    kind: 'Configuration',
+    limits,
+  });
+  await admit(plugin, 'CREATE events', { object: {} });
+  expect(
+    (await runAdmission(plugin, 'CREATE events', { object: {}, namespace: 'blog' })).error,
+  ).toMatchObject({
+    reason: 'TooManyRequests',
+    message: expect.stringMatching(/type Server for key $/),
+  });
+  expect([plugin.name, open('AlwaysDeny').name]).toEqual(['EventRateLimit', 'AlwaysDeny']);
+});
+
+it('ExtendedResourceToleration adds its tolerations in order', async () => {
+  const object = {
+    spec: { containers: [{ resources: { requests: { 'a.io/b': '1', 'a.io/a': '1' } } }] },
+  };
+  await admit(open('ExtendedResourceToleration'), 'CREATE pods', { object });
+  expect(object.spec.tolerations.map(({ key }) => key)).toEqual(['a.io/a', 'a.io/b']);
+});
+
+it('a plugin configuration may have any of its versions', () => {
+  const check = (apiVersion) =>
+    checkConfigurationKind({ apiVersion, kind: 'Limit' }, ['v1', 'v2'], 'Limit');
+  expect(check('v2')).toBeUndefined();
+  expect(() => check('v3')).toThrow('expected a Limit of v1, v2');
 });

@@ -224,3 +224,22 @@ describe('a quota with several limits', () => {
     expect(request.preconditions[0].renew).toThrow('exceeded quota');
   });
 });
+
+it('a Pod that moves into the scope of a quota is charged in full', async () => {
+  const hard = { pods: '1' };
+  const { listObjects } = lookupsOf({
+    'resourcequotas/shop/a': { spec: { scopes: ['Terminating'] }, status: { hard, used: hard } },
+  });
+  const fields = {
+    oldObject: { kind: 'Pod' },
+    object: { kind: 'Pod', spec: { activeDeadlineSeconds: 1 } },
+  };
+  expect(await admit(resourceQuota(listObjects), 'UPDATE pods', fields)).toContain(
+    'requested: pods=1',
+  );
+});
+
+it('the count of a custom resource has one name, and no update changes it', () => {
+  const { usage, changesOnUpdate } = evaluatorOf('widgets.example.com');
+  expect([[...usage().keys()], changesOnUpdate]).toEqual([['count/widgets.example.com'], false]);
+});

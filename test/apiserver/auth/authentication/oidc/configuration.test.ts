@@ -316,3 +316,23 @@ it.each(["claims == 'email'", 'claims.email +'])(
 it.each(['v1alpha1', 'v1'])('a configuration of %s is accepted', (version) => {
   expect(validationError(header.replace('v1beta1', version))).toBe('');
 });
+
+it.each(['https://a/b?c', 'https://a/b#c', 'https://name:secret@a'])(
+  'the issuer URL %s has one forbidden part',
+  (url) => {
+    expect(errorOfEntry({ issuer: { url } }).match(/must not contain/g)).toHaveLength(1);
+  },
+);
+
+it('an extra key may have a reserved domain in its path', () => {
+  expect(errorOfEntry({ mappings: { extra: extraOf('example.com/k8s.io/a') } })).toBe('');
+});
+
+it.each(['user', 'user.username', 'user.uid', 'user.groups', 'user.extra'])(
+  '%s has a type, which is not that of a number',
+  (operand) => {
+    expect(errorOfEntry({ userValidationRules: [{ expression: `${operand} == 1` }] })).toMatch(
+      /applied to '\((kubernetes.UserInfo|string|list|map)/,
+    );
+  },
+);

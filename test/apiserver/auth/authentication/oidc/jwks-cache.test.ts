@@ -109,3 +109,14 @@ describe('JwksCache', () => {
     expect(await accepts(firstToken)).toBe(expected);
   });
 });
+
+it('JwksCache ignores the private part of a published key, and stops refreshing when it is stopped', async () => {
+  const { initialized, accepts, aborter, clock } = await open({
+    keys: [{ ...first.jwk, d: 'a', key_ops: 'sign' }],
+  });
+  await initialized;
+  expect(await accepts(firstToken)).toBe(true);
+  aborter.abort();
+  await clock.settle(0);
+  expect(clock.timerCount).toBe(0);
+});

@@ -293,3 +293,17 @@ it('a token is cached for ten seconds, and one with a bad header is refused', as
 it('the signing algorithms are the asymmetric ones of RFC 7518', () => {
   expect(signingAlgorithms.join(' ')).toBe('ES256 ES384 ES512 PS256 PS384 PS512 RS256 RS384 RS512');
 });
+
+it('the authenticator is not initialized while one of its issuers has no keys', async () => {
+  const jwt = [issuer.url, `${issuer.url}/missing`].flatMap(
+    (issuerUrl) => configurationFromOidcFlags({ ...options, issuerUrl }, issuer.authority).jwt,
+  );
+  const issuers = new JwtAuthenticator(compileAuthenticationConfiguration({ jwt }, []).jwt, {
+    clock,
+    signal: end.signal,
+    onError: (url) => errors.push(url),
+  });
+  void issuers.initialize();
+  await until(() => clock.timerCount === 2);
+  expect([issuers.isInitialized, errors]).toEqual([false, [`${issuer.url}/missing`]]);
+});

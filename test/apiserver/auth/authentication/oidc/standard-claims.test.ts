@@ -38,3 +38,14 @@ describe('checkClaims, at 100 seconds', () => {
     expect(() => check({}, ['b'])).toThrow('expected audience "b" got ["a"]');
   });
 });
+
+it.each([
+  ['0', 0],
+  ['-12.25', -12_250],
+  ['1E-01', 100],
+  ['1e10', 1e13],
+])('a time may be any JSON number in a string, such as %s', (exp, expectedMs) => {
+  expect(checkClaims({ iss: url, aud: 'a', exp }, { url, audiences: ['a'] }, -Infinity)).toBe(
+    expectedMs,
+  );
+});

@@ -4,11 +4,12 @@ import { generateKeyPairSync } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { decodeJwt } from 'jose';
 import { createEntryGetter } from '../../../../../apiserver/admission/listers.js';
-import { sign } from '../../../../../apiserver/auth/authentication/service-account/jwt.js';
+import { sign, verify } from '../../../../../apiserver/auth/authentication/service-account/jwt.js';
 import { toServiceAccountKey } from '../../../../../apiserver/auth/authentication/service-account/keys.js';
 import { pod } from '../../../../support/objects/objects.js';
 import { RestFixture } from '../../../../support/servers/rest-fixture.js';
 import { ServiceAccountTokens } from '../../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
+import { getBoundObjectState } from '../../../../../apiserver/auth/authentication/bound-object-lookup.js';
 
 function createKey(namedCurve) {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve });
@@ -223,4 +224,19 @@ it('a token without a signature part is unknown, and one with a wrong header or 
     'error in cryptographic primitive',
   );
   expect(await tokens.authenticate(token, ['vault'])).toMatchObject({ type: 'refused' });
+});
+
+it("an object's metadata is read once for all requests", () => {
+  const entry = { metadata: {} };
+  expect(getBoundObjectState(entry)).toEqual({ uid: '' });
+  expect(getBoundObjectState(entry)).toBe(getBoundObjectState(entry));
+});
+
+it("a key is used only with its own algorithm, whatever the token's header says", async () => {
+  expect(await verify(await issue(), [{ ...keys[0], algorithm: 'ES384' }])).toMatchObject({
+    type: 'refused',
+  });
+  expect(await verify(await reissue(await issue(), {}, { ...keys[0], id: 1 }), keys)).toMatchObject(
+    { type: 'signed' },
+  );
 });

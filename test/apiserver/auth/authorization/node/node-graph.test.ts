@@ -1,6 +1,8 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.js';
 import { secretsOfVolume } from '../../../../../apiserver/auth/authorization/node/volume-secrets.js';
+import { RefCountedEdges } from '../../../../../apiserver/auth/authorization/node/ref-counted-edges.js';
+import { onTestFinished } from '../../../../support/cleanup.js';
 
 let graph;
 beforeEach(() => {
@@ -101,4 +103,12 @@ it('a Secret is not taken for a claim whose path is the end of its key', () => {
     spec: { nodeName: 'n', imagePullSecrets: [{ name: 'data' }] },
   });
   expect(nodesOf('persistentvolumes', 'disk')).toEqual([]);
+});
+
+it("a Pod's update that keeps its references touches no edge", () => {
+  setPod('a', 'n', 'logs', 'data');
+  const remove = jest.spyOn(RefCountedEdges.prototype, 'remove');
+  onTestFinished(() => remove.mockRestore());
+  setPod('a', 'n', 'logs', 'data');
+  expect(remove).not.toHaveBeenCalled();
 });

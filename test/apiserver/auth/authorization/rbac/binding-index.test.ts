@@ -1,6 +1,6 @@
 // Tests the index from RBAC subjects to roles. A binding can have 20,000 subjects, and a subject
 // can have 10,000 bindings.
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import {
   BindingIndex,
   type Grant,
@@ -45,4 +45,13 @@ it.each([0, 1, 9])('ignores the removal of an unknown binding among %i', (count)
   for (let at = 0; at < count; at++) grants.add('eve', grantOf(`role${at}`, `a/${at}`));
   grants.remove('eve', { name: 'unknown' }, 'unknown');
   expect(bindingsOf(grants, 'eve')).toHaveLength(count);
+});
+
+it('visits a subject with many bindings of one role without reading each of them', () => {
+  const grants = new BindingIndex();
+  const read = jest.fn(() => ({ name: 'reader' }));
+  for (let at = 0; at < 9; at++)
+    grants.add('eve', [Object.defineProperty({ binding: `${at}` }, 'role', { get: read })]);
+  read.mockClear();
+  expect([bindingsOf(grants, 'eve'), read.mock.calls]).toEqual([['0'], []]);
 });

@@ -1,5 +1,5 @@
 // Tests RBAC rule matching and the privilege escalation check.
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { Attributes } from '../../../../../apiserver/auth/authorization/authorizer.js';
 import { missingRules } from '../../../../../apiserver/auth/authorization/rbac/escalation-check.js';
 import {
@@ -7,6 +7,8 @@ import {
   readRules,
 } from '../../../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { fullAuthority } from '../../../../../apiserver/auth/authorization/authorizer.js';
+import { runToCompletion } from '../../../../../runtime/scheduler/incremental.js';
 
 const user = { name: 'anna', uid: '', groups: [], extra: {} };
 const rulesOf = (...rules: JsonObject[]) => readRules({ rules });
@@ -197,4 +199,36 @@ it('a long list of names allows exactly its entries', () => {
     true,
     false,
   ]);
+});
+
+it.each([
+  [16, 256, 1],
+  [17, 1, 0],
+  [1, 257, 0],
+])(
+  'a list of %i names is scanned for a name of length %i, %i times',
+  (count, length, scanCount) => {
+    const name = 'a'.repeat(length);
+    const resourceNames = Array(count).fill(name);
+    const scan = jest.spyOn(resourceNames, 'includes');
+    expect(
+      ruleAllows({ ...fullAuthority[0], resourceNames }, parseAttributes(`get pods ${name}`)),
+    ).toBe(true);
+    expect(scan).toHaveBeenCalledTimes(scanCount);
+  },
+);
+
+it.each([
+  [100_000, '{NonResourceURLs'],
+  [100_001, 'more than can be checked'],
+])('the escalation check of %i permissions reports %s', (count, expected) => {
+  const requested = rulesOf({
+    verbs: [...Array(count - 1).fill('get'), 'put'],
+    nonResourceURLs: ['/a'],
+  });
+  expect(
+    runToCompletion(
+      missingRules(user, rulesOf({ verbs: ['get'], nonResourceURLs: ['/a'] }), requested),
+    ),
+  ).toEqual([expect.stringContaining(expected)]);
 });

@@ -10,10 +10,12 @@ import { queueFullError } from '../../../../../apiserver/webhook-client/queue-fu
 /** Each call takes two seconds. `status` may be an error. */
 function open(status, { conditions = [], ...settings } = {}) {
   const [clock, metrics, calls] = [new SteppedClock(1000), new WebhookMetrics(), []];
-  function call({ url }, body) {
-    calls.push({ url, ...JSON.parse(body) });
+  function call({ url }, body, _timeoutMs, _signal, key) {
+    calls.push({ url, key, ...JSON.parse(body) });
     clock.advance(2000);
-    return status instanceof Error ? Promise.reject(status) : Promise.resolve({ status });
+    return status instanceof Error
+      ? Promise.reject(status)
+      : Promise.resolve({ ...JSON.parse(body), status });
   }
   const authorizer = new WebhookAuthorizer(
     {
@@ -226,4 +228,11 @@ it("the histograms have kube-apiserver's buckets", async () => {
   expect((await metrics.registry.metrics()).match(/(?<=le=")[^"]+/g).join(' ')).toBe(
     '0.005 0.01 0.025 0.05 0.1 0.25 0.5 1 2.5 5 10 +Inf 0.001 0.005 0.01 0.025 0.1 0.2 0.25 +Inf',
   );
+});
+
+it('a call is queued under the requester, also for the review of another user', async () => {
+  const { authorizer, calls } = open({});
+  await authorizer.authorize(request);
+  await authorizer.authorize({ ...listRequest, fairnessKey: 'otto' });
+  expect(calls.map(({ key }) => key)).toEqual(['anna', 'otto']);
 });

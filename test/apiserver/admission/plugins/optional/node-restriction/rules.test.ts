@@ -4,7 +4,8 @@ import { describe, expect, it } from '@jest/globals';
 import { nodeRestriction } from '../../../../../../apiserver/admission/plugins/optional/node-restriction/node-restriction.js';
 import { userOf } from '../../../../auth/attributes.js';
 import { certificateRequest } from '../../../../../support/certificates/certificate-request.js';
-import { admit, lookupsOf, permitting } from '../../admit.js';
+import { admit, lookupsOf, permitting, requestOf } from '../../admit.js';
+import { ApiError } from '../../../../../../apiserver/apimachinery/api-error.js';
 
 const mirror = { 'kubernetes.io/config.mirror': 'x' };
 const projected = (source) => ({
@@ -87,7 +88,10 @@ describe('NodeRestriction', () => {
     ['CREATE persistentvolumeclaims/status', change(), 'unexpected operation'],
     [
       'UPDATE persistentvolumeclaims/status',
-      change({ status: resized, metadata: { resourceVersion: '2', managedFields: [] } }),
+      change({
+        status: resized,
+        metadata: { resourceVersion: '2', managedFields: [{ manager: 'kubelet' }] },
+      }),
       'admitted',
     ],
     [
@@ -155,7 +159,7 @@ describe('NodeRestriction', () => {
     ...[{ apiVersion: 'v2' }, { kind: 'Pod' }, { name: 'b' }].map((owner) => [
       [owner],
       {},
-      'an owner reference set to itself',
+      'node "a" can only create pods with an owner reference set to itself',
     ]),
     [[{ controller: false }], {}, 'a controller owner reference'],
     [[{ blockOwnerDeletion: true }], {}, 'must not set blockOwnerDeletion'],
@@ -168,6 +172,11 @@ describe('NodeRestriction', () => {
       [{ volumes: [{ glusterfs: {} }] }, 'endpoints'],
       [{ volumes: [{ persistentVolumeClaim: {} }] }, 'persistentvolumeclaims'],
       [{ volumes: [{ ephemeral: {} }] }, 'persistentvolumeclaims'],
+      [{ volumes: [{ configMap: {} }] }, 'configmaps'],
+      [{ volumes: [{ secret: {} }] }, 'secrets'],
+      [{ volumes: [{ azureFile: {} }] }, 'secrets'],
+      [projected({ configMap: {} }), 'configmaps'],
+      [projected({ secret: {} }), 'secrets'],
       [projected({ serviceAccountToken: {} }), 'serviceaccounts'],
       [projected({ clusterTrustBundle: {} }), 'clustertrustbundles'],
       [projected({ podCertificate: {} }), 'podcertificates'],
@@ -323,3 +332,29 @@ it.each([
     expected,
   );
 });
+
+it.each([new ApiError(503, 'ServiceUnavailable', 'down'), new Error('down')])(
+  'a token request fails with the error of a lookup: %s',
+  async (error) => {
+    const { getEntry } = lookupsOf({
+      'pods/shop/a': {
+        metadata: { uid: 'pod' },
+        spec: { nodeName: 'a', volumes: [{ csi: { driver: 'd' } }] },
+      },
+    });
+    const plugin = nodeRestriction({
+      getEntry: (...args) => getEntry(...args) ?? Promise.reject(error),
+    });
+    const object = {
+      spec: { boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'pod' } },
+    };
+    await expect(
+      plugin.mutate(
+        requestOf('CREATE serviceaccounts/token', {
+          object,
+          user: userOf('system:node:a', ['system:nodes']),
+        }),
+      ),
+    ).rejects.toBe(error);
+  },
+);
