@@ -118,6 +118,8 @@ export const tierTable = [
     reason: 'They send bursts or large bodies, or start a server for each of many tests.',
     patterns: [
       'apiserver/admission/{policies,webhooks,webhooks/dispatcher}',
+      'apiserver/admission/{inputs,policies/validating-policies}',
+      'apiserver/auth/{authentication/token-webhook,authorization/rbac/rbac-authorizer}',
       'apiserver/auth/authentication/{oidc,request-header,service-account}',
       'apiserver/http/{lists,metrics/endpoint,openapi,openapi/openapi-v2,response,watch}',
       'apiserver/http/{filters/impersonate,filters/limits,transport/http2}',
