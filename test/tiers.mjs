@@ -124,7 +124,7 @@ export const tierTable = [
       'apiserver/http/{lists,metrics/endpoint,openapi,openapi/openapi-v2,response,watch}',
       'apiserver/http/{filters/impersonate,filters/limits,transport/http2}',
       'apiserver/rest/{admission-request,crd-precondition,size-limits,update-pipeline}',
-      'apiserver/rest/{conversion/*,offline-validator,omitted-defaults}',
+      'apiserver/rest/{conversion/*,local-watch,offline-validator,omitted-defaults}',
       'apiserver/rest/subresources/{binding,proxy-targets,subresources,token-request}',
       'apiserver/rest/verbs/{apply,create,delete-collection,list,patch}',
       'apiserver/{rest/local-client,storage/cache/cache-watcher}',

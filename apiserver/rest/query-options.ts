@@ -209,7 +209,7 @@ export function readInteger(query: URLSearchParams, name: string): number | unde
   const parseError = (why: string): ApiError =>
     badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`);
   if (!/^[+-]?\d+$/.test(text)) throw parseError('invalid syntax');
-  const number = BigInt(text.replace('+', ''));
+  const number = BigInt(text);
   if (BigInt.asIntN(64, number) !== number) throw parseError('value out of range');
   return clampToSafeInteger(number);
 }

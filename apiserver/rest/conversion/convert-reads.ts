@@ -64,11 +64,7 @@ export async function handleConvertedRead(
         start: (sink: WatchSink) => reply.start(new ConvertingSink(sink, conversion)),
       };
     }
-    case 'status':
-    case 'nothing':
-    case 'text':
-    case 'exec':
-    case 'proxy':
+    default:
       return reply;
   }
 }

@@ -37,7 +37,7 @@ export function resetAllExcept(next: KubeObject, old: KubeObject, fields: readon
 export function resetMetadata(
   next: KubeObject,
   old: KubeObject,
-  writable: readonly string[] = [],
+  writable: readonly string[],
 ): void {
   const { metadata } = next;
   next.metadata = {};

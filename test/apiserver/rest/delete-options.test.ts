@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { deleteOptions, toAdmissionDeleteOptions } from '../../../apiserver/rest/delete-options.js';
 
 const typeMeta = { kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1' };
@@ -44,4 +44,22 @@ describe('DeleteOptions', () => {
       message: expect.stringContaining(text),
     });
   });
+});
+
+it.each([
+  [{ preconditions: 1 }, 'DeleteOptions.preconditions of type object'],
+  [{ dryRun: 1 }, 'DeleteOptions.dryRun of type array'],
+  [{ propagationPolicy: 1 }, 'DeleteOptions.propagationPolicy of type string'],
+  [{ preconditions: { resourceVersion: 1 } }, 'resourceVersion of type string'],
+])('the error for %j names the field and its type', async (value, message) => {
+  await expect(deleteOptions({ value, body: [] })).rejects.toThrow(message);
+});
+
+it('the audit log gets the options with the internal version', async () => {
+  const auditRequestObject = jest.fn();
+  const value = { gracePeriodSeconds: -5, kind: '', dryRun: null };
+  expect((await deleteOptions({ value, body: [], auditRequestObject })).gracePeriodSeconds).toBe(1);
+  expect(auditRequestObject.mock.calls).toEqual([
+    [{ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' }],
+  ]);
 });

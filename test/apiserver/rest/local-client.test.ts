@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import { systemTimer } from '../../../runtime/timer.js';
+import { until } from '../../support/until.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 import { countLargeSteps } from './open-rest.js';
@@ -259,4 +260,49 @@ describe('the in-process client', () => {
     );
     expect(steps > 2 * count).toBe(count > 0);
   });
+});
+
+it('a change takes the lock after a conflict, and holds it for 20 ms of a callback', async () => {
+  const created = await client.create(map('a'));
+  const write = (data) => client.patch(created, { data });
+  const events = [];
+  let count = 0;
+  const changed = client.change(created, async (object) => {
+    object.data = { ...object.data, changed: 'a' };
+    if (++count === 1) await write({ first: 'a' });
+    else if (count === 2) await write({ second: 'a' }).then(() => events.push('written'));
+  });
+  await until(() => count >= 2);
+  for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
+  events.push('timeout');
+  fixture.clock.advance(20);
+  expect([Object.keys((await changed).data).sort(), events]).toEqual([
+    ['changed', 'first', 'second'],
+    ['timeout', 'written'],
+  ]);
+});
+
+it.each([[undefined], [null], [1], [{}]])(
+  'a change whose callback returns %j passes the size and manages the lock',
+  async (result) => {
+    const observe = jest.fn();
+    const created = await client.create(map('a'));
+    const observed = localClient({ ...fixture.deps, writeObservers: new Set([observe]) }, alice);
+    await observed.change(created, (object) => {
+      object.data = { a: 'a' };
+      return result;
+    });
+    expect(observe.mock.calls[0][0]).toMatchObject({
+      skipLock: true,
+      keepsStoredFields: false,
+      contentType: '',
+      valueBytes: JSON.stringify(created).length,
+    });
+  },
+);
+
+it('a reply that is not an object is an error', async () => {
+  await expect(client.subresource(await client.create(pod), 'log').get()).rejects.toThrow(
+    'get was answered with a nothing',
+  );
 });

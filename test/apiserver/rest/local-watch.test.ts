@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { iterateWatch } from '../../../apiserver/rest/local-watch.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
+import { collectGarbage } from '../../support/garbage.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
@@ -136,3 +137,28 @@ describe('iterateWatch', () => {
     expect((await open(undefined, 0).first).done).toBe(true);
   });
 });
+
+it.each([
+  [1001, 2001, true],
+  [1000, 1500, false],
+  [1001, 2002, false],
+])(
+  'after %i of %i queued events, the consumed ones are released: %s',
+  async (consumed, count, isReleased) => {
+    let first;
+    const iterator = iterateWatch((sink) => {
+      const events = Array.from({ length: count }, () => ({
+        type: 'ADDED',
+        object: { bytes: Buffer.from('{}') },
+      }));
+      first = new WeakRef(events[0]);
+      sink.send(events);
+      return () => undefined;
+    });
+    for (let index = 0; index < consumed; index++) await iterator.next();
+    await setImmediate();
+    await collectGarbage();
+    expect(first.deref() === undefined).toBe(isReleased);
+    await iterator.return();
+  },
+);

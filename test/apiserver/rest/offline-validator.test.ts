@@ -1,6 +1,7 @@
 import { beforeAll, expect, it } from '@jest/globals';
 import { Release } from '../../../apiserver/releases/release.js';
 import { OfflineValidator } from '../../../apiserver/rest/offline-validator.js';
+import { certificateRequest } from '../../support/certificates/certificate-request.js';
 import { configMap, pod, crd } from '../../support/objects/objects.js';
 import { mapOf } from '../patch/sizes.js';
 import { withProperties, widget } from './open-rest.js';
@@ -103,4 +104,27 @@ it('OfflineValidator has the kinds of its release, which no CRD replaces', () =>
   validator.addCrd(leases);
   expect(validator.resources.filter((it) => it.isCustom).map((it) => it.kind)).toEqual(['Widget']);
   expect(validator.find('certificates.k8s.io/v1', 'ClusterTrustBundle')).toBeUndefined();
+});
+
+it('OfflineValidator runs each plugin for its own kind, and at its stage', () => {
+  const { request } = certificateRequest('a', 'system:masters');
+  const spec = {
+    request,
+    signerName: 'kubernetes.io/kube-apiserver-client',
+    usages: ['client auth'],
+  };
+  const fieldsOf = (name) =>
+    validate({
+      apiVersion: 'certificates.k8s.io/v1',
+      kind: 'CertificateSigningRequest',
+      metadata: { name },
+      spec,
+    }).errors.map(({ field }) => field);
+  expect([fieldsOf('a'), fieldsOf('a/b')]).toEqual([['spec.request'], ['metadata.name']]);
+  const object = configMap('a');
+  validator.validateCreate(validator.find('v1', 'ConfigMap'), object);
+  expect([object.spec, object.metadata.uid]).toEqual([
+    undefined,
+    expect.stringMatching(/^[\d-]{36}$/),
+  ]);
 });

@@ -1,4 +1,7 @@
-import { expect, it } from '@jest/globals';
+import { setImmediate } from 'node:timers/promises';
+import { expect, it, jest } from '@jest/globals';
+import { warnOfOmittedDefaults } from '../../../apiserver/rest/omitted-defaults.js';
+import { scheduler } from '../../../runtime/scheduler/scheduler.js';
 import { range } from '../patch/sizes.js';
 import { openRest, withProperties, widget } from './open-rest.js';
 
@@ -27,4 +30,19 @@ it('a read warns once if it omits large defaults', async () => {
     await rest.send(line);
     expect(rest.warnings.splice(0)).toEqual(warnings);
   }
+});
+
+it('an entry waits for the scheduler only if its bytes are not computed yet', async () => {
+  const events = [];
+  const admit = jest
+    .spyOn(scheduler, 'admit')
+    .mockImplementation(() => setImmediate().then(() => events.push('waited')));
+  const bytes = Buffer.from('{}');
+  const get = () => events.push('read') && bytes;
+  const entries = [{ computedBytes: bytes }, {}].map((it) =>
+    Object.defineProperty(it, 'bytes', { get }),
+  );
+  await warnOfOmittedDefaults({}, { type: 'list', page: { entries } });
+  admit.mockRestore();
+  expect(events).toEqual(['read', 'waited', 'read']);
 });

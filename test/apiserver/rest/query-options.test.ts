@@ -6,6 +6,7 @@ import {
   readInteger,
   toAdmissionOptions,
   writeParameters,
+  parseResourceVersion,
 } from '../../../apiserver/rest/query-options.js';
 
 const parsers = {
@@ -58,4 +59,8 @@ it('booleans and integers are read as in Go', () => {
   const read = (reader) => (a) => reader(new URLSearchParams({ a }), 'a');
   expect(['0', 'False', '', 'no'].map(read(readBoolean))).toEqual([false, false, true, true]);
   expect(['+12', '-12'].map(read(readInteger))).toEqual([12, -12]);
+});
+
+it.each(['1x', 'x1'])('parseResourceVersion rejects %s', (text) => {
+  expect(() => parseResourceVersion(text)).toThrow('invalid syntax');
 });

@@ -1,6 +1,11 @@
 // The expected results are those of kube-apiserver 1.34.3.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { Release } from '../../../apiserver/releases/release.js';
+import { readBody, ownKind, decodeRequest } from '../../../apiserver/rest/read-body.js';
+import { WriteYielder } from '../../../apiserver/rest/write-yielder.js';
+import { pod } from '../../support/objects/objects.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { openRest, countLargeSteps } from './open-rest.js';
 
 let fixture: RestFixture;
 beforeAll(async () => {
@@ -101,4 +106,49 @@ describe('a repeated owner reference', () => {
     );
     expect(fixture.warnings).toEqual([]);
   });
+});
+
+it.each([
+  [1, 0],
+  [70_000, 3],
+])('readBody yields around the passes over %i bytes %i times', async (valueBytes, count) => {
+  const request = fixture.call('create', { resource: 'configmaps', body: {} });
+  const yielder = new WriteYielder(valueBytes, request);
+  const next = jest.spyOn(yielder, 'next');
+  await readBody(fixture.deps, request, ownKind(request.resource), 'Strict', yielder);
+  expect(next.mock.calls.length).toBe(count);
+  const steps = await countLargeSteps(() =>
+    readBody(fixture.deps, { ...request, valueBytes }, ownKind(request.resource), 'Strict'),
+  );
+  expect(steps > 0).toBe(count > 0);
+});
+
+it.each([
+  ['yaml', true],
+  ['json', false],
+])('a large body of %s is decoded asynchronously: %s', async (type, isAsync) => {
+  const decoded = decodeRequest(
+    { contentType: `application/${type}`, body: Buffer.from('{"a":1}'.padEnd(70_000)) },
+    'Pod',
+  );
+  expect(decoded instanceof Promise).toBe(isAsync);
+  expect(await decoded).toMatchObject({ value: { a: 1 }, duplicates: [] });
+});
+
+it('only a PUT with a field of a newer release reads the stored object, and protobuf skips that field silently', async () => {
+  const rest = await openRest({ release: new Release({ minor: 33 }) });
+  const get = jest.spyOn(rest.storage('pods'), 'get');
+  const newer = pod('a', { hostnameOverride: 'a' });
+  for (const [line, value, contentType] of [
+    ['create pods', newer, 'application/vnd.kubernetes.protobuf'],
+    ['update pods/a', pod('a'), ''],
+    ['update pods/a', newer, ''],
+  ]) {
+    const request = rest.request(line, undefined, { value, contentType });
+    await readBody(rest.deps, request, ownKind(request.resource), 'Warn');
+  }
+  expect([get.mock.calls, rest.warnings]).toEqual([
+    [['default', 'a', { type: 'fresh' }]],
+    ['unknown field "spec.hostnameOverride"'],
+  ]);
 });

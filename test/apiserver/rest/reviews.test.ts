@@ -247,3 +247,25 @@ it('reviews report the whole user, and the audiences in the order of the request
   expect((await rest.send('list componentstatuses')).items).toEqual([]);
   expect(await rest.outcome('get componentstatuses/a')).toMatch(/^404/);
 });
+
+it('the simulation answers for metrics, and for no review', async () => {
+  const rest = await openRest({ simulation: { readMetrics: () => 'metrics' } });
+  const resource = {
+    group: 'metrics.k8s.io',
+    plural: 'pods',
+    verbs: ['list', 'create'],
+    virtual: true,
+  };
+  expect(await rest.send('list pods', undefined, { resource })).toBe('metrics');
+  expect((await rest.send('create selfsubjectreviews', {})).kind).toBe('SelfSubjectReview');
+  rest.deps.simulation = undefined;
+  for (const verb of ['list', 'create'])
+    expect(await rest.outcome(`${verb} pods`, {}, { resource })).toMatch(/^405/);
+});
+
+it('a rule without verbs has null in their place, as in Go', async () => {
+  answer = { missing: '', rules: [emptyRule] };
+  expect((await review('selfsubjectrulesreviews', { namespace: 'a' })).resourceRules).toEqual([
+    { verbs: null },
+  ]);
+});

@@ -1,8 +1,14 @@
 import { expect, it, jest } from '@jest/globals';
 import { Release } from '../../../apiserver/releases/release.js';
-import { isReadyForRemoval } from '../../../apiserver/rest/update-pipeline.js';
+import {
+  isReadyForRemoval,
+  prepareUpdate,
+  mainRules,
+} from '../../../apiserver/rest/update-pipeline.js';
+import { createWriteContext } from '../../../apiserver/rest/write-context.js';
 import { configMap, pod } from '../../support/objects/objects.js';
 import { openRest, withProperties, widget } from './open-rest.js';
+import { storeAsIs } from './store-as-is.js';
 
 const service = (metadata) => ({
   metadata: { name: 'a', ...metadata },
@@ -177,4 +183,37 @@ it.each([
   expect(await rest.outcome('create widgets?dryRun=All', widget(content))).toMatch(outcome);
   await rest.send('create widgets', widget());
   expect(await rest.outcome('merge widgets/a', content)).toMatch(outcome);
+});
+
+it('a small update without webhooks is prepared synchronously, without reading the signal', async () => {
+  const rest = await openRest();
+  const object = await rest.send('create configmaps', configMap('a', { a: 'a' }));
+  const get = jest.fn();
+  const request = Object.defineProperty(
+    rest.request('merge configmaps/a', {}, { isAborted: false }),
+    'signal',
+    { get },
+  );
+  const write = createWriteContext(rest.deps, request, {});
+  expect(prepareUpdate(write, { object, sizeBytes: 1 }, configMap('a'), mainRules).type).toBe(
+    'put',
+  );
+  await rest.fixture.handler.handle(request);
+  expect(get).not.toHaveBeenCalled();
+});
+
+it('an update of the main endpoint ignores the status, and sets no generation without a change', async () => {
+  const rest = await openRest();
+  rest.serveWidgets();
+  await rest.send('create widgets', widget());
+  expect((await rest.send('merge widgets/a', { status: { a: 1 } })).status).toBeUndefined();
+  await storeAsIs(
+    rest.fixture,
+    { group: 'policy', resource: 'poddisruptionbudgets' },
+    { spec: {} },
+    'a',
+  );
+  const patch = async (body) =>
+    (await rest.send('merge poddisruptionbudgets/a', body)).metadata.generation;
+  expect([await patch({}), await patch({ spec: { minAvailable: 1 } })]).toEqual([undefined, 1]);
 });

@@ -120,3 +120,23 @@ it('only a request in another version warns of a skipped webhook', async () => {
     });
   expect(warnings).toEqual([['v2', 'skipped', 'simulation']]);
 });
+
+it('a watch of the storage version sends the stored bytes without the converter', async () => {
+  const { rest } = await setUp();
+  const convert = jest.spyOn(rest.request('get widgets').resource.converter, 'convert');
+  const log = new WatchLog();
+  (await rest.send('watch widgets')).start(log);
+  await until(() => log.events.length === 3);
+  expect(convert).not.toHaveBeenCalled();
+});
+
+it('a page is filled with objects that match the metadata fields, and is converted once', async () => {
+  const { rest } = await setUp();
+  const convert = jest.spyOn(rest.request('get widgets.v2').resource.converter, 'convert');
+  const list = () => rest.send('list widgets.v2?limit=1&fieldSelector=metadata.name=b,other=');
+  expect([(await list()).items, (await list()).items, convert.mock.calls.length]).toMatchObject([
+    [{ new: 'b=' }],
+    [{ new: 'b=' }],
+    1,
+  ]);
+});

@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals';
 import { internalError } from '../../../../apiserver/apimachinery/api-error.js';
 import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';
-import { widget } from '../open-rest.js';
+import { widget, countLargeSteps } from '../open-rest.js';
 import { openRenamedWidgets, failWith } from './renamed-widgets.js';
 
 async function setUp(metadata) {
@@ -83,4 +83,22 @@ it.each([
   webhook.calls.length = 0;
   await rest.send(line, body);
   expect(webhook.calls).toHaveLength(count);
+});
+
+it('an update that removes the last manager of another version does not convert to it', async () => {
+  const { rest, webhook } = await setUp();
+  const [entry] = (await rest.send('get widgets/a')).metadata.managedFields;
+  webhook.calls.length = 0;
+  await rest.send('merge widgets/a', {
+    metadata: { managedFields: [{ ...entry, apiVersion: 'example.com/v1' }] },
+  });
+  expect(webhook.calls).toEqual([]);
+});
+
+it('a small apply in two versions does not yield, and fails if the live object does not fit', async () => {
+  const { rest, webhook } = await setUp();
+  const apply = () => rest.outcome('apply widgets/a?fieldManager=one', widget({ other: 'a' }));
+  expect(await countLargeSteps(apply)).toBe(0);
+  webhook.alter = addUnknownField;
+  expect(await apply()).toBe('500 .unknown: field not declared in schema');
 });

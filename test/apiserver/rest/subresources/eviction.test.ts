@@ -1,8 +1,9 @@
 // Tests the eviction subresource, which checks PodDisruptionBudgets before it deletes a Pod.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { pod as podManifest } from '../../../support/objects/objects.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import { openRest } from '../open-rest.js';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';
@@ -187,5 +188,69 @@ describe('concurrent evictions', () => {
     expect(Object.keys(spent.disruptedPods).sort()).toEqual(
       names.filter((name) => !left.includes(name)).sort(),
     );
+  });
+});
+
+describe('an eviction of a running Pod', () => {
+  const metadata = { name: 'a' };
+  async function setUp(budgetSpec) {
+    const rest = await openRest();
+    await rest.send('create pods', {
+      metadata,
+      spec: { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] },
+    });
+    await rest.send('merge pods/a/status', { status: { phase: 'Running' } });
+    await rest.send('create poddisruptionbudgets', { metadata, spec: budgetSpec });
+    return rest;
+  }
+  const tighten = (rest) =>
+    rest.send('merge poddisruptionbudgets/a', {
+      spec: { selector: {}, unhealthyPodEvictionPolicy: null },
+    });
+
+  it.each([[{}], [{ selector: {}, unhealthyPodEvictionPolicy: 'AlwaysAllow' }]])(
+    'is refused if the budget %j is tightened before the write',
+    async (spec) => {
+      const rest = await setUp(spec);
+      const storage = rest.storage('poddisruptionbudgets');
+      jest.spyOn(storage, 'snapshot').mockImplementationOnce(async (namespace) => {
+        const snapshot = await storage.snapshot(namespace);
+        await tighten(rest);
+        return snapshot;
+      });
+      expect(await rest.outcome('create pods/a/eviction', { metadata })).toMatch(/^429/);
+    },
+  );
+
+  it.each([
+    [undefined, undefined],
+    [1, 10],
+  ])(
+    'is refused by a budget whose observedGeneration is %s, with the Retry-After %s',
+    async (observedGeneration, seconds) => {
+      const rest = await setUp({});
+      await tighten(rest);
+      await rest.send('merge poddisruptionbudgets/a/status', {
+        status: { observedGeneration, disruptionsAllowed: 1 },
+      });
+      const { code, details } = await rest
+        .send('create pods/a/eviction', { metadata })
+        .catch((error) => error);
+      expect([code, details.retryAfterSeconds]).toEqual([429, seconds]);
+    },
+  );
+
+  it('parses the selector of a budget once', async () => {
+    const rest = await setUp({});
+    const parse = jest.spyOn(
+      (await rest.storage('poddisruptionbudgets').snapshot('default')).entries[0],
+      'parse',
+    );
+    await rest.send('create pods/a/eviction?dryRun=All', { metadata });
+    await rest.send('create pods/a/eviction', { metadata, deleteOptions: { dryRun: ['All'] } });
+    expect([
+      parse.mock.calls.length,
+      (await rest.send('get pods/a')).metadata.deletionTimestamp,
+    ]).toEqual([1, undefined]);
   });
 });

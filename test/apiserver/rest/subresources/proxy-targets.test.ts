@@ -1,5 +1,5 @@
 // This layer only chooses a target, so no test here opens a connection.
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.js';
 import { pod } from '../../../support/objects/objects.js';
 import { openRest } from '../open-rest.js';
@@ -174,4 +174,12 @@ it("isGlobalUnicast classifies text as Go's net.IP does", () => {
     'ff02::1',
   ];
   expect([...global, ...others].filter(isGlobalUnicast)).toEqual(global);
+});
+
+it('a Node that the cache lacks is read consistently, and only a log has log options', async () => {
+  const rest = await setUp({ spec: { nodeName: 'gone' } });
+  const get = jest.spyOn(rest.storage('nodes'), 'get');
+  await rest.outcome('get pods/a/exec?tailLines=x');
+  expect(get.mock.calls).toEqual([[undefined, 'gone', { type: 'fresh' }]]);
+  expect(await rest.outcome('get pods/a:1/exec')).toBe('404 pods "a:1" not found');
 });

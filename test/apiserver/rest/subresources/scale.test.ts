@@ -4,6 +4,7 @@ import { crd } from '../../../support/objects/objects.js';
 import { RestFixture, type TestRequest } from '../../../support/servers/rest-fixture.js';
 import { TestServer } from '../../../support/servers/running-server.js';
 import { until } from '../../../support/until.js';
+import { openRest, widget } from '../open-rest.js';
 
 const merge = 'application/merge-patch+json';
 
@@ -143,4 +144,57 @@ it("an apply to a custom resource's /scale succeeds if no manager owns the repli
   } finally {
     await server.stop();
   }
+});
+
+describe('the Scale of a custom resource', () => {
+  const version = {
+    subresources: { scale: { specReplicasPath: '.spec.size', statusReplicasPath: '.status.size' } },
+  };
+  const scale = (replicas) => ({
+    apiVersion: 'autoscaling/v1',
+    kind: 'Scale',
+    metadata: { name: 'a' },
+    spec: { replicas },
+  });
+  const ownersOf = async (rest) =>
+    (await rest.send('get widgets/a')).metadata.managedFields
+      ?.filter((it) => it.fieldsV1['f:spec']?.['f:size'])
+      .map((it) => it.manager);
+
+  it.each([
+    [1, 'merge', 2, ['two']],
+    [1, 'merge', 1, ['one']],
+    [1, 'merge', 0, []],
+    [0, 'merge', 0, ['one']],
+    [undefined, 'merge', 2, []],
+    [undefined, 'apply', 2, ['two']],
+    [1, 'apply', 1, ['one', 'two']],
+  ])(
+    'with %s replicas and a %s of %i has the managers %j',
+    async (size, verb, replicas, owners) => {
+      const rest = await openRest();
+      rest.serveWidgets([version]);
+      await rest.send('apply widgets/a?fieldManager=one', widget({ spec: { size, other: 1 } }));
+      const kinds = [];
+      rest.hooks.mutate = rest.hooks.validate = ({ object }) => void kinds.push(object.kind);
+      const { status } = await rest.send(
+        `${verb} widgets/a/scale?fieldManager=two`,
+        scale(replicas),
+      );
+      expect([(await ownersOf(rest)).sort(), kinds, status]).toEqual([
+        owners,
+        ['Scale', 'Scale'],
+        { replicas: 0 },
+      ]);
+    },
+  );
+
+  it('ignores the manager of a version that has been removed', async () => {
+    const rest = await openRest();
+    rest.serveWidgets([version, version]);
+    await rest.send('create widgets.v2', widget({ spec: { size: 1 } }, 'v2'));
+    rest.serveWidgets([version]);
+    await rest.send('apply widgets/a/scale?fieldManager=two', scale(2));
+    expect(await ownersOf(rest)).toEqual(['two']);
+  });
 });

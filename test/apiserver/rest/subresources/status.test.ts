@@ -1,5 +1,6 @@
 // Tests the validation of status updates.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { resetAllExcept, resetMetadata } from '../../../../apiserver/rest/subresources/status.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';
 
 const empty = {
@@ -120,5 +121,23 @@ describe('a status', () => {
     const theirs = object.metadata.managedFields?.find(({ manager }) => manager === 'driver');
     expect(theirs?.fieldsV1).toEqual({ 'f:metadata': { 'f:labels': { 'f:app': {} } } });
     expect(object.metadata.labels).toBeUndefined();
+  });
+});
+
+it('resetAllExcept and resetMetadata undo additions, changes and removals', () => {
+  const old = {
+    metadata: { name: 'a', resourceVersion: '1', managedFields: [] },
+    changed: 1,
+    removed: 1,
+    unset: undefined,
+  };
+  const next = { metadata: { name: 'b', uid: 'b', labels: {} }, changed: 2, added: 2, status: 2 };
+  resetAllExcept(next, old, ['status']);
+  resetMetadata(next, old, ['labels']);
+  expect(next).toStrictEqual({
+    metadata: { name: 'a', labels: {} },
+    changed: 1,
+    removed: 1,
+    status: 2,
   });
 });

@@ -72,3 +72,14 @@ it.each([
   });
   expect(await rest.outcome('merge pods/a/ephemeralcontainers', patch)).toMatch(outcome);
 });
+
+it('a resize follows the rules of a Pod', async () => {
+  const rest = await openRest();
+  const containers = (cpu) => [
+    { name: 'c', image: 'i', resources: { requests: { cpu }, limits: { cpu: '2' } } },
+  ];
+  await rest.send('create pods', pod('a', { containers: containers('1') }));
+  expect(
+    await rest.outcome('strategic pods/a/resize', { spec: { containers: containers('3') } }),
+  ).toMatch(/^422 .*less than or equal to cpu limit/);
+});

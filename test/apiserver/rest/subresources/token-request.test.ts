@@ -68,3 +68,19 @@ it.each([
     );
   },
 );
+
+it('a token needs a consistent read of its ServiceAccount, and a bound object of the core group', async () => {
+  const rest = await openRest();
+  const { name, uid } = (await rest.send('create serviceaccounts', { metadata: { name: 'a' } }))
+    .metadata;
+  const get = jest.spyOn(rest.storage('serviceaccounts'), 'get');
+  const spec = { boundObjectRef: { apiVersion: 'x/v1', kind: 'Secret', name } };
+  expect(await rest.outcome('create serviceaccounts/a/token', { metadata: { uid }, spec })).toBe(
+    '400 cannot bind token to object of type x/v1, Kind=Secret',
+  );
+  expect(get.mock.calls).toEqual([['default', 'a', { type: 'fresh' }]]);
+  rest.hooks.mutate = ({ object }) => void (object.metadata.namespace = 'other');
+  expect(await rest.outcome('create serviceaccounts/a/token', {})).toMatch(
+    /^422 .*must match the service account namespace/,
+  );
+});

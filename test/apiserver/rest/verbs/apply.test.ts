@@ -38,3 +38,30 @@ it('an apply keeps a null for validation, and reports invalid YAML', async () =>
     await apply('a: b'.padEnd(70_000), { valueBytes: 0, signal: AbortSignal.abort() }),
   ).not.toMatch(/^(400|ok)/);
 });
+
+it.each([
+  [{ managedFields: [{}] }, '400 metadata.managedFields must be nil'],
+  [{ name: 'b' }, '400 the name of the object (b) does not match the name on the URL (a)'],
+])(
+  'an apply with the metadata %j is rejected before the object is read',
+  async (metadata, outcome) => {
+    const rest = await openRest();
+    expect(
+      await rest.outcome('apply nodes/a/status?fieldManager=m', {
+        apiVersion: 'v1',
+        kind: 'Node',
+        metadata,
+      }),
+    ).toBe(outcome);
+  },
+);
+
+it('an apply conflicts with the fields of an untracked custom resource', async () => {
+  const rest = await openRest();
+  rest.serveWidgets();
+  await rest.send('create widgets', widget());
+  await rest.send('merge widgets/a', { a: 1 });
+  expect(await rest.outcome('apply widgets/a?fieldManager=m', widget({ a: 2 }))).toMatch(
+    /^409 .*before-first-apply/,
+  );
+});

@@ -1,10 +1,12 @@
 // Tests the deletion of a Pod: the two writes for an unscheduled one, and a shortened grace period.
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { WriteYielder } from '../../../../apiserver/rest/write-yielder.js';
 import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
 import { optionalControllers, startControllers } from '../../../../controllers/registry.js';
 import { StoreError } from '../../../../store/index.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import type { LocalStore } from '../../../support/stores/local-store.js';
-import { pod as podManifest, crd } from '../../../support/objects/objects.js';
+import { pod as podManifest, crd, configMap } from '../../../support/objects/objects.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';
 import { until } from '../../../support/until.js';
 import { openRest } from '../open-rest.js';
@@ -143,3 +145,81 @@ it.each([[false], [true]])(
     expect((await rest.send('list pods')).items).toHaveLength(Number(isRecreated));
   },
 );
+
+it.each(['uid', 'resourceVersion'])(
+  'a deletion needs the %s of its precondition',
+  async (field) => {
+    const rest = await openRest();
+    const { metadata } = await rest.send('create configmaps', configMap('a'));
+    const remove = (value) =>
+      rest.outcome('delete configmaps/a', { preconditions: { [field]: value } });
+    expect([await remove('1'), await remove(metadata[field])]).toEqual([
+      expect.stringMatching(/^409/),
+      'ok',
+    ]);
+  },
+);
+
+it.each([
+  ['namespaces', { metadata: { name: 'a' } }, '', []],
+  ['configmaps', configMap('a', {}, { finalizers: ['a/a'] }), '', [undefined]],
+  ['pods', podManifest('a', { nodeName: 'n' }), '?propagationPolicy=Orphan', []],
+  ['pods', podManifest('a', {}, { finalizers: ['a/a'] }), '?gracePeriodSeconds=5', [5]],
+])(
+  'a repeated deletion of %s writes nothing (%#)',
+  async (plural, body, query, admittedPeriods) => {
+    const rest = await openRest();
+    await rest.send(`create ${plural}`, body);
+    const marked = await rest.send(`delete ${plural}/a`);
+    rest.fixture.clock.advance(1000);
+    const seen = [];
+    rest.hooks.validate = ({ options }) => void seen.push(options().gracePeriodSeconds);
+    expect([await rest.send(`delete ${plural}/a${query}`), seen]).toEqual([
+      marked,
+      admittedPeriods,
+    ]);
+  },
+);
+
+it('a deleted Namespace keeps its conditions', async () => {
+  const rest = await openRest();
+  const conditions = [{ type: 'A', status: 'True' }];
+  await rest.send('merge namespaces/default/status', { status: { conditions } });
+  expect((await rest.send('delete namespaces/default')).status).toMatchObject({
+    phase: 'Terminating',
+    conditions,
+  });
+});
+
+it('a denied deletion of a Pod is not tried again, and a dry run of an eviction changes no cached object', async () => {
+  const rest = await openRest();
+  const created = await rest.send('create pods', podManifest('a'));
+  await rest.send('create pods/a/eviction?dryRun=All', { metadata: { name: 'a' } });
+  rest.interrupt(() => Promise.reject(new Error('denied')));
+  await expect(rest.send('delete pods/a')).rejects.toThrow('denied');
+  expect(await rest.send('merge pods/a', {})).toEqual(created);
+});
+
+it.each([
+  ['', 1],
+  ['propagationPolicy=Orphan', 0],
+  ['orphanDependents', 0],
+])('a deletion of Jobs with %j has %i warnings about their Pods', async (query, count) => {
+  const rest = await openRest();
+  await rest.send(`deletecollection jobs?${query}`);
+  expect(rest.warnings).toEqual(
+    Array(count).fill(expect.stringContaining('child pods are preserved')),
+  );
+});
+
+it.each([
+  [1, 0],
+  [70_000, 2],
+])('a deletion of %i bytes yields %i times around its decision', async (size, count) => {
+  const rest = await openRest();
+  await rest.send('create configmaps', configMap('a', { a: 'x'.repeat(size) }));
+  const next = jest.spyOn(WriteYielder.prototype, 'next');
+  onTestFinished(() => next.mockRestore());
+  await rest.send('delete configmaps/a');
+  expect(next.mock.calls.length).toBe(count);
+});

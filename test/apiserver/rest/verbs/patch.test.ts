@@ -1,7 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { configMap, pod } from '../../../support/objects/objects.js';
+import { entry } from '../../patch/managed-fields/entries.js';
 import { range } from '../../patch/sizes.js';
 import { openRest, countLargeSteps, widget } from '../open-rest.js';
+import { storeAsIs } from '../store-as-is.js';
 
 it.each(['merge', 'update'])('a %s that has been aborted writes nothing', async (verb) => {
   const rest = await openRest();
@@ -81,3 +83,22 @@ it.each(['widgets/a', 'widgets/a/scale'])(
     expect([await yields(1), await yields(8)]).toEqual([false, true]);
   },
 );
+
+it('a patch does not decode the managedFields and the spec that it leaves alone', async () => {
+  const rest = await openRest();
+  const managedFields = [{ ...entry('a'), unknown: 1 }];
+  await storeAsIs(
+    rest.fixture,
+    { resource: 'pods' },
+    pod('a', { unknown: 1 }, { managedFields }),
+    'a',
+  );
+  expect(await rest.outcome('merge pods/a/status?fieldValidation=Strict', {})).toBe('ok');
+});
+
+it('the default field manager is the first 128 characters of the user agent', async () => {
+  const rest = await openRest();
+  const lease = { metadata: { name: 'a' }, spec: { holderIdentity: 'a' } };
+  const { metadata } = await rest.send('update leases/a', lease, { userAgent: 'x'.repeat(129) });
+  expect(metadata.managedFields).toMatchObject([{ manager: 'x'.repeat(128) }]);
+});
