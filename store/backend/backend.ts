@@ -58,6 +58,8 @@ export interface Backend {
    * Iterates over the entries with key >= start. The bucket must not change during the iteration.
    */
   scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
+  /** Like `scan`, but saves a copy: each value is valid only until the next read of any backend. */
+  scanWithoutCopies?(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
   commit(writes: readonly BackendWrite[]): Promise<void>;
   /** Returns a view as of the latest finished commit. */
   view(): BackendView;

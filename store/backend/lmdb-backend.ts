@@ -89,6 +89,10 @@ export class LmdbBackend implements Backend {
     return this.#file.scan(bucket, start);
   }
 
+  scanWithoutCopies(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    return this.#file.scanWithoutCopies(bucket, start);
+  }
+
   commit(writes: readonly BackendWrite[]): Promise<void> {
     return this.#enqueue(() => this.#file.commit(writes));
   }

@@ -1,5 +1,6 @@
 // One open LMDB file with named buckets. Views (read transactions) keep it open until they are
 // closed, even after another file has replaced it.
+import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers';
@@ -167,6 +168,15 @@ export class LmdbFile {
     return this.#bucket(bucket).getRange(start ? { start } : {});
   }
 
+  *scanWithoutCopies(name: string, start?: Uint8Array): Iterable<BucketEntry> {
+    const bucket = this.#bucket(name);
+    for (const key of bucket.getKeys(start ? { start } : {})) {
+      const value = getWithoutCopy(bucket, key);
+      assert(value !== undefined, 'a bucket must not change during a scan');
+      yield { key, value };
+    }
+  }
+
   /** Calls must not overlap. */
   async commit(writes: readonly BackendWrite[]): Promise<void> {
     this.#checkMapCanGrow(writes);
@@ -195,9 +205,8 @@ export class LmdbFile {
       const later = laterKeys.get(bucket);
       if (later?.has(keyToString(key)) === true) continue;
       if (!isAppend) laterKeys.set(bucket, (later ?? new Set<string>()).add(keyToString(key)));
-      // This buffer is reused, and only its `length` property has the size of the value.
-      const old = isAppend ? undefined : this.#bucket(bucket).getBinaryFast(key);
-      if (old) checksums.add(bucket, -entryChecksum(key, old.subarray(0, old.length)));
+      const old = isAppend ? undefined : getWithoutCopy(this.#bucket(bucket), key);
+      if (old) checksums.add(bucket, -entryChecksum(key, old));
       if (value) checksums.add(bucket, entryChecksum(key, value));
       bytes += (old?.length ?? 0) + (value?.length ?? 0);
       if (bytes < checksumSliceBytes) continue;
@@ -320,6 +329,13 @@ export class LmdbFile {
     if (!bucket) throw new Error(`no bucket ${name}`);
     return bucket;
   }
+}
+
+/** The result is valid until the next read. */
+function getWithoutCopy(bucket: Bucket, key: Uint8Array): Uint8Array | undefined {
+  // This buffer is reused, and only its `length` property has the size of the value.
+  const buffer = bucket.getBinaryFast(key);
+  return buffer?.subarray(0, buffer.length);
 }
 
 /** These are MDB_PAGE_NOTFOUND and MDB_CORRUPTED. */

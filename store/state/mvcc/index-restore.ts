@@ -4,7 +4,7 @@ import { KeyIndex } from './key-index.js';
 import { parseRevisionKey } from './revision.js';
 import { decodeKeyValue, decodeLease, tombstoneKeyValue, type LeaseRecord } from '../codec.js';
 import { keyToString } from '../../backend/sorted-map.js';
-import type { BucketName, BucketEntry, BackendView } from '../../backend/backend.js';
+import type { BucketName, BucketEntry, Backend } from '../../backend/backend.js';
 import type { Incremental } from '../../../runtime/scheduler/incremental.js';
 import { entryWork } from '../work-meter.js';
 
@@ -23,7 +23,7 @@ export interface StoredLease extends LeaseRecord {
 
 /** The backend must not change while this runs. */
 export function* restoreIndex(
-  backend: Pick<BackendView, 'scan'>,
+  backend: ScannedBackend,
   sliceBudget: number,
 ): Incremental<RestoredIndex> {
   const index = new KeyIndex();
@@ -49,7 +49,7 @@ export function* restoreIndex(
 
 /** The backend stores each key's lease, so each lease's key set is derived from the index. */
 function* readLeases(
-  backend: Pick<BackendView, 'scan'>,
+  backend: ScannedBackend,
   index: KeyIndex,
   sliceBudget: number,
 ): Incremental<readonly StoredLease[]> {
@@ -78,8 +78,11 @@ function* readLeases(
   return [...leases.values()];
 }
 
-export function* forEachEntry(
-  backend: Pick<BackendView, 'scan'>,
+type ScannedBackend = Pick<Backend, 'scan' | 'scanWithoutCopies'>;
+
+/** `visit` must not keep the value of an entry. */
+function* forEachEntry(
+  backend: ScannedBackend,
   bucket: BucketName,
   sliceBudget: number,
   visit: (entry: BucketEntry) => void,
@@ -89,7 +92,7 @@ export function* forEachEntry(
     const start: Uint8Array = next;
     next = undefined;
     let work = 0;
-    for (const entry of backend.scan(bucket, start)) {
+    for (const entry of backend.scanWithoutCopies?.(bucket, start) ?? backend.scan(bucket, start)) {
       if (work >= sliceBudget) {
         next = Uint8Array.from(entry.key);
         break;

@@ -199,3 +199,22 @@ describe('appends', () => {
     });
   });
 });
+
+it('a scan without copies has the entries of a scan, whatever their sizes', async () => {
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-scan-'));
+  const backend = await openLmdbBackend(dir);
+  try {
+    const entries = [5, 70_000, 0, 3000, 1_500_000, 1].map((size, index) => ({
+      key: key(index),
+      value: Buffer.alloc(size, String(index)),
+    }));
+    await backend.commit(entries.map((entry) => ({ bucket: 'key', ...entry })));
+    const toText = (entry) => Buffer.concat([entry.key, entry.value]).toString();
+    expect(Array.from(backend.scanWithoutCopies('key', key(1)), toText)).toEqual(
+      entries.slice(1).map(toText),
+    );
+  } finally {
+    await backend.close();
+    await rm(dir, { recursive: true });
+  }
+});
