@@ -1,5 +1,6 @@
 // Reads stored keys and their history for the console, at any revision that has not been compacted.
 // A Secret's value is returned only on explicit request, one key at a time.
+import { cellValueAt } from '../apiserver/kinds/columns/duration.js';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError, type KeyValue, type WatchEvent } from '../store/index.js';
@@ -198,7 +199,9 @@ function toListedKey(kv: KeyValue): ListedKey {
 function renderCells(columns: readonly Column[], value: Uint8Array, nowMs: number) {
   const object = parseObject(value);
   try {
-    return object && columns.map(({ cell }) => String(cell(object, nowMs) ?? '<none>'));
+    return (
+      object && columns.map(({ cell }) => String(cellValueAt(cell(object), nowMs) ?? '<none>'))
+    );
   } catch {
     return undefined;
   }

@@ -14,7 +14,7 @@ export const startBootstrapTokenCleaner = (context: ControllerContext): Promise<
     kind: 'Secret',
     identity: controllerIdentity('token-cleaner'),
     filter: (entry) =>
-      entry.namespace === 'kube-system' && entry.fields['type'] === bootstrapTokenType,
+      entry.namespace === 'kube-system' && entry.field('type') === bootstrapTokenType,
     reconcile: (secret, { nowMs }) => {
       const expiryMs = bootstrapTokenExpiryMs(bootstrapData(secret));
       return expiryMs <= nowMs ? { writes: [remove(secret)] } : { requeueAtMs: expiryMs };

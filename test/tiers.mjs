@@ -106,6 +106,7 @@ export const tierTable = [
       'apiserver/{apimachinery/yaml/writer,auth/authorization/rbac/policy-rule}',
       'apiserver/{cel/environment,cel/types,crd/validation/schema,kinds/built-in-kinds}',
       'apiserver/{patch/managed-fields/field-set-cache,storage/cache/equivalence}',
+      'apiserver/kinds/partial-reads',
       'apiserver/schema/{defaults,protobuf/encode,regex/re2}',
       'client/{diagnostics/check-file,manifests/manifest-errors}',
       'contracts/{client,key-value-store}',

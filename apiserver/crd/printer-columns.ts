@@ -4,8 +4,8 @@
 import { type Json, type JsonObject, isJsonNumber } from '../apimachinery/kube-object.js';
 import { parseTime } from '../apimachinery/time.js';
 import { nameColumn } from '../kinds/columns/cells.js';
-import { formatAge } from '../kinds/columns/duration.js';
-import type { Column } from '../kinds/resource.js';
+import { ageOf } from '../kinds/columns/duration.js';
+import type { Cell, Column } from '../kinds/resource.js';
 import type { CrdPrinterColumn } from './crd.js';
 import {
   formatResult,
@@ -54,11 +54,11 @@ function buildColumn(
     description:
       description || `Custom resource definition column (in JSONPath format): ${jsonPath}`,
     priority,
-    cell: (object, nowMs) => {
+    cell: (object) => {
       const budget = budgets.get(object) ?? new JsonPathBudget();
       budgets.set(object, budget);
       const value = firstMatch(path, object, budget);
-      const formatted = value === undefined ? null : (formatCell?.(value, nowMs) ?? null);
+      const formatted = value === undefined ? null : (formatCell?.(value) ?? null);
       if (typeof formatted === 'string')
         budget.remaining -= Math.trunc(formatted.length / charactersPerStep);
       return formatted;
@@ -85,7 +85,7 @@ function firstMatch(path: JsonPath, object: Json, budget?: JsonPathBudget): Json
   }
 }
 
-type CellFormatter = (value: Json, nowMs: number) => ReturnType<Column['cell']>;
+type CellFormatter = (value: Json) => Cell;
 
 const cellFormatters: Readonly<Record<string, CellFormatter>> = {
   integer: (value) => {
@@ -95,9 +95,9 @@ const cellFormatters: Readonly<Record<string, CellFormatter>> = {
   number: (value) => (isJsonNumber(value) ? Number(value) : null),
   boolean: (value) => (typeof value === 'boolean' ? value : null),
   string: (value) => (value === null ? '<no value>' : formatResult(value)),
-  date: (value, nowMs) => {
+  date: (value) => {
     if (typeof value !== 'string') return null;
-    return parseTime(value) === undefined ? '<invalid>' : formatAge(value, nowMs);
+    return parseTime(value) === undefined ? '<invalid>' : ageOf(value);
   },
 };
 

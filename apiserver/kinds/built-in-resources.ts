@@ -1,5 +1,6 @@
 // Builds the descriptors of built-in resources by joining schemas/resources.json with the
 // strategies in built-in-kinds.ts.
+import { createMemberReader, selectPath } from '../apimachinery/json/member-reader.js';
 import { qualifiedName } from '../apimachinery/api-error.js';
 import {
   apiVersionOf,
@@ -149,6 +150,8 @@ function buildResource(
     subresources: Object.fromEntries(subresources),
     columns,
     selectableFields: compileSelectableFields(kind.selectableFields ?? {}),
+    readColumnMembers: kind.readColumnMembers,
+    fieldReaders: createFieldReaders(kind.selectableFields ?? {}),
     strategy: kind,
     hasGeneration: kind.hasGeneration ?? false,
     returnsDeletedObject: kind.returnsDeletedObject ?? false,
@@ -168,6 +171,13 @@ const compileSelectableFields = (
       path,
       typeof read === 'function' ? read : stringCell(path, read.whenUnset),
     ]),
+  );
+
+const createFieldReaders = (fields: Required<Kind>['selectableFields']): Resource['fieldReaders'] =>
+  Object.fromEntries(
+    Object.keys(fields)
+      .filter((path) => typeof fields[path] !== 'function')
+      .map((path) => [path, createMemberReader(selectPath(path.split('.')))]),
   );
 
 function buildSubresource(entry: ResourceEntry, name: string): Subresource {

@@ -12,6 +12,7 @@ type DescriptorFields = Pick<
   | 'columns'
   | 'rowConditions'
   | 'rowOrder'
+  | 'readColumnMembers'
   | 'hasGeneration'
   | 'returnsDeletedObject'
   | 'orphansByDefault'

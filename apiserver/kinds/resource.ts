@@ -1,6 +1,7 @@
 // The resource descriptor, which drives everything that the server does for one served group,
 // version and resource. CRDs produce the same descriptors at run time. Kind-specific behavior lives
 // in its `Strategy`.
+import type { MemberReader } from '../apimachinery/json/member-reader.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import type {
   GroupVersionKind,
@@ -52,14 +53,20 @@ export interface Column {
   readonly description: string;
   /** Columns with a priority above 0 are shown only with `-o wide`. */
   readonly priority: number;
-  /**
-   * Computes the cell's value. `nowMs` is used for ages. Undefined prints as `<none>`, and null as
-   * an empty cell.
-   */
-  readonly cell: (
-    object: JsonObject,
-    nowMs: number,
-  ) => string | number | bigint | boolean | null | undefined;
+  readonly cell: (object: JsonObject) => Cell;
+}
+
+/** Undefined prints as `<none>`, and null as an empty cell. */
+export type CellValue = string | number | bigint | boolean | null | undefined;
+
+/** A cell does not depend on the current time, so it can be kept until its object changes. */
+export type Cell = CellValue | Age;
+
+/** A cell that shows the time since `sinceMs`, which is NaN if it is unknown. */
+export interface Age {
+  readonly sinceMs: number;
+  readonly prefix?: string;
+  readonly suffix?: string;
 }
 
 /**
@@ -154,6 +161,10 @@ export interface Resource {
    * as its Go zero value ('', 'false', '0'), because clients compare with that.
    */
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
+  /** Reads all that `columns` and `rowConditions` need. If unset, the whole object is parsed. */
+  readonly readColumnMembers?: MemberReader | undefined;
+  /** Reads all that one selectable field needs. For a field without one, the object is parsed. */
+  readonly fieldReaders?: Readonly<Record<string, MemberReader>> | undefined;
   readonly strategy: Strategy;
   /** False for kinds without `metadata.generation`, such as ConfigMap, Secret and Event. */
   readonly hasGeneration: boolean;

@@ -63,9 +63,10 @@ export function selectionOf(
   // A name without a namespace is not a cache key, so it is matched like any other field.
   const isKey = resource.scope === 'Cluster' || namespaces.length > 0;
   const needsFields = !fields.empty && !(isIndexed && isKey);
+  const paths = [...new Set(fields.requirements.map(({ path }) => path))];
   const selects = (entry: CacheEntry): boolean =>
     (labels.empty || labels.matches(entry.labels)) &&
-    (!needsFields || fields.matches(entry.fields));
+    (!needsFields || fields.matches(readFields(entry, paths)));
   const otherFields = fields.requirements.filter(({ path }) => !isKey || !keyFields.includes(path));
   const equalities = equalitiesOf(otherFields, labels.requirements);
   return {
@@ -74,6 +75,12 @@ export function selectionOf(
     ...(labels.empty && !needsFields ? {} : { selects, equalities }),
     isEmpty,
   };
+}
+
+function readFields(entry: CacheEntry, paths: readonly string[]): Record<string, string> {
+  const fields: Record<string, string> = {};
+  for (const path of paths) fields[path] = entry.field(path);
+  return fields;
 }
 
 function equalitiesOf(

@@ -16,7 +16,7 @@ import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import { concatUnpooled, encodeUnpooled } from '../../runtime/unpooled.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
-import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
+import { metadataSpans, textWithoutManagedFields } from '../apimachinery/json/metadata-offsets.js';
 import { getInternedJson } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.js';
@@ -122,29 +122,39 @@ export class Codec {
     );
   }
 
-  /**
-   * Parses the value only if a read might change it, and prints it again only if it did change.
-   * `isRecent` says that the value arrived in a watch event. Writes add the zero values, so only
-   * older values are checked for them.
-   */
-  toServedBytes(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
+  /** Parses the value only if a read might change it, and prints it again only if it did change. */
+  toServedBytes(value: Uint8Array, revision: number): Uint8Array {
+    const bytes = this.toSparseBytes(value, revision);
+    return this.mayLackZeros(value) ? this.withZeros(bytes, revision) : bytes;
+  }
+
+  /** Like `toServedBytes`, but does not look for missing zero values. */
+  toSparseBytes(value: Uint8Array, revision: number): Uint8Array {
     const { pruneAndDefault, printMember, keepsLegacyMembers } = this.form;
     if (printMember !== undefined && keepsLegacyMembers !== true)
       return this.print(this.decode(value, revision), revision);
-    // A value in any other form is decoded by spliceResourceVersion, which adds the zero values too.
-    const mayLackZeros = !isRecent && this.#isSameForm && startsWith(value, this.#servedHead);
-    const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
-    const mayChangeOnRead = pruneAndDefault !== undefined || fillZeros !== undefined;
-    if (mayChangeOnRead) {
+    if (pruneAndDefault !== undefined) {
       const stored = parseStored(value);
-      const isRepaired =
-        pruneAndDefault?.(stored, value.length) === true || hasOmittedDefaults(stored);
-      if (fillZeros?.(stored) === true || isRepaired) {
+      if (pruneAndDefault(stored, value.length) || hasOmittedDefaults(stored)) {
         this.#markLegacyMembers(stored, value);
         return this.print(stored, revision);
       }
     }
     return this.spliceResourceVersion(value, revision);
+  }
+
+  /** A value in any other form than the served one is decoded, which adds the zero values. */
+  mayLackZeros(value: Uint8Array): boolean {
+    return (
+      this.form.fillZeros !== undefined && this.#isSameForm && startsWith(value, this.#servedHead)
+    );
+  }
+
+  /** Completes the result of `toSparseBytes`. Returns the same bytes if they lack nothing. */
+  withZeros(bytes: Uint8Array, revision: number): Uint8Array {
+    return lacksZeros(bytes, this.form)
+      ? this.print(this.decode(bytes, revision), revision)
+      : bytes;
   }
 
   /** Like `toServedBytes`, for a value that needs no repair, such as one that was just encoded. */
@@ -220,6 +230,17 @@ export class Codec {
     object.kind = this.form.kind;
     if (this.form.isConvertedByWebhook !== true) object.apiVersion = this.form.apiVersion;
     return object;
+  }
+}
+
+/** Leaves out managedFields, which have no zero values and take most of the time to parse. */
+function lacksZeros(value: Uint8Array, { fillZeros }: ObjectForm): boolean {
+  try {
+    // Safe because the value begins with the head of an object.
+    return fillZeros?.(parseTrustedJson(textWithoutManagedFields(value)) as KubeObject) === true;
+  } catch {
+    // The caller parses the whole value, and reports the error.
+    return true;
   }
 }
 

@@ -51,10 +51,13 @@ export class CommittedResult implements WriteResult {
   #serialize(): Uint8Array {
     const { codec, prefix } = this.#cache.kind;
     if (this.#stored === undefined) return codec.print(this.object, this.revision);
-    // If the object has watchers, the cache has already computed the same bytes.
     const entry = this.#cache.at(this.#stored.key.slice(prefix.length));
-    const cached = entry?.revision === this.revision ? entry.computedBytes : undefined;
-    return cached ?? codec.spliceResourceVersion(this.#stored.value, this.revision);
+    if (entry?.revision === this.revision) {
+      if (entry.computedBytes !== undefined) return entry.computedBytes;
+      // A watcher that is behind will need the entry's bytes, and then shares their encoding.
+      if (this.#cache.watcherCount > 0 && this.decoded !== undefined) return entry.bytes;
+    }
+    return codec.spliceResourceVersion(this.#stored.value, this.revision);
   }
 }
 

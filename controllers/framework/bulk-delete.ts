@@ -103,7 +103,7 @@ export function throwFirstDeletionError(remaining: readonly RemainingObject[]): 
 }
 
 /** Most objects are not terminating, and a search of their bytes saves parsing them. */
-export const deletionMarker = Buffer.from('"deletionTimestamp"');
+const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /** Returns true for a terminating object that neither a finalizer nor a grace period holds. */
 export const awaitsRemoval = ({

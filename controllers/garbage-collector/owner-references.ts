@@ -1,24 +1,30 @@
 // Helpers for ownerReferences and the garbage collector's finalizers.
+import { isSet } from '../../apiserver/apimachinery/field-accessors.js';
+import { createMemberReader } from '../../apiserver/apimachinery/json/member-reader.js';
 import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
 import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
-import { deletionMarker } from '../framework/bulk-delete.js';
 
-const ownersMarker = Buffer.from('"ownerReferences"');
+const readGcMembers = createMemberReader({
+  metadata: { ownerReferences: {}, deletionTimestamp: 'value' },
+});
 
 /**
  * Returns true if the object may have ownerReferences or is being deleted, without parsing
  * it. Unless the object is large, the bytes stay cached for later list requests.
  */
-export function mayHaveGcMetadata({ text: bytes, decoded }: StoredEntry): boolean {
-  if (decoded !== undefined) {
-    const { ownerReferences, deletionTimestamp } = decoded.metadata;
-    return ownerReferences !== undefined || deletionTimestamp !== undefined;
+export function mayHaveGcMetadata({ text, decoded }: StoredEntry): boolean {
+  try {
+    const object = decoded ?? readGcMembers(text);
+    return (
+      isSet(object, 'metadata', 'ownerReferences') || isSet(object, 'metadata', 'deletionTimestamp')
+    );
+  } catch {
+    // The caller reads the metadata, which reports the invalid JSON with its key.
+    return true;
   }
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return text.includes(ownersMarker) || text.includes(deletionMarker);
 }
 
 export const isInForegroundDeletion = ({ metadata }: Pick<KubeObject, 'metadata'>): boolean =>

@@ -31,7 +31,7 @@ export function ensurePerNamespace(
   { kind, name, onlyIn, build, correct, ...options }: PerNamespaceObject,
 ): Promise<void> {
   const suffix = `/${name}`;
-  const isActive = (entry: StoredEntry): boolean => entry.fields['status.phase'] !== 'Terminating';
+  const isActive = (entry: StoredEntry): boolean => entry.field('status.phase') !== 'Terminating';
   return startReconciler(context, {
     ...options,
     kind: 'Namespace',

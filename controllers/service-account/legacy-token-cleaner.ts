@@ -53,7 +53,7 @@ async function clean({ api, clock, signal }: ControllerContext): Promise<void> {
 }
 
 function isLongUnused(entry: StoredEntry, now: number): boolean {
-  if (entry.fields['type'] !== 'kubernetes.io/service-account-token') return false;
+  if (entry.field('type') !== 'kubernetes.io/service-account-token') return false;
   const { creationTimestamp = '', deletionTimestamp } = entry.metadata;
   const used = entry.labels[lastUsedLabel];
   const isOld = (parseTime(creationTimestamp) ?? now) < now - unusedMs;

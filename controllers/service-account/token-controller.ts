@@ -32,7 +32,7 @@ export function startTokenController(context: ControllerContext): Promise<void> 
     kind: 'Secret',
     identity: identityFor(controllerManagerUser, tokenControllerName),
     concurrency: 8,
-    filter: (entry) => entry.fields['type'] === tokenType,
+    filter: (entry) => entry.field('type') === tokenType,
     watches: {
       // A new ServiceAccount must not inherit the tokens of a deleted one with the same name.
       ServiceAccount: ({ before, after }, tokens) =>

@@ -44,7 +44,7 @@ function admitInto(
   const { operation, preconditions } = request;
   if (entry === undefined) throw notFound(namespaces, namespace);
   if (operation !== 'CREATE') return;
-  if (entry.fields['status.phase'] !== 'Terminating') {
+  if (entry.field('status.phase') !== 'Terminating') {
     preconditions.push(requireInput(entry));
     return;
   }

@@ -44,12 +44,18 @@ function spansIn(json: Uint8Array, start: number): MetadataSpans {
   while (json[offset] === quoteMark) {
     const keyEnd = skipString(json, offset);
     const isManagedFields = isKey(json, offset, keyEnd, managedFieldsKey);
-    const valueEnd = (isManagedFields ? skipManagedFields : skipValue)(json, keyEnd + 1);
+    const valueEnd = skipMember(json, offset, keyEnd);
     if (isManagedFields) managedFields = [keyEnd + 1, valueEnd];
     if (json[valueEnd] !== comma) return { metadata: [start, valueEnd + 1], managedFields };
     offset = valueEnd + 1;
   }
   return { metadata: [start, offset + 1], managedFields };
+}
+
+/** Takes the offsets of a key, and returns the offset just after its value. */
+export function skipMember(json: Uint8Array, keyStart: number, keyEnd: number): number {
+  const skip = isKey(json, keyStart, keyEnd, managedFieldsKey) ? skipManagedFields : skipValue;
+  return skip(json, keyEnd + 1);
 }
 
 /**
@@ -99,9 +105,24 @@ export function isKey(json: Uint8Array, start: number, end: number, key: Uint8Ar
 export function skipString(json: Uint8Array, start: number): number {
   let offset = start + 1;
   // The length check ends the loop on truncated input.
-  while (offset < json.length && json[offset] !== quoteMark)
-    offset += json[offset] === backslash ? 2 : 1;
+  while (offset < json.length) {
+    const end = Math.min(offset + shortStringBytes, json.length);
+    for (; offset < end; offset += json[offset] === backslash ? 2 : 1)
+      if (json[offset] === quoteMark) return offset + 1;
+    offset = approachQuote(json, offset);
+  }
   return offset + 1;
+}
+
+/** A native search pays off only after this many bytes. */
+const shortStringBytes = 64;
+
+/** Returns the offset of the next quote, or of the first of the backslashes before it. */
+function approachQuote(json: Uint8Array, from: number): number {
+  let offset = json.indexOf(quoteMark, from);
+  if (offset < 0) return json.length;
+  while (offset > from && json[offset - 1] === backslash) offset--;
+  return offset;
 }
 
 /** Returns the offset just after the value that begins at `start`. */

@@ -4,7 +4,11 @@ import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { decodeUtf8, encodeUtf8 } from '../../../runtime/utf8.js';
 import type { Clock } from '../../../runtime/clock.js';
-import type { ListedEntry, ListPage } from '../../storage/cache/watch-cache-types.js';
+import {
+  sparseBytesOf,
+  type ListedEntry,
+  type ListPage,
+} from '../../storage/cache/watch-cache-types.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
@@ -74,8 +78,8 @@ export function* transformedListChunks(
   layout: ListTypeMeta,
   page: ListPage,
   write: (builder: ChunkBuilder, bytes: Uint8Array) => void,
+  builder: ChunkBuilder,
 ): Generator<Uint8Array> {
-  const builder = new ChunkBuilder();
   builder.text(listPrefix(layout, page));
   let isFirst = true;
   for (const entry of page.entries) {
@@ -136,6 +140,24 @@ export function* writeItems(
 const listPrefix = ({ kind, apiVersion }: ListTypeMeta, page: ListPage): string =>
   `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},` +
   `"metadata":${stringifyJson(listMetadata(page))},"items":[`;
+
+/** Returns a view of a page for a response that does not show zero values. */
+export const toSparsePage = (page: ListPage): ListPage => ({
+  ...page,
+  entries: page.entries.map((entry) => new SparseEntry(entry)),
+});
+
+class SparseEntry implements ListedEntry {
+  readonly #entry: ListedEntry;
+
+  constructor(entry: ListedEntry) {
+    this.#entry = entry;
+  }
+
+  get bytes(): Uint8Array {
+    return sparseBytesOf(this.#entry);
+  }
+}
 
 /**
  * Serializes the entries of a page, yielding every few milliseconds. Entries are serialized on

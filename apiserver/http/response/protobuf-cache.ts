@@ -20,7 +20,7 @@ export interface EntryEncoder {
   /** Converts an entry in one step. Returns undefined if its JSON needs the parser. */
   readonly transcode: (json: Uint8Array) => Encoded | undefined;
   /** `read` and `write` give the same result in two steps, between which a large object yields. */
-  readonly read: (json: Uint8Array) => JsonObject;
+  readonly read: (json: Uint8Array, decoded?: JsonObject) => JsonObject;
   readonly write: (object: JsonObject) => Encoded;
 }
 
@@ -52,12 +52,15 @@ export class ProtobufCache {
     return json.length > largeObjectBytes && this.#find(json) === undefined;
   }
 
-  /** Like `get`, but encodes a large entry incrementally and only once for concurrent callers. */
-  async getIncrementally(json: Uint8Array): Promise<Encoded> {
+  /**
+   * Like `get`, but encodes a large entry incrementally and only once for concurrent callers.
+   * `decoded` is the object that was just written, which saves parsing it.
+   */
+  async getIncrementally(json: Uint8Array, decoded?: JsonObject): Promise<Encoded> {
     if (!this.isExpensive(json)) return this.get(json);
     const pending = this.#pending.get(json);
     if (pending !== undefined) return pending;
-    const encoding = this.#encode(json);
+    const encoding = this.#encode(json, decoded);
     this.#pending.set(json, encoding);
     try {
       return await encoding;
@@ -66,10 +69,10 @@ export class ProtobufCache {
     }
   }
 
-  async #encode(json: Uint8Array): Promise<Encoded> {
+  async #encode(json: Uint8Array, decoded: JsonObject | undefined): Promise<Encoded> {
     await yieldToEventLoop();
     const { read, write } = this.#encoder;
-    const object = read(json);
+    const object = read(json, decoded);
     await yieldToEventLoop();
     return this.#store(json, write(object));
   }
@@ -145,7 +148,7 @@ function writeObject(object: JsonObject): Encoded {
 
 export const fullObjectEncoder: EntryEncoder = {
   transcode: transcodeObject,
-  read: readObject,
+  read: (json, decoded) => decoded ?? readObject(json),
   write: writeObject,
 };
 

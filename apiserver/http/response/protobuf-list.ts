@@ -2,7 +2,7 @@
 // so all entries are encoded, a few milliseconds at a time, before the first byte is sent. Entries
 // that the cache has not kept are encoded again.
 import type { Clock } from '../../../runtime/clock.js';
-import type { ListPage } from '../../storage/cache/watch-cache-types.js';
+import { sparseBytesOf, type ListPage } from '../../storage/cache/watch-cache-types.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
@@ -45,7 +45,8 @@ const fieldNumbers = ({ apiVersion }: ListTypeMeta): ListFields =>
 async function measureItems({ page, entries }: ProtobufList, clock: Clock): Promise<number> {
   let total = 0;
   let sinceMs = clock.monotonic();
-  for (const { bytes } of page.entries) {
+  for (const entry of page.entries) {
+    const bytes = sparseBytesOf(entry);
     const { message } =
       bytes.length > largeObjectBytes ? await entries.getIncrementally(bytes) : entries.get(bytes);
     total += sizeOfField(message.length);
@@ -65,7 +66,7 @@ function* encodeChunks(
   builder.bytes(envelope.head);
   builder.field(fields.metadata, metadata);
   for (const entry of page.entries) {
-    builder.field(fields.items, entries.get(entry.bytes).message);
+    builder.field(fields.items, entries.get(sparseBytesOf(entry)).message);
     if (builder.isFull) yield builder.take();
   }
   builder.bytes(envelope.tail);

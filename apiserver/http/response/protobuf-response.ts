@@ -9,7 +9,7 @@ import {
   type Encoded,
 } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
+import { sparseBytesOf, type WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import type { RestReply } from '../../rest/rest-request.js';
 import type { RequestContext, Reply } from '../request-context.js';
 import { getListLayout } from './list-body.js';
@@ -49,7 +49,7 @@ export class ProtobufRenderer {
         const { code, entry } = reply;
         const render = (object: Encoded): Reply => bytesReply(code, protobufBodyOf(object));
         return entry.bytes.length > largeObjectBytes
-          ? entries.getIncrementally(entry.bytes).then(render)
+          ? entries.getIncrementally(entry.bytes, entry.decoded).then(render)
           : render(entries.get(entry.bytes));
       }
       case 'list': {
@@ -74,7 +74,7 @@ export class ProtobufRenderer {
       return frame;
     };
     const write = (event: WatchFrameEvent): Uint8Array => {
-      const { bytes } = event.object;
+      const bytes = sparseBytesOf(event.object);
       // An ERROR event carries a Status, even if PartialObjectMetadata was requested.
       const encode = (): Encoded =>
         event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes);
@@ -83,10 +83,10 @@ export class ProtobufRenderer {
     const prepare = (event: WatchFrameEvent): Promise<unknown> | undefined =>
       event.type === 'ERROR' ||
       event.frames.has(cacheKey) ||
-      !entries.isExpensive(event.object.bytes)
+      !entries.isExpensive(sparseBytesOf(event.object))
         ? undefined
         : entries
-            .getIncrementally(event.object.bytes)
+            .getIncrementally(sparseBytesOf(event.object), event.object.decoded)
             .then((object) => event.frames.get(cacheKey) ?? buildFrame(event, object));
     return Object.assign(write, { prepare });
   }

@@ -25,6 +25,7 @@ import {
 } from './json-body.js';
 import {
   serializeEntries,
+  toSparsePage,
   listBody,
   getListLayout,
   listParts,
@@ -33,7 +34,7 @@ import {
   transformedListParts,
   type ListParts,
 } from './list-body.js';
-import type { ChunkBuilder } from './chunk-builder.js';
+import { ChunkBuilder } from './chunk-builder.js';
 import type { MediaChoice } from './negotiate.js';
 import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
 import type { ProtobufRenderer } from './protobuf-response.js';
@@ -108,7 +109,9 @@ export function render(
     case 'object':
       return scheduleObjectReply(context, reply.code, reply.entry.bytes, target);
     case 'list': {
-      const { page } = reply;
+      const hasWholeObjects =
+        target.media.as === undefined || context.query.get('includeObject') === 'Object';
+      const page = hasWholeObjects ? reply.page : toSparsePage(reply.page);
       const serializing = serializeEntries(page, context.clock);
       return andThen(serializing, () => scheduleListReply(context, page, target));
     }
@@ -181,14 +184,14 @@ function listReply(context: RequestContext, page: ListPage, target: RenderTarget
         : { type: 'bytes', ...base, body: Buffer.concat([...body.chunks]) };
     }
     return formatList(context, page, target, {
-      json: body.chunks,
+      toChunks: () => body.chunks,
       toParts: () => listParts(layout, page),
     });
   }
   if (media.as === 'Table') {
     const options = tableOptions(context, target);
     return formatList(context, page, target, {
-      json: tableChunks(resource, page, options),
+      toChunks: (builder) => tableChunks(resource, page, options, builder),
       toParts: () => tableParts(resource, page, options),
     });
   }
@@ -197,21 +200,25 @@ function listReply(context: RequestContext, page: ListPage, target: RenderTarget
     writePartialMetadata(builder, bytes.subarray(...metadataSpans(bytes).metadata), media.version);
   };
   return formatList(context, page, target, {
-    json: transformedListChunks(layout, page, write),
+    toChunks: (builder) => transformedListChunks(layout, page, write, builder),
     toParts: () => transformedListParts(layout, page, write),
   });
 }
 
-/**
- * Streams a long list, generating each chunk after the client has read the previous one. The chunks
- * in `json` must end between items.
- */
+interface ListSource {
+  /** Returns compact JSON, in chunks that end between items. */
+  readonly toChunks: (builder: ChunkBuilder) => Iterable<Uint8Array>;
+  readonly toParts: () => ListParts;
+}
+
+/** Streams a long list, generating each chunk after the client has read the previous one. */
 function formatList(
   context: RequestContext,
   page: ListPage,
   { media }: RenderTarget,
-  { json, toParts }: { json: Iterable<Uint8Array>; toParts: () => ListParts },
+  { toChunks, toParts }: ListSource,
 ): Reply {
+  const json = toChunks(new ChunkBuilder());
   const isLong = page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
   if (!isLong) return formatReply(context, 200, Buffer.concat([...json]), media);
   if (media.format === 'yaml')
@@ -221,8 +228,10 @@ function formatList(
       contentType: 'application/yaml',
       chunks: yamlList(toParts()),
     };
-  const chunks = isCompactJson(context, media) ? json : indentChunks(json);
-  return { type: 'chunks', code: 200, contentType: 'application/json', chunks };
+  const body = isCompactJson(context, media)
+    ? { chunks: json, reusedChunks: toChunks(new ChunkBuilder(true)) }
+    : { chunks: indentChunks(json) };
+  return { type: 'chunks', code: 200, contentType: 'application/json', ...body };
 }
 
 function watchReply(

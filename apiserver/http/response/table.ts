@@ -4,14 +4,10 @@
 import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import { getOptionalString } from '../../apimachinery/field-accessors.js';
-import { parseTrustedJson, stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import {
-  metadataSpans,
-  textWithoutManagedFields,
-  type MetadataSpans,
-} from '../../apimachinery/json/metadata-offsets.js';
+import { stringifyJson } from '../../apimachinery/json/json.js';
+import { createMemberReader } from '../../apimachinery/json/member-reader.js';
 import { scaleColumns } from '../../kinds/columns/cells.js';
+import { cellValueAt } from '../../kinds/columns/duration.js';
 import type { Column, Resource } from '../../kinds/resource.js';
 import type {
   ListedEntry,
@@ -21,6 +17,7 @@ import type {
 import { ChunkBuilder } from './chunk-builder.js';
 import { listMetadata, writeItems, type ListParts } from './list-body.js';
 import { writePartialMetadata } from './partial-metadata.js';
+import { getRow, parseForCells, readRow, type Row } from './table-rows.js';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
 
@@ -60,9 +57,9 @@ export function* tableChunks(
   resource: Resource,
   page: ListPage,
   options: TableOptions,
+  builder = new ChunkBuilder(),
 ): Generator<Uint8Array> {
   const columns = columnsFor(resource, options);
-  const builder = new ChunkBuilder();
   const metadata = stringifyJson(listMetadata(page));
   builder.text(`${tablePrefix(metadata, definitionsOf(columns), options)}[`);
   let isFirst = true;
@@ -100,8 +97,7 @@ function inRowOrder(resource: Resource, entries: readonly ListedEntry[]): readon
   if (rowOrder === undefined) return entries;
   const size = entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
   if (size > maxBytesPerChunk) return entries;
-  const sortKeyOf = (entry: ListedEntry): number =>
-    rowOrder(parseForCells(resource, entry, metadataSpans(entry.bytes)));
+  const sortKeyOf = (entry: ListedEntry): number => rowOrder(parseForCells(resource, entry.bytes));
   return entries
     .map((entry) => ({ entry, sortKey: sortKeyOf(entry) }))
     .sort((a, b) => a.sortKey - b.sortKey)
@@ -116,12 +112,11 @@ interface RowContext {
 
 /** Writes a row, embedding the object's bytes without serializing them again. */
 function writeRow(builder: ChunkBuilder, rowContext: RowContext, entry: ListedEntry): void {
-  const { includeObject, version } = rowContext.options;
+  const { resource, columns, options } = rowContext;
+  const { includeObject, version } = options;
   const { bytes } = entry;
-  const spans = metadataSpans(bytes);
-  builder.text(
-    `${rowPrefix(rowContext, parseForCells(rowContext.resource, entry, spans))},"object":`,
-  );
+  const row = getRow(resource, columns, bytes);
+  builder.text(`${rowPrefix(row, options)},"object":`);
   switch (includeObject) {
     case 'None':
       builder.text('null}');
@@ -131,20 +126,9 @@ function writeRow(builder: ChunkBuilder, rowContext: RowContext, entry: ListedEn
       builder.text('}');
       return;
     case 'Metadata':
-      writePartialMetadata(builder, bytes.subarray(...spans.metadata), version);
+      writePartialMetadata(builder, bytes.subarray(...row.metadata), version);
       builder.text('}');
   }
-}
-
-/**
- * Parses an object for its cells. Built-in columns never show managedFields, so those are skipped,
- * but CRD columns may show any field.
- */
-function parseForCells(resource: Resource, entry: ListedEntry, spans: MetadataSpans): JsonObject {
-  const { bytes } = entry;
-  return parseEntry(
-    resource.isCustom === true ? decodeUtf8(bytes) : textWithoutManagedFields(bytes, spans),
-  );
 }
 
 /**
@@ -170,6 +154,8 @@ export function tableOfEvent(
   return frame;
 }
 
+const readResourceVersion = createMemberReader({ metadata: { resourceVersion: 'value' } });
+
 function objectTable(
   resource: Resource,
   entry: ListedEntry,
@@ -177,13 +163,13 @@ function objectTable(
   withColumns: boolean,
 ): string {
   const { bytes } = entry;
-  const spans = metadataSpans(bytes);
-  const object = parseForCells(resource, entry, spans);
+  const object = readResourceVersion(bytes);
   const metadata = { resourceVersion: getOptionalString(object, 'metadata', 'resourceVersion') };
   const columns = columnsFor(resource, options);
-  const row = `${rowPrefix({ resource, columns, options }, object)},"object":${rowObject(bytes, spans, options)}}`;
+  const row = readRow(resource, columns, bytes);
+  const rowJson = `${rowPrefix(row, options)},"object":${rowObject(bytes, row, options)}}`;
   const definitions = withColumns ? definitionsOf(columns) : 'null';
-  return `${tablePrefix(JSON.stringify(metadata), definitions, options)}[${row}]}`;
+  return `${tablePrefix(JSON.stringify(metadata), definitions, options)}[${rowJson}]}`;
 }
 
 /** Returns the JSON of a Table up to the value of `rows`. */
@@ -206,29 +192,20 @@ const definitionsOf = (columns: readonly Column[]): string =>
   );
 
 /** Returns the JSON of a row up to its `object` field. */
-function rowPrefix({ resource, columns, options }: RowContext, object: JsonObject): string {
-  const cells = columns.map((column) => {
-    const cell = column.cell(object, options.nowMs);
-    return cell === undefined ? '<none>' : cell;
-  });
-  const conditions = resource.rowConditions?.(object);
+function rowPrefix({ cells, conditions }: Row, { nowMs }: TableOptions): string {
+  const values = cells.map((cell) => (cell === undefined ? '<none>' : cellValueAt(cell, nowMs)));
   const conditionsJson =
     conditions === undefined ? '' : `,"conditions":${JSON.stringify(conditions)}`;
-  return `{"cells":${stringifyJson(cells)}${conditionsJson}`;
+  return `{"cells":${stringifyJson(values)}${conditionsJson}`;
 }
 
 function rowObject(
   bytes: Uint8Array,
-  { metadata }: MetadataSpans,
+  { metadata }: Row,
   { includeObject, version }: TableOptions,
 ): string {
   if (includeObject === 'Object') return decodeUtf8(bytes);
   if (includeObject === 'None') return 'null';
   const json = decodeUtf8(bytes.subarray(...metadata));
   return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":${json}}`;
-}
-
-function parseEntry(json: string): JsonObject {
-  const value = parseTrustedJson(json);
-  return isJsonObject(value) ? value : {};
 }

@@ -68,5 +68,5 @@ export const hpaColumns: readonly Column[] = withNameAndAge(
 
 export const hpaV1Columns = hpaColumns.map((column): Column => ({
   ...column,
-  cell: (hpa, nowMs) => column.cell(hpaFromV1(hpa), nowMs),
+  cell: (hpa) => column.cell(hpaFromV1(hpa)),
 }));

@@ -2,9 +2,9 @@
 // fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
 import { compareAscending } from '../../../runtime/compare.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Column } from '../resource.js';
+import type { Cell, Column } from '../resource.js';
 import { getObjects, getInt, getStrings, valueAt } from '../../apimachinery/field-accessors.js';
-import { formatAge } from './duration.js';
+import { ageOf } from './duration.js';
 
 /** Formats the string, number or boolean at the path. Returns '' for anything else. */
 export function scalarAt(object: JsonObject | undefined, ...path: readonly string[]): string {
@@ -30,8 +30,11 @@ export function findCondition(object: JsonObject, type: string): JsonObject | un
   return getObjects(object, 'status', 'conditions').find((item) => scalarAt(item, 'type') === type);
 }
 
-const ageCell = (object: JsonObject, nowMs: number): string =>
-  formatAge(scalarAt(object, 'metadata', 'creationTimestamp'), nowMs);
+/** The metadata that the cells Name and Age need. */
+export const tableMetadata = { name: 'value', creationTimestamp: 'value' } as const;
+
+const ageCell = (object: JsonObject): Cell =>
+  ageOf(scalarAt(object, 'metadata', 'creationTimestamp'));
 
 /** Formats a LabelSelector with its requirements sorted by key: `app=web,!old,tier in (a,b)`. */
 export function formatLabelSelector(selector: JsonObject): string {
@@ -119,7 +122,7 @@ export function pairCell(
 export const formatBool = (value: Json | undefined): string =>
   value === true ? 'True' : value === false ? 'False' : '<unset>';
 
-type Cell = Column['cell'];
+type CellReader = Column['cell'];
 
 interface ColumnOptions {
   readonly type?: Column['type'];
@@ -131,7 +134,7 @@ interface ColumnOptions {
 export function column(
   name: string,
   description: string,
-  cell: Cell | string,
+  cell: CellReader | string,
   options: ColumnOptions = {},
 ): Column {
   const { type = 'string', format = '', wide = false } = options;
@@ -140,13 +143,17 @@ export function column(
 }
 
 /** `cell` is a function or the path of a numeric field. */
-export const integerColumn = (name: string, description: string, cell: Cell | string): Column =>
+export const integerColumn = (
+  name: string,
+  description: string,
+  cell: CellReader | string,
+): Column =>
   column(name, description, typeof cell === 'string' ? numberCell(cell) : cell, {
     type: 'integer',
   });
 
 /** Creates a column that is shown only with `-o wide`. */
-export const wideColumn = (name: string, description: string, cell: Cell | string): Column =>
+export const wideColumn = (name: string, description: string, cell: CellReader | string): Column =>
   column(name, description, cell, { wide: true });
 
 export const nameColumn: Column = column(

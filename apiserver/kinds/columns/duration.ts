@@ -1,5 +1,6 @@
 // Formats durations as `kubectl get` shows them, such as `47h` or `2d3h`. Values are truncated,
 // never rounded.
+import type { Age, Cell, CellValue } from '../resource.js';
 
 const unitSeconds = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 };
 type Unit = keyof typeof unitSeconds;
@@ -30,8 +31,16 @@ export function humanDuration(ms: number): string {
   return `${Math.floor(seconds / unitSeconds[unit])}${unit}${remainder === 0 ? '' : `${remainder}${minorUnit}`}`;
 }
 
-/** Formats the time elapsed since a timestamp such as `2026-01-01T00:00:00Z`. */
-export function formatAge(timestamp: string, nowMs: number): string {
-  const thenMs = Date.parse(timestamp);
-  return Number.isNaN(thenMs) ? '<unknown>' : humanDuration(nowMs - thenMs);
-}
+/** Takes a timestamp such as `2026-01-01T00:00:00Z`. */
+export const ageOf = (timestamp: string): Age => ({ sinceMs: Date.parse(timestamp) });
+
+/** Formats the time elapsed since a timestamp. */
+export const formatAge = (timestamp: string, nowMs: number): string =>
+  printAge(ageOf(timestamp), nowMs);
+
+/** Returns what a cell shows at the time `nowMs`. */
+export const cellValueAt = (cell: Cell, nowMs: number): CellValue =>
+  typeof cell === 'object' && cell !== null ? printAge(cell, nowMs) : cell;
+
+const printAge = ({ sinceMs, prefix = '', suffix = '' }: Age, nowMs: number): string =>
+  prefix + (Number.isNaN(sinceMs) ? '<unknown>' : humanDuration(nowMs - sinceMs)) + suffix;

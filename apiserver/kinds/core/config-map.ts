@@ -1,6 +1,7 @@
 // Strategy for ConfigMap. Validates keys, the 1 MiB size limit and the `immutable` field.
+import { createMemberReader } from '../../apimachinery/json/member-reader.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { column, countCell, withNameAndAge } from '../columns/cells.js';
+import { column, countCell, withNameAndAge, tableMetadata } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
   createValidator,
@@ -60,6 +61,11 @@ export const configMap: Kind = {
       (item) => countCell('data')(item) + countCell('binaryData')(item),
     ),
   ),
+  readColumnMembers: createMemberReader({
+    metadata: tableMetadata,
+    data: 'keys',
+    binaryData: 'keys',
+  }),
 
   validate: createValidator(checkData),
   validateUpdate: createUpdateValidator(frozenWhenImmutable('data', 'binaryData')),

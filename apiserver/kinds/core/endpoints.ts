@@ -1,6 +1,6 @@
 // Strategy for Endpoints, the addresses behind a Service, grouped into subsets that share ports.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, joinTruncated, scalarAt, withNameAndAge } from '../columns/cells.js';
+import { column, joinTruncated, scalarAt, withNameAndAge, scalarOr } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults, itemDefaults, whenEmpty } from '../validation/defaults.js';
 import {
@@ -73,7 +73,7 @@ function formatEndpoints(endpoints: JsonObject): string {
     const hosts = addresses.slice(0, maxDisplayed).map((address) => scalarAt(address, 'ip'));
     if (ports.length === 0) displayed.push(...hosts);
     for (const port of ports.slice(0, maxDisplayed))
-      for (const host of hosts) displayed.push(joinHostPort(host, scalarAt(port, 'port')));
+      for (const host of hosts) displayed.push(joinHostPort(host, scalarOr('0', port, 'port')));
   }
   return subsets.length === 0 ? '<none>' : joinTruncated(displayed, maxDisplayed, '', count);
 }

@@ -1,9 +1,10 @@
 // Strategy for Secret. Merges `stringData` into `data` and validates the keys that each type
 // requires.
+import { createMemberReader } from '../../apimachinery/json/member-reader.js';
 import { setKey } from '../../apimachinery/json/util.js';
 import { type JsonObject, jsonKind } from '../../apimachinery/kube-object.js';
 import { redacted } from '../../apimachinery/redacted.js';
-import { column, countCell, withNameAndAge } from '../columns/cells.js';
+import { column, countCell, withNameAndAge, tableMetadata } from '../columns/cells.js';
 import { maxDataBytes, decodedBytes, frozenWhenImmutable } from './config-map.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
@@ -106,6 +107,7 @@ export const secret: Kind = {
     column('Type', 'Type of the secret.', 'type'),
     column('Data', 'Number of entries.', countCell('data')),
   ),
+  readColumnMembers: createMemberReader({ metadata: tableMetadata, type: 'value', data: 'keys' }),
   selectableFields: { type: { whenUnset: '' } },
 
   applyDefaults: defaults({ type: whenEmpty('Opaque') }, mergeStringData),

@@ -3,7 +3,7 @@
 import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
-import { formatAge } from '../columns/duration.js';
+import { ageOf } from '../columns/duration.js';
 import type { Kind } from '../kind.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { clearStatus, keepStatus } from '../validation/status.js';
@@ -35,8 +35,8 @@ export const deviceTaintRule: Kind = {
     column('Key', 'Key of the taint.', 'spec.taint.key'),
     column('Value', 'Value of the taint.', 'spec.taint.value'),
     column('Effect', 'Effect of the taint.', 'spec.taint.effect'),
-    column('TimeAdded', 'Time since the taint was added.', (rule, nowMs) =>
-      formatAge(getString(rule, 'spec', 'taint', 'timeAdded'), nowMs),
+    column('TimeAdded', 'Time since the taint was added.', (rule) =>
+      ageOf(getString(rule, 'spec', 'taint', 'timeAdded')),
     ),
   ),
 

@@ -25,5 +25,5 @@ export const labelAttribute = (key: string): Attribute => ({
 /** As in a field selector, an absent field counts as the empty string. */
 export const fieldAttribute = (path: string): Attribute => ({
   id: `field ${path}`,
-  read: ({ fields }) => fields[path] ?? '',
+  read: (entry) => entry.field(path),
 });

@@ -23,6 +23,7 @@ export interface CachedKind {
   readonly codec: Codec;
   readonly isNamespaced: boolean;
   readonly selectableFields: EntryReader['selectableFields'];
+  readonly fieldReaders?: EntryReader['fieldReaders'];
 }
 
 export interface CacheLimits {

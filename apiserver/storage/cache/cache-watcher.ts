@@ -39,7 +39,13 @@ import {
   type EventHistory,
   type WatchCursor,
 } from './event-history.js';
-import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
+import {
+  sparseBytesOf,
+  type CacheEntry,
+  type Stop,
+  type WatchFrameEvent,
+  type WatchSink,
+} from './watch-cache-types.js';
 import { tooOldVersion } from './version-errors.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { Tracer } from '../../../store/index.js';
@@ -369,7 +375,7 @@ export class CacheWatcher {
       const event = this.#eventFor(change);
       if (event === undefined) continue;
       events.push(event);
-      bytes += event.object.bytes.length;
+      bytes += sparseBytesOf(event.object).length;
       if (bytes < maxBatchBytes) continue;
       await this.#send(events);
       events = [];

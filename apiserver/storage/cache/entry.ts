@@ -2,17 +2,17 @@
 // lazily. The served bytes then replace the stored bytes. On a full heap, labels and fields are not
 // kept, because one list with a selector would add them for every object.
 import { heap } from '../../../runtime/heap.js';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import {
   metadataText,
   textWithoutManagedFields,
 } from '../../apimachinery/json/metadata-offsets.js';
-import type { Codec } from '../codec.js';
+import { parseStored, type Codec } from '../codec.js';
 import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 import { withStorageKey } from '../decryption-state.js';
-import { scanLabels } from './label-scan.js';
+import { createMemberReader, type MemberReader } from '../../apimachinery/json/member-reader.js';
+import { getStringMap } from '../../apimachinery/field-accessors.js';
 import type { CacheEntry } from './watch-cache-types.js';
 import { copyString } from '../../apimachinery/json/util.js';
 
@@ -23,10 +23,17 @@ export interface EntryReader {
   readonly prefixLength: number;
   readonly isNamespaced: boolean;
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
+  readonly fieldReaders?: Readonly<Record<string, MemberReader>> | undefined;
 }
 
 /** With at most this many labels, thousands of selectors can run in one event-loop iteration. */
 const fewLabels = 32;
+
+const readLabels = createMemberReader({ metadata: { labels: 'value' } });
+const readMetadata: MemberReader = (json) => ({ metadata: parseTrustedJson(metadataText(json)) });
+const readWithoutManagedFields: MemberReader = (json) =>
+  // Safe because the served bytes are a serialized object.
+  parseTrustedJson(textWithoutManagedFields(json)) as JsonObject;
 
 export class StoredEntry implements CacheEntry {
   readonly key: string;
@@ -36,8 +43,8 @@ export class StoredEntry implements CacheEntry {
   /** True once this server has written the object again, until that write's event replaces it. */
   isSuperseded = false;
   readonly #reader: EntryReader;
-  /** See `Codec.toServedBytes`. */
-  readonly #isRecent: boolean;
+  /** Writes add the zero values, so a value that arrived in a watch event is not checked for them. */
+  #mayLackZeros: boolean;
   /** The stored bytes, released once the served bytes are computed. */
   #value: Uint8Array | undefined;
   #served: Uint8Array | undefined;
@@ -53,7 +60,7 @@ export class StoredEntry implements CacheEntry {
     value: Uint8Array,
     isRecent = false,
   ) {
-    this.#isRecent = isRecent;
+    this.#mayLackZeros = !isRecent && reader.codec.mayLackZeros(value);
     this.#reader = reader;
     this.key = key;
     this.revision = revision;
@@ -61,12 +68,22 @@ export class StoredEntry implements CacheEntry {
   }
 
   get bytes(): Uint8Array {
+    if (this.#mayLackZeros) {
+      const { sparseBytes } = this;
+      this.#served = this.#decode((codec) => codec.withZeros(sparseBytes, this.revision));
+      this.#mayLackZeros = false;
+    }
+    return this.sparseBytes;
+  }
+
+  /** See `ListedEntry.sparseBytes`. */
+  get sparseBytes(): Uint8Array {
     return this.#served ?? this.#computeServedBytes();
   }
 
   /** The served bytes, if they have been computed. */
   get computedBytes(): Uint8Array | undefined {
-    return this.#served;
+    return this.#mayLackZeros ? undefined : this.#served;
   }
 
   /** Bytes that `Codec.decode` turns into the stored object, if the entry still has any. */
@@ -84,23 +101,19 @@ export class StoredEntry implements CacheEntry {
     const bytes = this.#served ?? this.#value;
     const isLargeJson =
       bytes !== undefined && this.sizeBytes > largeObjectBytes && bytes[0] === openingBrace;
-    return isLargeJson ? bytes : this.bytes;
+    return isLargeJson ? bytes : this.sparseBytes;
   }
 
   /** Read-only, and possibly without managedFields. Use `copyString` to retain a value. */
   get metadata(): ObjectMeta {
     if (this.decoded !== undefined) return this.decoded.metadata;
-    // Safe because the text is an object's metadata.
-    return parseTrustedJson(metadataText(this.text)) as ObjectMeta;
+    // Safe because every object has metadata.
+    return this.#readPart(readMetadata, this.text)['metadata'] as ObjectMeta;
   }
 
   get labels(): Readonly<Record<string, string>> {
     if (this.#cachedLabels !== undefined) return this.#cachedLabels;
-    const { bytes } = this;
-    const labels =
-      scanLabels(bytes, this.#reader.codec.metadataStart(bytes)) ??
-      this.parse().metadata.labels ??
-      {};
+    const labels = getStringMap(this.#readPart(readLabels), 'metadata', 'labels');
     if (!heap.isFull) this.#cachedLabels = labels;
     return labels;
   }
@@ -112,11 +125,14 @@ export class StoredEntry implements CacheEntry {
     return this.#hasManyLabels;
   }
 
-  get fields(): Readonly<Record<string, string>> {
-    if (this.#cachedFields !== undefined) return this.#cachedFields;
-    const fields = this.#readFields();
-    if (!heap.isFull) this.#cachedFields = fields;
-    return fields;
+  field(path: string): string {
+    if (path === 'metadata.name') return this.name;
+    if (path === 'metadata.namespace') return this.namespace ?? '';
+    const cached = this.#cachedFields?.[path];
+    if (cached !== undefined) return cached;
+    const fields = this.#readFields(path);
+    if (!heap.isFull) this.#cachedFields = Object.assign(fields, this.#cachedFields);
+    return fields[path] ?? '';
   }
 
   /** `namespace/name`, or `name`. */
@@ -147,13 +163,10 @@ export class StoredEntry implements CacheEntry {
 
   /** Returns a fresh copy, which the caller may mutate. */
   parse(): KubeObject {
-    // Safe because the served bytes are a serialized object.
-    if (this.#value === undefined) return parseTrustedJson(decodeUtf8(this.bytes)) as KubeObject;
-    try {
-      return this.#reader.codec.decode(this.#value, this.revision);
-    } catch (error) {
-      throw withStorageKey(error, this.key);
-    }
+    const value = this.#mayLackZeros ? this.decodableBytes : this.#value;
+    return this.#decode((codec) =>
+      value === undefined ? parseStored(this.bytes) : codec.decode(value, this.revision),
+    );
   }
 
   /**
@@ -172,30 +185,39 @@ export class StoredEntry implements CacheEntry {
 
   #computeServedBytes(): Uint8Array {
     const value = this.#value ?? new Uint8Array();
-    try {
-      this.#served = this.#reader.codec.toServedBytes(value, this.revision, this.#isRecent);
-    } catch (error) {
-      throw withStorageKey(error, this.key);
-    }
+    this.#served = this.#decode((codec) => codec.toSparseBytes(value, this.revision));
     this.#value = undefined;
     heap.onCopy?.(value.length);
     return this.#served;
   }
 
-  #readFields(): Record<string, string> {
-    const { name, namespace } = this;
-    const fields: Record<string, string> = { 'metadata.name': name };
-    if (namespace !== undefined) fields['metadata.namespace'] = namespace;
-    const selectable = Object.entries(this.#reader.selectableFields);
-    if (selectable.length === 0) return fields;
-    const object = this.decoded ?? this.#parseForFields();
-    for (const [field, valueOf] of selectable) fields[field] = copyString(valueOf(object));
+  /** Reads the field at `path`, and all others if the whole object is available anyway. */
+  #readFields(path: string): Record<string, string> {
+    const { selectableFields, fieldReaders } = this.#reader;
+    const readField = this.decoded === undefined ? fieldReaders?.[path] : undefined;
+    const object = this.decoded ?? this.#readPart(readField ?? readWithoutManagedFields);
+    const fields: Record<string, string> = {};
+    for (const name of readField === undefined ? Object.keys(selectableFields) : [path])
+      fields[name] = copyString(selectableFields[name]?.(object) ?? '');
     return fields;
   }
 
-  #parseForFields(): KubeObject {
-    // Safe because the served bytes are a serialized object.
-    return parseTrustedJson(textWithoutManagedFields(this.bytes)) as KubeObject;
+  #readPart(read: MemberReader, json = this.sparseBytes): JsonObject {
+    try {
+      return read(json);
+    } catch {
+      // The parser accepts any whitespace, and its error names the key.
+      return this.parse();
+    }
+  }
+
+  /** Adds the key to the error of an unreadable value. */
+  #decode<T>(decode: (codec: Codec) => T): T {
+    try {
+      return decode(this.#reader.codec);
+    } catch (error) {
+      throw withStorageKey(error, this.key);
+    }
   }
 }
 

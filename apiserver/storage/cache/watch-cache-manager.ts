@@ -37,6 +37,7 @@ export interface CachedResource extends KeyedResource {
   readonly kind: string;
   readonly storage: StoredKind & StorageHooks;
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
+  readonly fieldReaders?: WatchCache['kind']['fieldReaders'];
 }
 
 /** Called for every changed key under the root, for example with `pods` and `default/web-1`. */
@@ -337,5 +338,6 @@ function cachedKind(resource: CachedResource, layout: KeyLayout): WatchCache['ki
     codec: codecFor(resource),
     isNamespaced: resource.scope === 'Namespaced',
     selectableFields: resource.selectableFields,
+    fieldReaders: resource.fieldReaders,
   };
 }

@@ -9,14 +9,22 @@ export interface CacheEntry {
   /** The object's wire-ready JSON, with its resourceVersion. It must not be mutated. */
   readonly bytes: Uint8Array;
   readonly labels: Readonly<Record<string, string>>;
-  /** Values of the resource's selectable fields. */
-  readonly fields: Readonly<Record<string, string>>;
+  /** Returns the value of one of the resource's selectable fields, or '' if it is absent. */
+  field(path: string): string;
 }
 
 export interface ListedEntry extends Pick<CacheEntry, 'bytes'> {
   /** The object that `bytes` encodes, if it is available without parsing. It must not be mutated. */
   readonly decoded?: KubeObject | undefined;
+  /**
+   * Like `bytes`, but it may lack zero values such as `"ready":false`, which an early release or an
+   * etcd client did not store. Looking for them parses the object, and only whole objects in JSON
+   * or YAML need them: protobuf, cells and selectors treat an absent field as zero.
+   */
+  readonly sparseBytes?: Uint8Array;
 }
+
+export const sparseBytesOf = (entry: ListedEntry): Uint8Array => entry.sparseBytes ?? entry.bytes;
 
 export interface ListPage {
   /** metadata.resourceVersion of the list. */

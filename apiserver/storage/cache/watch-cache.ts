@@ -78,6 +78,7 @@ export class WatchCache {
       prefixLength: kind.prefix.length,
       isNamespaced: kind.isNamespaced,
       selectableFields: kind.selectableFields,
+      fieldReaders: kind.fieldReaders,
     };
     this.#watchers = new WatcherSet(this, this.#reader, limits);
     this.#indexes = new EntryIndexes(source.clock);

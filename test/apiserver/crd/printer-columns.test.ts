@@ -1,5 +1,6 @@
 // Tests additionalPrinterColumns and selectableFields.
 import { describe, expect, it } from '@jest/globals';
+import { cellValueAt } from '../../../apiserver/kinds/columns/duration.js';
 import {
   buildPrinterColumns,
   selectableFieldGetter,
@@ -20,7 +21,7 @@ const column = (type: string, jsonPath: string) => ({
   jsonPath,
 });
 const cell = (type: string, jsonPath: string): unknown =>
-  buildPrinterColumns([column(type, jsonPath)])[1]?.cell(object, now);
+  cellValueAt(buildPrinterColumns([column(type, jsonPath)])[1]?.cell(object), now);
 
 describe('a custom column', () => {
   it.each([

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { cellValueAt } from '../../../apiserver/kinds/columns/duration.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
 import { qualifiedName } from '../../../apiserver/apimachinery/api-error.js';
@@ -14,7 +15,9 @@ function cells(name: string, object: JsonObject, version?: string): Record<strin
     (it) => qualifiedName(it) === name && (version === undefined || it.version === version),
   );
   const full = { metadata: { name: 'x', creationTimestamp: created }, ...object };
-  return Object.fromEntries((resource?.columns ?? []).map((it) => [it.name, it.cell(full, nowMs)]));
+  return Object.fromEntries(
+    (resource?.columns ?? []).map((it) => [it.name, cellValueAt(it.cell(full), nowMs)]),
+  );
 }
 
 const cases: [name: string, object: JsonObject, wanted: Record<string, unknown>][] = [
@@ -396,7 +399,7 @@ describe('columns', () => {
 
   it('of every kind handle an empty object', () => {
     for (const resource of resources)
-      for (const column of resource.columns) expect(() => column.cell({}, nowMs)).not.toThrow();
+      for (const column of resource.columns) expect(() => column.cell({})).not.toThrow();
   });
 
   it('start with Name (except for Events) and all have descriptions', () => {

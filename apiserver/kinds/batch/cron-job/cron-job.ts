@@ -11,7 +11,8 @@ import {
   stringCell,
   withNameAndAge,
 } from '../../columns/cells.js';
-import { formatAge } from '../../columns/duration.js';
+import { ageOf } from '../../columns/duration.js';
+import type { Cell } from '../../resource.js';
 import { jobSpec } from '../job/job-spec.js';
 import { jobTemplateDefaults } from '../job/job.js';
 import type { Kind } from '../../kind.js';
@@ -90,9 +91,9 @@ const createOnlyChecks = objectValidator({
   },
 });
 
-function formatLastSchedule(cronJob: JsonObject, nowMs: number): string {
+function formatLastSchedule(cronJob: JsonObject): Cell {
   const time = scalarAt(cronJob, 'status', 'lastScheduleTime');
-  return time === '' ? '<none>' : formatAge(time, nowMs);
+  return time === '' ? '<none>' : ageOf(time);
 }
 
 export const cronJobDefaults = (jobDefaults: Defaulter): Defaulter =>

@@ -56,7 +56,8 @@ import { labelSelector } from '../../validation/value-validators.js';
 import { jobSpec } from './job-spec.js';
 import { hasJobCondition, getJobStatus } from './job-status-transitions.js';
 import { validateJobStatusUpdate } from './job-status.js';
-import { humanDuration } from '../../columns/duration.js';
+import { ageOf, humanDuration } from '../../columns/duration.js';
+import type { Cell } from '../../resource.js';
 import type { Release } from '../../../releases/release.js';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
@@ -298,9 +299,9 @@ function formatJobCompletions(job: JsonObject): string {
   return parallelism > 1 ? `${succeeded}/1 of ${parallelism}` : `${succeeded}/1`;
 }
 
-function formatJobDuration(job: JsonObject, nowMs: number): string {
+function formatJobDuration(job: JsonObject): Cell {
   const start = scalarAt(job, 'status', 'startTime');
   if (start === '') return '';
   const end = scalarAt(job, 'status', 'completionTime');
-  return humanDuration((end === '' ? nowMs : Date.parse(end)) - Date.parse(start));
+  return end === '' ? ageOf(start) : humanDuration(Date.parse(end) - Date.parse(start));
 }

@@ -2,21 +2,20 @@
 // (`involvedObject`, `message`) and the events.k8s.io/v1 names (`regarding`, `note`).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { column, objectAt, scalarAt, wideColumn } from '../../columns/cells.js';
-import { formatAge } from '../../columns/duration.js';
+import { ageOf } from '../../columns/duration.js';
 import type { Kind } from '../../kind.js';
-import type { Column } from '../../resource.js';
+import type { Cell, Column } from '../../resource.js';
 import { isSet, getInt } from '../../../apimachinery/field-accessors.js';
 
-function firstSeen(event: JsonObject, nowMs: number): string {
+function firstSeen(event: JsonObject): Cell {
   const first = scalarAt(event, 'firstTimestamp') || scalarAt(event, 'deprecatedFirstTimestamp');
-  return formatAge(first === '' ? scalarAt(event, 'eventTime') : first, nowMs);
+  return ageOf(first === '' ? scalarAt(event, 'eventTime') : first);
 }
 
-function lastSeen(event: JsonObject, nowMs: number): string {
-  if (isSet(event, 'series'))
-    return formatAge(scalarAt(event, 'series', 'lastObservedTime'), nowMs);
+function lastSeen(event: JsonObject): Cell {
+  if (isSet(event, 'series')) return ageOf(scalarAt(event, 'series', 'lastObservedTime'));
   const last = scalarAt(event, 'lastTimestamp') || scalarAt(event, 'deprecatedLastTimestamp');
-  return last === '' ? firstSeen(event, nowMs) : formatAge(last, nowMs);
+  return last === '' ? firstSeen(event) : ageOf(last);
 }
 
 const involvedObject = (event: JsonObject): JsonObject =>

@@ -1,4 +1,5 @@
 // Table columns for Pods. The Ready, Status and Restarts cells are computed in status-columns.ts.
+import { createMemberReader } from '../../../apimachinery/json/member-reader.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   column,
@@ -6,6 +7,7 @@ import {
   stringCell,
   wideColumn,
   withNameAndAge,
+  tableMetadata,
 } from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
 import { getObjects, getString } from '../../../apimachinery/field-accessors.js';
@@ -28,6 +30,18 @@ function formatReadinessGates(pod: JsonObject): string {
   );
   return gates.length === 0 ? '<none>' : `${satisfied.length}/${gates.length}`;
 }
+
+/** A cell that uses another member must add it here. */
+export const readPodColumnMembers = createMemberReader({
+  metadata: { ...tableMetadata, deletionTimestamp: 'value' },
+  spec: {
+    containers: {},
+    initContainers: { name: 'value', restartPolicy: 'value' },
+    nodeName: 'value',
+    readinessGates: 'value',
+  },
+  status: 'value',
+});
 
 export const podColumns: readonly Column[] = withNameAndAge(
   column('Ready', 'Ready containers out of the total.', formatPodReady),

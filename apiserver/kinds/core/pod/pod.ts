@@ -12,7 +12,7 @@ import {
 } from '../../../apimachinery/field-accessors.js';
 import { keepStatus } from '../../validation/status.js';
 import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.js';
-import { podColumns, podRowConditions } from './columns.js';
+import { podColumns, podRowConditions, readPodColumnMembers } from './columns.js';
 import { noneOf } from '../../validation/union-validators.js';
 import {
   createValidator,
@@ -119,6 +119,7 @@ export const pod: Kind = {
   returnsDeletedObject: true,
   columns: podColumns,
   rowConditions: podRowConditions,
+  readColumnMembers: readPodColumnMembers,
   selectableFields: {
     'spec.nodeName': { whenUnset: '' },
     'spec.restartPolicy': { whenUnset: '' },

@@ -2,7 +2,8 @@
 // progress of the init containers.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { findCondition } from '../../columns/cells.js';
-import { formatAge } from '../../columns/duration.js';
+import { ageOf } from '../../columns/duration.js';
+import type { Cell } from '../../resource.js';
 import {
   getObject,
   getObjects,
@@ -117,7 +118,7 @@ const gateReason = (pod: JsonObject): string =>
     ? 'SchedulingGated'
     : '';
 
-export function formatPodRestarts(pod: JsonObject, nowMs: number): string {
+export function formatPodRestarts(pod: JsonObject): Cell {
   const { reached, sidecars, isInitialized } = getInitProgress(pod);
   const statuses = isInitialized
     ? [...sidecars, ...getObjects(pod, 'status', 'containerStatuses')]
@@ -128,5 +129,6 @@ export function formatPodRestarts(pod: JsonObject, nowMs: number): string {
   );
   // UTC timestamps sort correctly as strings.
   const last = finishTimes.reduce((latest, end) => (end > latest ? end : latest), '');
-  return count === 0 || last === '' ? String(count) : `${count} (${formatAge(last, nowMs)} ago)`;
+  if (count === 0 || last === '') return String(count);
+  return { ...ageOf(last), prefix: `${count} (`, suffix: ' ago)' };
 }

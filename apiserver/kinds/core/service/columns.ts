@@ -40,7 +40,7 @@ function formatExternalIps(service: JsonObject): string {
 function formatServicePorts(service: JsonObject): string {
   const ports = getObjects(service, 'spec', 'ports').map((port) => {
     const nodePort = getInt(port, 'nodePort');
-    const number = scalarAt(port, 'port');
+    const number = scalarOr('0', port, 'port');
     const protocol = scalarAt(port, 'protocol');
     return nodePort > 0 ? `${number}:${nodePort}/${protocol}` : `${number}/${protocol}`;
   });

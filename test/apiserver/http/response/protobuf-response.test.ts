@@ -59,6 +59,23 @@ describe('a protobuf response', () => {
     );
   });
 
+  it.each([
+    ['/api/v1', 'secrets', { stringData: { b: 'ünï', 10: '', 9: '<' } }],
+    ['/api/v1', 'pods', { spec: { containers: [{ name: 'c', image: 'i' }] } }],
+    [
+      '/apis/apps/v1',
+      'controllerrevisions',
+      { revision: 1, data: { b: '<', a: [{ 9: 1, 10: 2 }] } },
+    ],
+  ])('to a large write to %s %s equals the encoding of its JSON', async (api, plural, body) => {
+    const path = `${api}/namespaces/default/${plural}`;
+    const metadata = { name: 'large-write', annotations: { text: 'ü'.repeat(40_000) } };
+    const created = await server.post(path, { metadata, ...body }, { Accept: protobuf });
+    const stored = await server.request(`${path}/large-write`);
+    const expected = bodyOf(new ProtobufCache(fullObjectEncoder).get(stored.body));
+    expect([created.code, created.body.equals(expected)]).toEqual([201, true]);
+  });
+
   it('to a write has the same bytes as one that is encoded from the stored JSON', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     const containers = [{ name: 'c', image: 'i', resources: { limits: { cpu: 0.5 } } }];

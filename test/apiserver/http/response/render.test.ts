@@ -1,5 +1,6 @@
-// Concurrent lists that are rendered per request start in separate event-loop iterations.
 import { expect, it } from '@jest/globals';
+import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
+import { StoredEntry } from '../../../../apiserver/storage/cache/entry.js';
 import {
   render,
   type RenderTarget,
@@ -34,4 +35,40 @@ it('each Table of large objects takes its own event-loop iteration', async () =>
   expect(
     await countLoopIterationsUntil(Promise.all(tables.map((table) => Promise.resolve(table)))),
   ).toBeGreaterThanOrEqual(20);
+});
+
+it('a Pod that was stored without zero values is checked only for a list that shows them', async () => {
+  const resource = builtInResources(kinds).find(({ plural }) => plural === 'pods');
+  const status = { containerStatuses: [{ name: 'c' }] };
+  const value = Buffer.from(
+    JSON.stringify({ kind: 'Pod', apiVersion: 'v1', metadata: { name: 'a' }, status }),
+  );
+  for (const [as, search] of [
+    [undefined, ''],
+    ['Table', 'includeObject=Object'],
+  ]) {
+    const entry = new StoredEntry({ codec: codecFor(resource), prefixLength: 0 }, 'a', 7, value);
+    async function list(kind, query = '') {
+      const context = {
+        clock: new SteppedClock(0),
+        query: new URLSearchParams(query),
+        search: query,
+        userAgent: '',
+      };
+      const target = { resource, media: { format: 'json', as: kind, version: 'v1' } };
+      const reply = await render(
+        context,
+        { type: 'list', page: { revision: 7, entries: [entry] } },
+        target,
+        {},
+      );
+      return Buffer.from(reply.body).toString();
+    }
+    for (const kind of ['Table', 'PartialObjectMetadataList'])
+      expect(await list(kind)).toContain('"name":"a"');
+    expect(entry.computedBytes).toBeUndefined();
+    expect(entry.parse()).toHaveProperty('status.containerStatuses.0.restartCount', 0);
+    expect(await list(as, search)).toContain('"restartCount":0');
+    expect(entry.computedBytes).toBe(entry.sparseBytes);
+  }
 });

@@ -1,4 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
+import { reclaimMemory } from '../../../../runtime/reclaimable.js';
 import {
   parseIncludeObject,
   tableChunks,
@@ -194,4 +195,50 @@ describe('Table', () => {
     expect(parseIncludeObject('Object')).toBe('Object');
     expect(() => parseIncludeObject('All')).toThrow('unrecognized includeObject value: "All"');
   });
+});
+
+describe('a repeated Table', () => {
+  const cellsOf = (resource, entry, laterMs = 0) =>
+    read(
+      tableOfList(
+        resource,
+        { revision: 7, entries: [entry] },
+        { ...options, nowMs: nowMs + laterMs },
+      ),
+    ).rows[0].cells;
+  const withCell = (cell) => ({ ...pods, columns: [{ ...pods.columns[0], cell }] });
+
+  it('shows the current ages', () => {
+    const lastState = { terminated: { finishedAt: '2026-01-01T00:09:30Z' } };
+    const entry = bytes(pod('a', { containerStatuses: [{ restartCount: 2, lastState }] }));
+    expect(cellsOf(pods, entry).slice(3, 5)).toEqual(['2 (30s ago)', '10m']);
+    expect(cellsOf(pods, entry, 60_000).slice(3, 5)).toEqual(['2 (90s ago)', '11m']);
+  });
+
+  it('shows the current columns', () => {
+    const entry = bytes(pod('a'));
+    for (const text of ['old', 'new'])
+      expect(
+        cellsOf(
+          withCell(() => text),
+          entry,
+        ),
+      ).toEqual([text]);
+  });
+
+  it.each([
+    [2048, 1],
+    [2049, 2],
+  ])(
+    'reads a row of %i characters %i times, and again once memory is reclaimed',
+    (length, reads) => {
+      const cell = jest.fn(() => 'a'.repeat(length));
+      const [resource, entry] = [withCell(cell), bytes(pod('a'))];
+      expect(cellsOf(resource, entry)).toEqual(cellsOf(resource, entry));
+      expect(cell).toHaveBeenCalledTimes(reads);
+      reclaimMemory();
+      cellsOf(resource, entry);
+      expect(cell).toHaveBeenCalledTimes(reads + 1);
+    },
+  );
 });

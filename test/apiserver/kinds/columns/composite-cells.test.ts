@@ -1,5 +1,6 @@
 // Tests table cells that combine several fields.
 import { describe, expect, it } from '@jest/globals';
+import { cellValueAt } from '../../../../apiserver/kinds/columns/duration.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { kinds } from '../../../support/objects/kinds.js';
@@ -8,7 +9,7 @@ const resources = builtInResources(kinds);
 
 function cellOf(plural: string, name: string, object: JsonObject): unknown {
   const columns = resources.find((resource) => resource.plural === plural)?.columns;
-  return columns?.find((column) => column.name === name)?.cell(object, 0);
+  return cellValueAt(columns?.find((column) => column.name === name)?.cell(object), 0);
 }
 
 describe('hosts of an Ingress', () => {

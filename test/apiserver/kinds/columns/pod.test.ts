@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { cellValueAt } from '../../../../apiserver/kinds/columns/duration.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { kinds } from '../../../support/objects/kinds.js';
@@ -7,8 +8,12 @@ const pods = builtInResources(kinds).find(({ plural }) => plural === 'pods');
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const created = '2026-01-01T00:00:00Z';
 
-const cells = (object: JsonObject): Record<string, unknown> =>
-  Object.fromEntries((pods?.columns ?? []).map((it) => [it.name, it.cell(object, nowMs)]));
+function cells(object: JsonObject): Record<string, unknown> {
+  const members = pods.readColumnMembers(Buffer.from(JSON.stringify(object)));
+  return Object.fromEntries(
+    pods.columns.map((it) => [it.name, cellValueAt(it.cell(members), nowMs)]),
+  );
+}
 
 const running = (name: string, more: JsonObject = {}): JsonObject => ({
   name,

@@ -1,4 +1,5 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
+import { createMemberReader } from '../../../../apiserver/apimachinery/json/member-reader.js';
 import { fieldAttribute, labelAttribute } from '../../../../apiserver/storage/cache/attribute.js';
 import { StoredEntry, namespaceOf } from '../../../../apiserver/storage/cache/entry.js';
 import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
@@ -17,10 +18,10 @@ function entryOf(fields, reader = {}, path = 'a/w') {
 
 it('an entry has the fields of its key, even if it is unreadable, and those of its kind', () => {
   const entry = entryOf({ size: 'L' });
-  expect(entry.fields).toEqual({ 'metadata.name': 'w', 'metadata.namespace': 'a', size: 'L' });
-  expect(
-    entryOf('damaged', { isNamespaced: false, selectableFields: {} }, 'w').fields,
-  ).toStrictEqual({ 'metadata.name': 'w' });
+  const paths = ['metadata.name', 'metadata.namespace', 'size'];
+  expect(paths.map((path) => entry.field(path))).toEqual(['w', 'a', 'L']);
+  const damaged = entryOf('damaged', { isNamespaced: false }, 'w');
+  expect(paths.slice(0, 2).map((path) => damaged.field(path))).toEqual(['w', '']);
   expect([
     fieldAttribute('other').read(entry),
     labelAttribute('constructor').read(entry),
@@ -39,9 +40,12 @@ it.each([false, true])(
   'an entry keeps its labels and fields unless the heap is full (%s)',
   (isFull) => {
     if (isFull) setHeap('isFull');
-    const entry = entryOf({});
-    const { labels, fields } = entry;
-    expect([entry.labels === labels, entry.fields === fields]).toEqual([!isFull, !isFull]);
+    const size = jest.fn(() => 'L');
+    const entry = entryOf({ metadata: { labels: { a: 'b' } } }, { selectableFields: { size } });
+    const { labels } = entry;
+    expect(entry.labels === labels).toBe(!isFull);
+    expect([entry.field('size'), entry.field('size')]).toEqual(['L', 'L']);
+    expect(size).toHaveBeenCalledTimes(isFull ? 2 : 1);
   },
 );
 
@@ -67,7 +71,7 @@ it.each([
 it('an entry does not read its bytes while it has the decoded object', () => {
   const entry = entryOf('damaged');
   entry.decoded = { metadata: { labels: {} }, size: 'L' };
-  expect([entry.metadata, entry.hasManyLabels, entry.fields.size]).toEqual([
+  expect([entry.metadata, entry.hasManyLabels, entry.field('size')]).toEqual([
     { labels: {} },
     false,
     'L',
@@ -96,3 +100,17 @@ it.each([false, true])(
     ]);
   },
 );
+
+it('an entry reads one field without taking the others for absent', () => {
+  const selectableFields = { size: ({ size }) => size ?? '', color: ({ color }) => color ?? '' };
+  const fieldReaders = { size: jest.fn(createMemberReader({ size: 'value' })) };
+  const entry = entryOf({ size: 'L', color: 'red' }, { selectableFields, fieldReaders });
+  expect(['size', 'color', 'size'].map((path) => entry.field(path))).toEqual(['L', 'red', 'L']);
+  expect(fieldReaders.size).toHaveBeenCalledTimes(1);
+});
+
+it('an entry names its key if a part of its JSON is invalid', () => {
+  const entry = entryOf('{"kind":"Widget","apiVersion":"example.com/v1","metadata":{"labels":x}}');
+  for (const read of [() => entry.labels, () => entry.metadata, () => entry.field('size')])
+    expect(read).toThrow(`${prefix}a/w`);
+});

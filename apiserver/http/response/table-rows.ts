@@ -1,0 +1,67 @@
+// Reads the row of a Table from an object's serialized JSON. Reading it takes several times as long
+// as sending it, so the rows of lists are kept while their entries are alive.
+import { isMemoryShort } from '../../../runtime/heap.js';
+import { Reclaimable } from '../../../runtime/reclaimable.js';
+import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.js';
+import {
+  metadataSpans,
+  textWithoutManagedFields,
+  type Span,
+} from '../../apimachinery/json/metadata-offsets.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import type { Cell, Column, Resource } from '../../kinds/resource.js';
+
+export interface Row {
+  /** An update of a CRD can change the columns without changing an entry. */
+  readonly columns: readonly Column[];
+  readonly cells: readonly Cell[];
+  readonly conditions: readonly Json[] | undefined;
+  /** The position of the metadata in the object's JSON. */
+  readonly metadata: Span;
+}
+
+/** A row with more text is not kept, because each column of a CRD can show the whole object. */
+const maxKeptCharacters = 2048;
+
+/** Keyed by the identity of an entry's JSON, which is immutable. */
+const keptRows = new Reclaimable(() => new WeakMap<Uint8Array, Row>());
+
+/** Like `readRow`, for an entry that is likely to be listed again. */
+export function getRow(resource: Resource, columns: readonly Column[], json: Uint8Array): Row {
+  const kept = keptRows.peek()?.get(json);
+  if (kept?.columns === columns) return kept;
+  const row = readRow(resource, columns, json);
+  if (!isMemoryShort() && countCharacters(row) <= maxKeptCharacters)
+    keptRows.getOrCreate().set(json, row);
+  return row;
+}
+
+const countCharacters = ({ cells }: Row): number =>
+  cells.reduce((sum: number, cell) => sum + (typeof cell === 'string' ? cell.length : 0), 0);
+
+export function readRow(resource: Resource, columns: readonly Column[], json: Uint8Array): Row {
+  const spans = metadataSpans(json);
+  const object = parseForCells(resource, json, spans);
+  return {
+    columns,
+    cells: columns.map(({ cell }) => cell(object)),
+    conditions: resource.rowConditions?.(object),
+    metadata: spans.metadata,
+  };
+}
+
+/**
+ * Parses an object for its cells. Built-in columns never show managedFields, so those are skipped,
+ * but CRD columns may show any field.
+ */
+export function parseForCells(
+  { readColumnMembers, isCustom }: Resource,
+  json: Uint8Array,
+  spans = metadataSpans(json),
+): JsonObject {
+  if (readColumnMembers !== undefined) return readColumnMembers(json);
+  const text = isCustom === true ? decodeUtf8(json) : textWithoutManagedFields(json, spans);
+  const value = parseTrustedJson(text);
+  return isJsonObject(value) ? value : {};
+}
