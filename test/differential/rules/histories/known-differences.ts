@@ -1,6 +1,7 @@
 // The differences that remain in the histories. An entry applies to the cases whose `TITLE: INPUT`
 // matches `input`, and in which a line of kube-apiserver matches `when`, and none matches `unless`.
 // If it has a `context`, that must match the rules in force or the history's first object.
+// `earlier` must match a line of kube-apiserver in an earlier case with the same context.
 // It excuses each line that only kube-apiserver has and that `real` matches, and likewise for `ours`.
 // If a line that `diverges` matches differs, the servers have stored different objects, so the later
 // cases with the same context are skipped. Each entry is also in ../../README.md or
@@ -55,6 +56,25 @@ export const knownDifferences = [
     when: /unknown conversion|not suitable for converting/,
     real: /^/,
     ours: /^(?!InternalError(?!.*webhook))/,
+  },
+  // The same holds for a custom resource's Scale.
+  {
+    input: /^seeded mutating policies: (patch|update) \S+widgets\/scale/,
+    when: /denied request: request to convert CR to an invalid group\/version/,
+    real: /^/,
+    ours: /^(?!InternalError(?!.*webhook))/,
+  },
+  // Under Ignore, both errors drop the mutation. Webhooks see that, and may select by its label.
+  {
+    input: /^seeded mutating policies: (patch|update) \S+widgets\/scale/,
+    context: /"failurePolicy":"Ignore".*"JSONPatch".*"mutatingWebhooks"/,
+    ours: /^m\d#\d object \.metadata\.annotations\.calls = "p"$|^response \.metadata\.annotations = undefined$/,
+  },
+  {
+    input: /^seeded mutating policies: \w+ v1\/events /,
+    context: /"events\.k8s\.io".*"failurePolicy":"Ignore".*op: 'remove'.*"mutatingWebhooks"/,
+    real: /^m\d#1 object \.metadata\.labels\.tier = "/,
+    ours: /^m\d#1 |^response \.metadata\.annotations\.calls = "m\d"$/,
   },
   // frontdesk acts as 1.36 in this topic, which omits the empty list.
   { input: /^a policy that changes.*resourceslices/, real: /devices = null/ },
@@ -153,7 +173,8 @@ export const knownDifferences = [
   },
   // An update drops the hidden value, and a patch to another type reveals it.
   {
-    input: /^seeded writes: update Service\/ .*\{"spec\.type":"ExternalName"\}/,
+    input: /^seeded writes: update Service\/ /,
+    earlier: /^stored \.spec\.type = "ExternalName"/,
     unless: /^stored/,
     real: /^(all|selected) MODIFIED$/,
   },
@@ -198,6 +219,11 @@ export const knownDifferences = [
   },
   // kube-apiserver stores the empty metadata fields of an apply, which no read shows.
   { input: /^seeded writes: \w+ Gadget/, unless: /^stored/, real: /^(all|selected) MODIFIED$/ },
+  // If an object has no managers, kube-apiserver's apply to its status gives the metadata one.
+  {
+    input: /^seeded writes: \w+ Gadget/,
+    real: /(gains|loses) before-first-apply\/Update\/status \.metadata\./,
+  },
   // kube-apiserver splits a manager's entry in two, and its next write drops one of them.
   {
     input: /^seeded writes: \w+ Gadget\/scale/,

@@ -8,6 +8,10 @@ import { observeOurServer } from './servers.js';
 /** Returns the cases that differ in an unknown way, with the lines that only one server has. */
 export function findDifferences({ title }, realAnswers, cases, onSkipped) {
   const divergedContexts = new Set();
+  const hasEarlierLine = (index, pattern) =>
+    realAnswers
+      .filter((_, other) => other < index && cases[other].context === cases[index].context)
+      .some((lines) => lines.some((line) => pattern.test(line)));
   return cases.flatMap(({ input, lines, context }, index) => {
     if (divergedContexts.has(context)) {
       onSkipped?.(index);
@@ -18,6 +22,7 @@ export function findDifferences({ title }, realAnswers, cases, onSkipped) {
     const known = knownDifferences
       .filter((entry) => entry.input.test(subject))
       .filter((entry) => entry.context?.test(context) ?? true)
+      .filter(({ earlier }) => earlier === undefined || hasEarlierLine(index, earlier))
       .filter(({ when }) => when === undefined || realLines.some((line) => when.test(line)))
       .filter(({ unless }) => !realLines.some((line) => unless?.test(line)));
     const isUnknownIn = (side) => (line) => !known.some((entry) => entry[side]?.test(line));
