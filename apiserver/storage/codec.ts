@@ -8,7 +8,8 @@
 // the conversions in ObjectForm, or if another server wrote it.
 //
 //   encode          object       -> stored bytes    when a write commits
-//   toServedBytes   stored bytes -> served bytes    for a read or a watch event
+//   toServedBytes   stored bytes -> served bytes    for a read; the cache calls its two steps,
+//                                                   toSparseBytes and withZeros
 //   decode          stored bytes -> object          before an update
 //   print           object       -> served bytes    for a response that was never stored
 import { markLegacyMembers, printMembers } from '../apimachinery/json/legacy-members.js';

@@ -8,7 +8,8 @@ import { isKey, skipMember, skipValue } from './metadata-offsets.js';
 
 /**
  * Says what is needed of each member: its whole value, only the keys of a map, or some of its own
- * members. For a list, that applies to each item.
+ * members. For a list, that applies to each item. `{}` selects no members, which is enough to see
+ * that an object exists, or to count the items of a list.
  */
 export interface MemberSelection {
   readonly [name: string]: 'value' | 'keys' | MemberSelection;

@@ -109,7 +109,7 @@ export function skipString(json: Uint8Array, start: number): number {
     const end = Math.min(offset + shortStringBytes, json.length);
     for (; offset < end; offset += json[offset] === backslash ? 2 : 1)
       if (json[offset] === quoteMark) return offset + 1;
-    offset = approachQuote(json, offset);
+    offset = skipToQuote(json, offset);
   }
   return offset + 1;
 }
@@ -117,12 +117,13 @@ export function skipString(json: Uint8Array, start: number): number {
 /** A native search pays off only after this many bytes. */
 const shortStringBytes = 64;
 
-/** Returns the offset of the next quote, or of the first of the backslashes before it. */
-function approachQuote(json: Uint8Array, from: number): number {
-  let offset = json.indexOf(quoteMark, from);
-  if (offset < 0) return json.length;
-  while (offset > from && json[offset - 1] === backslash) offset--;
-  return offset;
+/** Returns the offset of the next quote, or the one after it if the quote is escaped. */
+function skipToQuote(json: Uint8Array, from: number): number {
+  const quoteAt = json.indexOf(quoteMark, from);
+  if (quoteAt < 0) return json.length;
+  let backslashes = 0;
+  while (json[quoteAt - backslashes - 1] === backslash) backslashes++;
+  return quoteAt + (backslashes % 2);
 }
 
 /** Returns the offset just after the value that begins at `start`. */

@@ -157,6 +157,16 @@ class SparseEntry implements ListedEntry {
   get bytes(): Uint8Array {
     return sparseBytesOf(this.#entry);
   }
+
+  parse(): unknown {
+    return this.#entry.parse?.();
+  }
+}
+
+/** Throws the error that names the storage key if the entry is unreadable, or else `error`. */
+export function throwReadError(entry: ListedEntry, error: unknown): never {
+  entry.parse?.();
+  throw error;
 }
 
 /**

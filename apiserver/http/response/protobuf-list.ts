@@ -8,7 +8,12 @@ import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encod
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { Reply } from '../request-context.js';
 import { ChunkBuilder } from './chunk-builder.js';
-import { listMetadata, maxSingleWriteBytes, type ListTypeMeta } from './list-body.js';
+import {
+  listMetadata,
+  maxSingleWriteBytes,
+  throwReadError,
+  type ListTypeMeta,
+} from './list-body.js';
 import type { ProtobufCache } from './protobuf-cache.js';
 
 const maxSliceMs = 8;
@@ -19,14 +24,15 @@ export interface ProtobufList extends ListTypeMeta {
 }
 
 export async function protobufListReply(list: ProtobufList, clock: Clock): Promise<Reply> {
-  const { apiVersion, kind, page } = list;
+  const { apiVersion, kind, page, entries } = list;
   const fields = fieldNumbers(list);
   const metadata = encodeAs('meta.v1.ListMeta', listMetadata(page));
-  const messageBytes = sizeOfField(metadata.length) + (await measureItems(list, clock));
+  const { items, sizeBytes } = await measureItems(list, clock);
+  const messageBytes = sizeOfField(metadata.length) + sizeBytes;
   const envelope = envelopeOf(apiVersion, kind, messageBytes);
   const length = envelope.head.length + messageBytes + envelope.tail.length;
   const chunks = (reuseBuffer: boolean): Iterable<Uint8Array> =>
-    encodeChunks(list, envelope, [fields, metadata], new ChunkBuilder(reuseBuffer));
+    encodeChunks({ items, entries }, envelope, [fields, metadata], new ChunkBuilder(reuseBuffer));
   const base = { code: 200, contentType: protobufMediaType };
   return length > maxSingleWriteBytes
     ? { type: 'chunks', ...base, chunks: chunks(false), reusedChunks: chunks(true), length }
@@ -42,31 +48,45 @@ interface ListFields {
 const fieldNumbers = ({ apiVersion }: ListTypeMeta): ListFields =>
   apiVersion === 'meta.k8s.io/v1beta1' ? { metadata: 2, items: 1 } : { metadata: 1, items: 2 };
 
-async function measureItems({ page, entries }: ProtobufList, clock: Clock): Promise<number> {
-  let total = 0;
+interface MeasuredItems {
+  /** The JSON that was measured. An entry's `sparseBytes` can change before the list is sent. */
+  readonly items: readonly Uint8Array[];
+  readonly sizeBytes: number;
+}
+
+async function measureItems({ page, entries }: ProtobufList, clock: Clock): Promise<MeasuredItems> {
+  const items: Uint8Array[] = [];
+  let sizeBytes = 0;
   let sinceMs = clock.monotonic();
   for (const entry of page.entries) {
     const bytes = sparseBytesOf(entry);
-    const { message } =
-      bytes.length > largeObjectBytes ? await entries.getIncrementally(bytes) : entries.get(bytes);
-    total += sizeOfField(message.length);
+    items.push(bytes);
+    try {
+      const { message } =
+        bytes.length > largeObjectBytes
+          ? await entries.getIncrementally(bytes)
+          : entries.get(bytes);
+      sizeBytes += sizeOfField(message.length);
+    } catch (error) {
+      throwReadError(entry, error);
+    }
     if (clock.monotonic() - sinceMs < maxSliceMs) continue;
     await yieldToEventLoop();
     sinceMs = clock.monotonic();
   }
-  return total;
+  return { items, sizeBytes };
 }
 
 function* encodeChunks(
-  { page, entries }: ProtobufList,
+  { items, entries }: Pick<MeasuredItems & ProtobufList, 'items' | 'entries'>,
   envelope: Envelope,
   [fields, metadata]: readonly [ListFields, Uint8Array],
   builder: ChunkBuilder,
 ): Generator<Uint8Array> {
   builder.bytes(envelope.head);
   builder.field(fields.metadata, metadata);
-  for (const entry of page.entries) {
-    builder.field(fields.items, entries.get(sparseBytesOf(entry)).message);
+  for (const json of items) {
+    builder.field(fields.items, entries.get(json).message);
     if (builder.isFull) yield builder.take();
   }
   builder.bytes(envelope.tail);

@@ -1,5 +1,6 @@
 // Reads the row of a Table from an object's serialized JSON. Reading it takes several times as long
 // as sending it, so the rows of lists are kept while their entries are alive.
+import { copyString } from '../../apimachinery/json/util.js';
 import { isMemoryShort } from '../../../runtime/heap.js';
 import { Reclaimable } from '../../../runtime/reclaimable.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
@@ -33,9 +34,12 @@ export function getRow(resource: Resource, columns: readonly Column[], json: Uin
   if (kept?.columns === columns) return kept;
   const row = readRow(resource, columns, json);
   if (!isMemoryShort() && countCharacters(row) <= maxKeptCharacters)
-    keptRows.getOrCreate().set(json, row);
+    keptRows.getOrCreate().set(json, { ...row, cells: row.cells.map(copyCell) });
   return row;
 }
+
+/** A parsed string can be a slice that keeps the object's whole text in memory. */
+const copyCell = (cell: Cell): Cell => (typeof cell === 'string' ? copyString(cell) : cell);
 
 const countCharacters = ({ cells }: Row): number =>
   cells.reduce((sum: number, cell) => sum + (typeof cell === 'string' ? cell.length : 0), 0);

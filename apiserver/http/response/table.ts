@@ -15,7 +15,7 @@ import type {
   WatchFrameEvent,
 } from '../../storage/cache/watch-cache-types.js';
 import { ChunkBuilder } from './chunk-builder.js';
-import { listMetadata, writeItems, type ListParts } from './list-body.js';
+import { listMetadata, throwReadError, writeItems, type ListParts } from './list-body.js';
 import { writePartialMetadata } from './partial-metadata.js';
 import { getRow, parseForCells, readRow, type Row } from './table-rows.js';
 
@@ -115,7 +115,12 @@ function writeRow(builder: ChunkBuilder, rowContext: RowContext, entry: ListedEn
   const { resource, columns, options } = rowContext;
   const { includeObject, version } = options;
   const { bytes } = entry;
-  const row = getRow(resource, columns, bytes);
+  let row: Row;
+  try {
+    row = getRow(resource, columns, bytes);
+  } catch (error) {
+    throwReadError(entry, error);
+  }
   builder.text(`${rowPrefix(row, options)},"object":`);
   switch (includeObject) {
     case 'None':

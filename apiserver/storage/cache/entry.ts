@@ -206,12 +206,12 @@ export class StoredEntry implements CacheEntry {
     try {
       return read(json);
     } catch {
-      // The parser accepts any whitespace, and its error names the key.
+      // The parser accepts any whitespace, and its error names the storage key.
       return this.parse();
     }
   }
 
-  /** Adds the key to the error of an unreadable value. */
+  /** Adds the storage key to the error of an unreadable value. */
   #decode<T>(decode: (codec: Codec) => T): T {
     try {
       return decode(this.#reader.codec);

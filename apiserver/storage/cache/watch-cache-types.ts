@@ -19,9 +19,12 @@ export interface ListedEntry extends Pick<CacheEntry, 'bytes'> {
   /**
    * Like `bytes`, but it may lack zero values such as `"ready":false`, which an early release or an
    * etcd client did not store. Looking for them parses the object, and only whole objects in JSON
-   * or YAML need them: protobuf, cells and selectors treat an absent field as zero.
+   * or YAML need them: protobuf, cells and selectors treat an absent field as zero. A read of
+   * `bytes` can replace it.
    */
   readonly sparseBytes?: Uint8Array;
+  /** @throws UnreadableValue if any part of the stored value is invalid. */
+  parse?(): unknown;
 }
 
 export const sparseBytesOf = (entry: ListedEntry): Uint8Array => entry.sparseBytes ?? entry.bytes;

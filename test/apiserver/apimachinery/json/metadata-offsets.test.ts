@@ -1,6 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
-import { metadataSpans } from '../../../../apiserver/apimachinery/json/metadata-offsets.js';
+import {
+  metadataSpans,
+  skipString,
+} from '../../../../apiserver/apimachinery/json/metadata-offsets.js';
 import { partialMetadata } from '../../../../apiserver/http/response/partial-metadata.js';
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
@@ -58,4 +61,19 @@ describe('metadata offsets in serialized JSON', () => {
     expect(() => metadataSpans(jsonOf({ kind: 'Pod' }))).toThrow('object without metadata');
     expect(() => metadataSpans(Buffer.from('{"kind":"Po'))).toThrow('object without metadata');
   });
+});
+
+it('skipString searches once through a long run of backslashes', () => {
+  const json = Buffer.from(JSON.stringify(`${'\\'.repeat(10_000)}"`));
+  const indexOf = jest.fn(json.indexOf.bind(json));
+  expect(skipString(Object.assign(json, { indexOf }), 0)).toBe(json.length);
+  expect(indexOf).toHaveBeenCalledTimes(1);
+});
+
+it('skipString finds the end, wherever the escapes are', () => {
+  for (let length = 0; length < 140; length++)
+    for (const escaped of ['\\', '"', '\\"', '\\\\\\', '""\\']) {
+      const text = JSON.stringify(`${'a'.repeat(length)}${escaped}`.repeat(2));
+      expect(skipString(Buffer.from(`${text},"a"`), 0)).toBe(text.length);
+    }
 });

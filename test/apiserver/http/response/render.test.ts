@@ -1,4 +1,5 @@
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
+import { ProtobufRenderer } from '../../../../apiserver/http/response/protobuf-response.js';
 import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import { StoredEntry } from '../../../../apiserver/storage/cache/entry.js';
 import {
@@ -37,38 +38,60 @@ it('each Table of large objects takes its own event-loop iteration', async () =>
   ).toBeGreaterThanOrEqual(20);
 });
 
-it('a Pod that was stored without zero values is checked only for a list that shows them', async () => {
+describe('a list of Pods that were loaded from the store', () => {
   const resource = builtInResources(kinds).find(({ plural }) => plural === 'pods');
-  const status = { containerStatuses: [{ name: 'c' }] };
-  const value = Buffer.from(
-    JSON.stringify({ kind: 'Pod', apiVersion: 'v1', metadata: { name: 'a' }, status }),
-  );
-  for (const [as, search] of [
-    [undefined, ''],
-    ['Table', 'includeObject=Object'],
-  ]) {
-    const entry = new StoredEntry({ codec: codecFor(resource), prefixLength: 0 }, 'a', 7, value);
-    async function list(kind, query = '') {
-      const context = {
-        clock: new SteppedClock(0),
-        query: new URLSearchParams(query),
-        search: query,
-        userAgent: '',
-      };
-      const target = { resource, media: { format: 'json', as: kind, version: 'v1' } };
-      const reply = await render(
-        context,
-        { type: 'list', page: { revision: 7, entries: [entry] } },
-        target,
-        {},
-      );
-      return Buffer.from(reply.body).toString();
-    }
-    for (const kind of ['Table', 'PartialObjectMetadataList'])
-      expect(await list(kind)).toContain('"name":"a"');
+  const withoutZeros = '{"containerStatuses":[{"name":"c"}]}';
+
+  function entryOf(status) {
+    const value = `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"a"},"status":${status}}`;
+    return new StoredEntry(
+      { codec: codecFor(resource), prefixLength: 0 },
+      '/pods/a',
+      7,
+      Buffer.from(value),
+    );
+  }
+
+  async function list(entries, media, search = '') {
+    const context = {
+      clock: new SteppedClock(0),
+      query: new URLSearchParams(search),
+      search,
+      userAgent: '',
+    };
+    const target = { resource, media: { format: 'json', version: 'v1', ...media } };
+    const reply = { type: 'list', page: { revision: 7, entries } };
+    return await render(context, reply, target, { protobuf: new ProtobufRenderer() });
+  }
+
+  it.each([
+    [{}, ''],
+    [{ as: 'Table' }, 'includeObject=Object'],
+  ])('adds zero values only once it shows them: %j %s', async (media, search) => {
+    const entry = entryOf(withoutZeros);
+    for (const other of [
+      { as: 'Table' },
+      { as: 'PartialObjectMetadataList' },
+      { format: 'protobuf' },
+    ])
+      await list([entry], other);
     expect(entry.computedBytes).toBeUndefined();
     expect(entry.parse()).toHaveProperty('status.containerStatuses.0.restartCount', 0);
-    expect(await list(as, search)).toContain('"restartCount":0');
+    expect(String((await list([entry], media, search)).body)).toContain('"restartCount":0');
     expect(entry.computedBytes).toBe(entry.sparseBytes);
-  }
+  });
+
+  it('has its declared length in protobuf, although another request adds zero values', async () => {
+    const entry = entryOf(withoutZeros);
+    const { length, chunks } = await list(Array(5000).fill(entry), { format: 'protobuf' });
+    await list([entry], {});
+    expect(Buffer.concat([...chunks])).toHaveLength(length);
+  });
+
+  it.each([{}, { as: 'Table' }, { format: 'protobuf' }])(
+    'names the key of invalid JSON: %j',
+    async (media) => {
+      await expect(list([entryOf('{"phase":oops}')], media)).rejects.toThrow('/pods/a');
+    },
+  );
 });
