@@ -124,8 +124,8 @@ it('owner references that admission or a subresource repeats get a warning', asy
   const metadata = { ownerReferences: [owner, owner] };
   rest.hooks.mutate = ({ object }) => void Object.assign(object.metadata, metadata);
   await rest.send('create widgets', widget());
-  for (const path of ['widgets/a', 'widgets/a/status'])
-    await rest.send(`merge ${path}`, { metadata });
+  await rest.send('merge widgets/a', {});
+  await rest.send('merge widgets/a/status', { metadata });
   expect(rest.warnings).toEqual(
     Array(3).fill(expect.stringContaining('entries after mutating admission happens;')),
   );
@@ -216,4 +216,20 @@ it('an update of the main endpoint ignores the status, and sets no generation wi
   const patch = async (body) =>
     (await rest.send('merge poddisruptionbudgets/a', body)).metadata.generation;
   expect([await patch({}), await patch({ spec: { minAvailable: 1 } })]).toEqual([undefined, 1]);
+});
+
+it.each([
+  ['widgets/a', { b: 'b' }, /^ok/],
+  ['widgets/a', { a: 'longer' }, /^422/],
+  ['widgets/a/status', { status: { a: 'b' } }, /^ok/],
+  ['widgets/a/status', { status: { a: 'long' } }, /^422/],
+])('under a stricter schema, a patch of %s with %j gets %s', async (path, patch, outcome) => {
+  const rest = await openRest();
+  rest.serveWidgets();
+  await rest.send('create widgets', widget({ a: 'long' }));
+  const short = { type: 'string', maxLength: 1 };
+  rest.serveWidgets([
+    withProperties({ a: short, b: short, status: { type: 'object', properties: { a: short } } }),
+  ]);
+  expect(await rest.outcome(`merge ${path}`, patch)).toMatch(outcome);
 });
