@@ -79,6 +79,7 @@ export const tierTable = [
       'client/{bundling,index}',
       'cluster/{aggregator/aggregator,server/serving/etcd-listener,tracing/exporter}',
       'runtime/v8-code-cache',
+      'store/backend/zeroed-page',
       'store/{auth/long-names,backend/address-space,backend/full-disk,data-dir,upgrade/*}',
     ],
   },
