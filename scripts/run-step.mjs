@@ -1,8 +1,8 @@
 // Runs the steps of prepare.mjs. This file imports no packages, because none may be installed yet.
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fromRoot, root } from './project.mjs';
+import { fromRoot } from './project.mjs';
+import { runCommand } from './run-command.mjs';
 
 /** This file has the ID of the process that is installing or building. */
 const lockFile = fromRoot('dist/.preparing');
@@ -20,15 +20,8 @@ process.once('SIGINT', () => process.exit(130));
 export function runStep(title, [command, ...args]) {
   process.stderr.write(`frontdesk: ${title} ... `);
   const startMs = performance.now();
-  const { status, error, stdout, stderr } = spawnSync(command, args, {
-    cwd: root,
-    encoding: 'utf8',
-    env: { ...process.env, FRONTDESK_PREPARING: '1' },
-    // On Windows npm is a batch file, which needs a shell.
-    shell: process.platform === 'win32' && command === 'npm',
-  });
-  if (status !== 0) {
-    const output = error?.message ?? `${stdout}${stderr}`.trim();
+  const { hasSucceeded, output } = runCommand(command, args);
+  if (!hasSucceeded) {
     process.stderr.write(`failed\n${command} ${args.join(' ')}\n${output}\n`);
     process.exit(1);
   }

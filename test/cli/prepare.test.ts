@@ -116,6 +116,16 @@ describe('prepare.mjs', () => {
     expect(await npmCalls()).toEqual([expect.stringContaining('--include=dev --workspaces')]);
   });
 
+  it("asks the registry if npm's cache is older than the lockfile", async () => {
+    const staleCache = 'case "$*" in *--prefer-online*) ;; *) echo code ETARGET; exit 1 ;; esac';
+    await write('stubs/npm', `${npmStub}\n${staleCache}`);
+    await prepare('--tools');
+    expect(await npmCalls()).toEqual([
+      expect.stringContaining('--prefer-offline '),
+      expect.stringContaining('--prefer-online'),
+    ]);
+  });
+
   it('installs the tools and builds once if several scripts start together', async () => {
     const outputs = await Promise.all([1, 2, 3].map(() => prepare('--tools')));
     expect(await npmCalls()).toEqual([expect.stringContaining('--workspaces')]);

@@ -33,7 +33,7 @@ interface Example {
   readonly stepMaxMs?: number;
 }
 
-const install = 'npm install --no-audit --no-fund --prefer-offline "$FRONTDESK"';
+const install = 'npm install --no-audit --no-fund "$FRONTDESK"';
 const npm = [install, 'npm test'];
 const python = { name: 'Python with venv', probe: 'python3 -c "import ensurepip, venv"' };
 const pipInstall = (requirements: string): string =>
