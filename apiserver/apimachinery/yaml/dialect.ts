@@ -1,6 +1,7 @@
 // Kubernetes parses a dialect of YAML 1.1, while js-yaml parses YAML 1.2. The two agree on
 // structure and differ on tokens. One pass over the tokens rewrites what only Kubernetes accepts
 // and rejects what only js-yaml accepts. Every token stays on its line.
+// package.json pins js-yaml, because a fix in it can change the result of an adaptation.
 import { columnAt, LineCounter, YamlSyntaxError } from './syntax-error.js';
 
 /** The offsets at which a replaced piece of text ends, before and after the rewriting. */
@@ -32,7 +33,7 @@ const restOfLine = /[^\n]*/y;
 const blockHeader = /[|>][-+1-9]{0,2}/y;
 const plainEndInBlock = /\n|:(?![^ \t\n])|[ \t]#/g;
 const plainEndInFlow = /[\n,?[\]{}]|:(?![^ \t\n])|[ \t]#/g;
-const escapeSequence = /\\(?:u([\da-fA-F]{4})|U([\da-fA-F]{8})|\n(?:[ \t]*\n)*|.)/g;
+const escapeSequence = /\\(?:u([\da-fA-F]{4})|U([\da-fA-F]{8})|.)/g;
 
 const isBlank = (character: string | undefined): boolean =>
   character === ' ' || character === '\n' || character === '\t' || character === undefined;
@@ -284,8 +285,6 @@ class DialectRewriter {
         const code = Number.parseInt(short ?? long ?? '0', 16);
         if (escape === '\\/' || (code >= 0xd800 && code <= 0xdfff) || code > 0x10ffff)
           throw this.#error(start + offset, `invalid escape sequence ${escape}`);
-        // js-yaml drops the blank lines after an escaped line break.
-        if (escape[1] === '\n') return '\\n'.repeat(escape.split('\n').length - 2) + escape;
         return escape === "\\'" ? "'" : escape;
       },
     );
