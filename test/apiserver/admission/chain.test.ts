@@ -12,6 +12,16 @@ const managed = {
 };
 
 describe('AdmissionChain', () => {
+  it('drops the empty labels that the last mutation leaves', async () => {
+    function mutate({ object }, reinvocation) {
+      object.metadata.labels = {};
+      reinvocation.recordMutation();
+    }
+    const request = requestOf('CREATE widgets.example.com', { object: {} });
+    await new AdmissionChain([{ mutate }]).mutate(request);
+    expect(request.object).toEqual({ metadata: {} });
+  });
+
   it('stays synchronous while its plugins do, and traces the phases of a request with an ID', () => {
     const steps = [];
     const plugins = [

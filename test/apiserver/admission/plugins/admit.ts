@@ -21,7 +21,7 @@ export function lookupsOf(objects) {
       parse: read,
       metadata,
       labels: metadata.labels ?? {},
-      fields,
+      field: (path) => fields[path] ?? '',
       sizeBytes: 1,
     };
   });
