@@ -187,6 +187,13 @@ export class Server {
     return sum(this.#serverProcesses.map(readRssBytes));
   }
 
+  /** Returns the disk space of the backend's file, which has the same name in frontdesk and etcd. */
+  databaseBytes(): number {
+    const paths = fs.readdirSync(this.directory, { recursive: true, encoding: 'utf8' });
+    const databases = paths.filter((path) => path.endsWith('member/snap/db'));
+    return sum(databases.map((path) => fs.statSync(join(this.directory, path)).blocks * 512));
+  }
+
   /** Waits for the work that follows a load, such as backend commits and garbage collection. */
   async waitUntilIdle(): Promise<void> {
     for (let interval = 0; interval < maxIdleIntervals; interval++) {

@@ -58,6 +58,7 @@ class Round {
     await this.#measure('repeated Table of 200 kB Secrets', 1, 1, listSecrets);
     this.#lists.disconnect();
     this.#record('a restart with all its first lists: CPU', server.cpuMs(), 'ms');
+    this.#record('database', server.databaseBytes() / 2 ** 20, 'MiB');
     return this.#measurements;
   }
 
