@@ -20,11 +20,7 @@ export function bridgeSocket(socket: Socket): Duplex {
   const bridge = new Duplex({
     read: () => socket.resume(),
     writev(chunks: readonly { readonly chunk: Buffer }[], callback) {
-      // TLS joins corked chunks outside the heap. Buffer.concat would cause garbage collections.
-      socket.cork();
-      for (const [index, { chunk }] of chunks.entries())
-        socket.write(chunk, index === chunks.length - 1 ? callback : undefined);
-      socket.uncork();
+      socket.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), callback);
     },
     final: (callback) => socket.end(callback),
     destroy(error, callback) {
