@@ -202,7 +202,7 @@ describe('query parameters of a list or watch', () => {
     [
       'resourceVersion=1&resourceVersionMatch=Foo',
       '422 Invalid',
-      'Unsupported value: "Foo": supported values: "", "Exact", "NotOlderThan"',
+      'Unsupported value: "Foo": supported values: "Exact", "NotOlderThan", ""',
     ],
     [
       'resourceVersion=0&resourceVersionMatch=Exact',

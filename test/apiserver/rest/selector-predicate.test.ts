@@ -41,10 +41,10 @@ it.each([
 });
 
 it('a label selector reads no fields, and a field selector no labels', () => {
-  const only = (name) =>
-    new Proxy({}, { get: (_, key) => (key === name ? { x: '1' } : expect(key).toBe(name)) });
-  for (const name of ['labels', 'fields'])
-    expect(select({ [name]: 'x=1' }).selects(only(name))).toBe(true);
+  const only = (name, value) =>
+    new Proxy({}, { get: (_, key) => (key === name ? value : expect(key).toBe(name)) });
+  expect(select({ labels: 'x=1' }).selects(only('labels', { x: '1' }))).toBe(true);
+  expect(select({ fields: 'x=1' }).selects(only('field', () => '1'))).toBe(true);
 });
 
 it('two commas before a closing parenthesis are accepted from 1.35 on', () => {
