@@ -1,5 +1,6 @@
 // Sends the cases to frontdesk in this process, and compares its answers with the recorded ones.
 import assert from 'node:assert/strict';
+import { cellValueAt } from '../../../apiserver/kinds/columns/duration.js';
 import { AdmissionChain } from '../../../apiserver/admission/chain.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.js';
@@ -22,7 +23,7 @@ function openServer(server) {
 }
 
 function tableOf({ columns, rowConditions }, object) {
-  const cells = columns.map(({ cell }) => cell(object, Date.UTC(2026, 0, 1)));
+  const cells = columns.map(({ cell }) => cellValueAt(cell(object), Date.UTC(2026, 0, 1)));
   const rows = [{ cells, conditions: rowConditions?.(object) }];
   return { kind: 'Table', columnDefinitions: columns, rows };
 }
