@@ -120,9 +120,12 @@ stage_node-versions() {
     with_node $version npm test
     with_node $version run_tests \
       test/e2e/{readme,broken-requests,kubectl-apply,kubectl-http2,client-node,etcd3}. \
-      test/apiserver/http/watch. \
+      test/apiserver/http/{watch,filters/authenticate,transport/http2}. \
+      test/apiserver/{apimachinery/json/json,encryption/encryption}. \
+      test/client/transport/http-transport. \
       test/runtime/net/{http1-pipelining,http2-aborted-streams,tls-options}. \
       test/checkers/try/try. \
+      test/store/etcd-server/{pipelining,server}. \
       test/store/{member/cluster,upgrade/data-directory}.
   done
 }

@@ -111,7 +111,7 @@ export const tierTable = [
       'apiserver/schema/{defaults,protobuf/encode,regex/re2}',
       'client/{diagnostics/check-file,manifests/manifest-errors}',
       'contracts/{client,key-value-store}',
-      'differential/rules/{histories,rules}',
+      'differential/rules/rules',
       'store/{consensus/raft/safety,etcd-server/codec}',
       'store-simulation/lasting-conditions',
     ],
@@ -146,12 +146,13 @@ export const tierTable = [
   },
   {
     tier: 'quick',
-    reason: 'They test the server, the store and the client in the process of the test.',
+    reason: 'They test the server, the store and the client, with a sample of each other layer.',
     patterns: [
       '{apiserver,client,cluster,contracts,runtime,store,store-simulation}/**',
       'checkers/{live,test-controller}/**',
       'checkers/repository/{model/reader,secrets}',
       'checkers/validate/*',
+      '{cli/command-name,console/event-buffer,playground/channel,simulation/timing}',
       'controllers/garbage-collector/*',
       'differential/rules/*',
       'docs/{configuration-files,facts,links}',

@@ -279,7 +279,7 @@ const parts = [
 export const builtInPluginTopics = [
   {
     title: 'webhooks together with the built-in plugins',
-    quickCases: Infinity,
+    quickCases: 20,
     async *run(session) {
       await createNamespace(session, 'team');
       const hook = (name) => ({ name, rules: [everything], matchConditions: onlyAlice });

@@ -302,7 +302,7 @@ export const matchingTopics = [
   {
     title: 'seeded validating policies',
     rounds: 45,
-    quickCases: 200,
+    quickCases: 40,
     run: historyOf((round) => ({ validatingPolicies: [generateValidatingPolicy(round)] })),
   },
   {
