@@ -47,7 +47,8 @@ export default {
     withBundle(projectOf('gate', gate)),
     withBundle(projectOf('full', full)),
   ],
-  testTimeout: 30_000,
+  // Starting a server can take long while other tests or programs share the cores.
+  testTimeout: 120_000,
   testSequencer: '<rootDir>/test/support/jest/sequencer.mjs',
   reporters: [
     'default',

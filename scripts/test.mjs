@@ -100,7 +100,7 @@ async function runJest() {
   // Jest is imported here because the build may have just installed it.
   const { buildArgv, run } = await import('jest');
   const jestArgs = args.map(toRootPath);
-  const { _: positionals, testPathPatterns = [], testTimeout } = await buildArgv(jestArgs);
+  const { _: positionals, testPathPatterns = [] } = await buildArgv(jestArgs);
   const paths = [...positionals, ...testPathPatterns].map(String);
   const defaults = [
     'quick',
@@ -109,14 +109,11 @@ async function runJest() {
   ];
   const tiers = tierList === 'default' ? defaults : tierList.split(',');
 
-  // Starting a process can take long while other tests share the cores.
   const startsProcesses = tiers.some((tier) => tier !== 'quick');
-  // Jest turns a repeated flag into an array, with which every asynchronous test times out.
-  const timeout = startsProcesses && testTimeout === undefined ? ['--testTimeout=120000'] : [];
   if (!startsProcesses) keepTemporaryFilesInMemory();
   // A run of selected tests shows all output, because it is often for debugging.
   const quiet = args.length === 0 && !startsProcesses ? ['--silent'] : [];
-  await run([...timeout, ...quiet, ...jestArgs, '--selectProjects', ...tiers]);
+  await run([...quiet, ...jestArgs, '--selectProjects', ...tiers]);
   // A failed test can leave a server open, which would keep this process alive.
   void sleep(5000, undefined, { ref: false }).then(() => process.exit());
 }

@@ -67,7 +67,7 @@ describe('a row with hundreds of columns', () => {
     const columns = buildPrinterColumns(
       Array.from({ length: 500 }, () => column('integer', '..k899')),
     );
-    const cells = columns.slice(1).map(({ cell }) => cell(wide, now));
+    const cells = columns.slice(1).map(({ cell }) => cell(wide));
     expect(cells.filter((cell) => cell === 899).length).toBeGreaterThan(3);
     expect(cells.filter((cell) => cell === null).length).toBeGreaterThan(480);
   });

@@ -132,7 +132,7 @@ describe('a list of 50,000 items is processed in linear time', () => {
       { addresses: fifty.map((ip) => ({ ip })), ports: fifty.map((_, port) => ({ port })) },
     ];
     const cells = (kinds['endpoints']?.columns ?? []).map(({ cell }) =>
-      cell(object('Endpoints', { subsets }), 0),
+      cell(object('Endpoints', { subsets })),
     );
     expect(cells).toContain('t0:0,t1:0,t2:0 + 2499999997 more...');
   });

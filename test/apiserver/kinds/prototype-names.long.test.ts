@@ -77,7 +77,7 @@ async function outcomeOf(verb: Verb, target: TestRequest): Promise<string> {
     const reply = await fixture.handler.handle(call);
     if (reply.type !== 'object') throw new Error(`answered with a ${reply.type}`);
     const object = parse(reply.entry.bytes);
-    const cells = fixture.resource(target).columns.map(({ cell }) => cell(object, 0));
+    const cells = fixture.resource(target).columns.map(({ cell }) => cell(object));
     return JSON.stringify([object, cells, warnings]);
   } catch (error) {
     return JSON.stringify([error instanceof ApiError ? error.toStatus() : String(error), warnings]);

@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { connect } from 'node:tls';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { prepareHttp2Connection, preface } from '../../../store/etcd-server/http2-authority-fix.js';
 import { startEtcdApi } from '../../../store/etcd-api.js';
 import { openMember } from '../../../store/index.js';
@@ -54,18 +54,20 @@ it('does not rescan earlier frames for each new byte', async () => {
   });
   let isReady = false;
   prepareHttp2Connection(stream, preface, new SteppedClock(), () => (isReady = true));
-  const frames = 20_000;
+  const readFrameLength = jest.spyOn(Buffer.prototype, 'readUIntBE');
+  const frames = 200;
   stream.push(Buffer.concat(Array.from({ length: frames }, () => unknown)));
-  for (const byte of Buffer.concat(Array.from({ length: 1_000 }, () => unknown))) {
+  for (const byte of Buffer.concat(Array.from({ length: frames }, () => unknown))) {
     stream.push(Buffer.of(byte));
     await setImmediate();
   }
+  expect(readFrameLength).toHaveBeenCalledTimes(2 * frames);
   expect(isReady).toBe(false);
   stream.push(Buffer.concat([settings, settingsAck, ping]));
   await setImmediate();
   expect(isReady).toBe(true);
   const bytes = stream.read() as Buffer; // Safe because the stream emits Buffers.
   expect(bytes).toHaveLength(
-    preface.length + (frames + 1_000) * unknown.length + settings.length + ping.length,
+    preface.length + 2 * frames * unknown.length + settings.length + ping.length,
   );
-}, 10_000);
+});

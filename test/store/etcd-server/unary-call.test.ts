@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
 import { setImmediate } from 'node:timers/promises';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
+import { systemClock } from '../../../runtime/clock.js';
 import { methodType } from '../../../store/etcd-server/codec.js';
 import { unary } from '../../../store/etcd-server/handler-types.js';
 import { bytes, text } from '../../contracts/operations.js';
@@ -227,7 +228,12 @@ describe('a running unary call', () => {
   });
 
   it('is aborted at its deadline, and a later result is dropped', async () => {
-    const { result, call, finish } = await startCall({ headers: { 'grpc-timeout': '200m' } });
+    const timers = jest.spyOn(systemClock, 'after');
+    onTestFinished(() => timers.mockRestore());
+    const { result, call, finish } = await startCall({ headers: { 'grpc-timeout': '1234000m' } });
+    // The server's deadline is 100 ms after the client's.
+    const [, expire] = timers.mock.calls.find(([delayMs]) => delayMs === 1_234_100);
+    expire();
     expect(await result).toEqual({ code: 4, details: 'Deadline exceeded' });
     expect(call.signal.aborted).toBe(true);
     finish({});

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemClock } from '../../../runtime/clock.js';
 import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
 import { until } from '../../support/until.js';
 import { bytes, put } from './test-nodes.js';
@@ -188,6 +189,8 @@ describe('maintenance of a single member', () => {
   });
 
   it('accepts any nonzero lease ID, enforces TTL limits and lists leases by remaining time', async () => {
+    // Time stands still, so that the shortest lease does not expire.
+    await reopen({ clock: { ...systemClock, monotonic: () => 0 } });
     expect(await member.store.grantLease(0, -5n)).toMatchObject({ id: -5n, ttlSeconds: 2 });
     await member.store.grantLease(500, 9n);
     const { id } = await member.store.grantLease(60);

@@ -1,4 +1,6 @@
 // Checks over HTTPS that protobuf responses have the same content as JSON responses.
+import { once } from 'node:events';
+import { get } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   ProtobufCache,
@@ -139,14 +141,18 @@ describe('a protobuf response', () => {
     // Safe because a list has metadata.
     const { resourceVersion } = json['metadata'] as { resourceVersion: string };
     await server.post(configmaps, configMap('watched'));
-    const response = await getAs(
-      `${configmaps}?watch=1&timeoutSeconds=1&resourceVersion=${resourceVersion}`,
-    );
+    const path = `${configmaps}?watch=1&resourceVersion=${resourceVersion}`;
+    const watch = get(server.options(path, { headers: { Accept: protobuf } }));
+    const [response] = await once(watch, 'response');
     expect(response.headers['content-type']).toBe(`${protobuf};stream=watch`);
-    const length = response.body.readUInt32BE(0);
-    expect(response.body.length).toBe(4 + length);
+    let frame = Buffer.alloc(0);
+    for await (const chunk of response) {
+      frame = Buffer.concat([frame, chunk]);
+      if (frame.length >= 4 && frame.length >= 4 + frame.readUInt32BE(0)) break;
+    }
+    expect(frame.length).toBe(4 + frame.readUInt32BE(0));
     const [, [type = new Uint8Array()] = [], [object = new Uint8Array()] = []] = fieldsOf(
-      response.body.subarray(4),
+      frame.subarray(4),
     );
     expect(decodeWireString(type)).toBe('ADDED');
     const [body = new Uint8Array()] = fieldsOf(object)[1] ?? [];

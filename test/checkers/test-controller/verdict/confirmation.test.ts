@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
 import { Slots } from '../../../../checkers/test-controller/run/slots.js';
 import { Confirmation } from '../../../../checkers/test-controller/verdict/confirmation.js';
@@ -65,8 +65,10 @@ it.each([
 ])(
   'with %i slots and a loop that was busy for %i ms, %i of five waiting runs overlap',
   async (count, busyMs, expected) => {
+    const usage = { active: busyMs, idle: 600 - busyMs, utilization: busyMs / 600 };
+    jest.spyOn(performance, 'eventLoopUtilization').mockReturnValue(usage);
+    jest.spyOn(process, 'availableMemory').mockReturnValue(Infinity);
     const slots = new Slots(count);
-    for (const endMs = performance.now() + busyMs; performance.now() < endMs;);
     let [active, most] = [0, 0];
     const work = async (park) => {
       most = Math.max(most, ++active);
