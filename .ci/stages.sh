@@ -133,7 +133,7 @@ stage_node-versions() {
 # Programs that were written against a release must keep working. The releases between these two
 # are covered by their recorded data and public surface, in test/store/upgrade.
 stage_release() {
-  need_packages "${gate_programs[@]}"
+  need_packages "${gate_programs[@]}" prometheus
   need_flux
   npm run --silent test:release -- --oldest-and-newest
 }

@@ -204,10 +204,18 @@ const refusesPathPattern: Exception = {
   reason: 'each code of --ignore takes a path, so this pattern is no longer a usage error',
 };
 
+const startsWithDamagedData: Exception = {
+  file: 'test/docs/cluster-recovery.long.test.ts',
+  title: /a member with damaged data raises the CORRUPT alarm/,
+  message: /c\/member\/snap\/db is damaged: the checksum/,
+  reason: 'a member served a damaged value until the alarm, and now refuses to start with it',
+};
+
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
-  '2d926e4a': [refusesPathPattern],
+  '2d926e4a': [refusesPathPattern, startsWithDamagedData],
   '8d5ad49d': [
+    startsWithDamagedData,
     refusesPathPattern,
     { ...refusesParentPath, file: 'test/checkers/try/gitops/confinement.test.ts' },
     {
@@ -230,8 +238,9 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'an invalid values-prod.yaml passed, because it was not rendered',
     },
   ],
-  '12faba05': [refusesPathPattern, refusesParentPath, deletesServiceInVain],
+  '12faba05': [startsWithDamagedData, refusesPathPattern, refusesParentPath, deletesServiceInVain],
   '31766d5b': [
+    startsWithDamagedData,
     refusesParentPath,
     refusesHelmCharts,
     rejectsKubectlFlags,

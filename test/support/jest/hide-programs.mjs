@@ -1,10 +1,11 @@
 // `validate` and `try` give other results if they find Helm or kustomize, so a test must not inherit
-// them from the machine. A test that needs Helm gets it from `findProgram()`.
+// them from the machine. A test that needs Helm gets it from `findProgram()`. kubectl lists a
+// plugin as one of its commands, and conda-forge installs kubectl-convert with it.
 import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 
-const hiddenPrograms = ['helm', 'kustomize'];
+const hiddenPrograms = ['helm', 'kustomize', 'kubectl-convert'];
 
 /** Removes the programs from PATH, and keeps the path of Helm in TEST_HELM. */
 export function hidePrograms() {
