@@ -82,6 +82,8 @@ function parseBlock(actions: Path[]): Block {
       const select = compile(action.slice(1));
       const printItem = concatenate(parseBlock(actions).parts);
       parts.push((root) => select(root).map(printItem).join(''));
+    } else if (action.length === 0) {
+      parts.push(printCurrentItem);
     } else {
       const select = compile(action);
       parts.push((root) => select(root).map(formatResult).join(' '));
@@ -89,6 +91,9 @@ function parseBlock(actions: Path[]): Block {
   }
   return { parts, hasEnd: action !== undefined };
 }
+
+/** Prints `{@}`. kubectl prints a null item of a range differently from a null field. */
+const printCurrentItem: Template = (item) => (item === null ? '<no value>' : formatResult(item));
 
 const keywordOf = ([first]: Path): string | undefined =>
   first?.type === 'word' ? first.word : undefined;

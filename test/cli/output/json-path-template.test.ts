@@ -28,3 +28,12 @@ it.each([
 ])('%s gives "%s"', (template, output) => {
   expect(parseTemplate(template)(object)).toBe(output);
 });
+
+it.each([
+  ['{range .items[*]}{@},{end}', '1,<no value>,{"a":null},'],
+  ['{range .items[*]}{$},{end}', '1,<no value>,{"a":null},'],
+  ['{range .items[*]}{.a},{end}', ',,null,'],
+  ['{.items[*]}', '1 null {"a":null}'],
+])('%s prints null as kubectl does', (template, output) => {
+  expect(parseTemplate(template)({ items: [1, null, { a: null }] })).toBe(output);
+});
