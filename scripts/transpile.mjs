@@ -6,7 +6,7 @@
 // A file is skipped if its output exists and it has not been modified since SINCE_MS.
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { buildSync } from 'esbuild';
+import { build } from 'esbuild';
 import { fromRoot, root } from './project.mjs';
 
 const [sinceMs, ...directories] = process.argv.slice(2);
@@ -31,21 +31,32 @@ const sources = directories.flatMap((directory) =>
     .map((name) => join(directory, name)),
 );
 
-const { outputFiles } = buildSync({
-  absWorkingDir: root,
-  entryPoints: sources.filter(isOutdated),
-  outbase: '.',
-  outdir: 'dist',
-  format: 'esm',
-  platform: 'node',
-  target: 'node20',
-  tsconfig: 'tsconfig.json',
-  sourcemap: true,
-  sourcesContent: false,
-  logLevel: 'warning',
-  write: false,
-});
-for (const { path, text } of outputFiles) {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, useJestGlobals(text));
+/** @param {string[]} entryPoints */
+async function transpile(entryPoints) {
+  const { outputFiles } = await build({
+    absWorkingDir: root,
+    entryPoints,
+    outbase: '.',
+    outdir: 'dist',
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    tsconfig: 'tsconfig.json',
+    sourcemap: true,
+    sourcesContent: false,
+    logLevel: 'warning',
+    write: false,
+  });
+  for (const { path, text } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, useJestGlobals(text));
+  }
 }
+
+// The time of one build grows with the square of its entry points.
+const batchSize = 100;
+const outdated = sources.filter(isOutdated);
+const builds = [];
+for (let start = 0; start < outdated.length; start += batchSize)
+  builds.push(transpile(outdated.slice(start, start + batchSize)));
+await Promise.all(builds);
