@@ -121,12 +121,12 @@ stage_node-versions() {
     with_node $version run_tests \
       test/e2e/{readme,broken-requests,kubectl-apply,kubectl-http2,client-node,etcd3}. \
       test/apiserver/http/{watch,filters/authenticate,transport/http2}. \
-      test/apiserver/{apimachinery/json/json,encryption/encryption}. \
+      test/apiserver/{apimachinery/json/json,encryption/encryption,pki/pki}. \
       test/client/transport/http-transport. \
-      test/runtime/net/{http1-pipelining,http2-aborted-streams,tls-options}. \
+      test/runtime/net/{http1-pipelining,http2-aborted-streams,listen,tls-options}. \
       test/checkers/try/try. \
-      test/store/etcd-server/{pipelining,server}. \
-      test/store/{member/cluster,upgrade/data-directory}.
+      test/store/etcd-server/{pipelining,server,unary-call}. \
+      test/store/{backend/lmdb-backend,consensus/peers/peers,member/cluster,upgrade/data-directory}.
   done
 }
 

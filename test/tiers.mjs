@@ -145,6 +145,26 @@ export const tierTable = [
     ],
   },
   {
+    tier: 'gate',
+    reason: 'They take about a second or more each, and quicker tests cover their layer.',
+    patterns: [
+      'apiserver/admission/plugins/{resource-quota/resource-quota,service-account}',
+      'apiserver/apimachinery/{json/member-reader,json/metadata-offsets,long-strings}',
+      'apiserver/{cel/logical,crd/custom-resource-strategy,pki/pki,schema/zero-values}',
+      'apiserver/http/{audit/audit-event,flow-control/endpoints,large-integers,odd-values}',
+      'apiserver/kinds/{certificates/pod-certificate-request,core/service/allocation}',
+      'apiserver/rest/{field-rules,long-strings}',
+      'checkers/validate/{load-schemas,settings}',
+      'client/{apply/force-apply,controller/controller,diagnostics/fixes,http-backend}',
+      'cluster/server/{certs/kubeconfig-file,certs/rotation,flags}',
+      'imports',
+      'runtime/net/{http1-pipelining,listen}',
+      'store/{backend/lmdb-backend,backup/restore,consensus/peers/peers,trace}',
+      'store/etcd-server/{services/election-service,unary-call}',
+      'store/member/{health-stalls,publish-attributes}',
+    ],
+  },
+  {
     tier: 'quick',
     reason: 'They test the server, the store and the client, with a sample of each other layer.',
     patterns: [
