@@ -119,8 +119,10 @@ async function runJest() {
 }
 
 function build() {
+  // A whole tier needs the bundle, whose build includes the assets.
+  const scope = args.length === 0 ? '--no-types' : '--assets-only';
   try {
-    execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
+    execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', scope], {
       stdio: 'inherit',
     });
   } catch {
