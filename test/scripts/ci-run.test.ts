@@ -13,7 +13,7 @@ gate_stages=(lint first)
 full_stages=(lint broken first)
 stages_beside_lint=(first)
 stage_lint() { echo 'output of lint'; [ -z "\${LINT_FAILS:-}" ]; }
-stage_first() { echo 'output of first'; }
+stage_first() { cd "$scratch"; echo 'output of first'; }
 stage_second() { true; }
 stage_editing() { touch edited; }
 stage_broken() { echo "seed $seed"; false; echo 'after the failure'; }
