@@ -213,6 +213,7 @@ const startsWithDamagedData: Exception = {
 
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
+  f4a24f27: [],
   '2d926e4a': [refusesPathPattern, startsWithDamagedData],
   '8d5ad49d': [
     startsWithDamagedData,

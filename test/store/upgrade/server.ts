@@ -21,6 +21,7 @@ export const recordedCommits = [
   '12faba05',
   '8d5ad49d',
   '2d926e4a',
+  'f4a24f27',
 ];
 
 export const fixturePath = (name) =>
