@@ -35,7 +35,7 @@ export const areas = {
       'apiserver/kinds/{core,validation}/**',
       'apiserver/admission/plugins/resource-quota/pod-usage',
       'apiserver/rest/{ratcheting,release-rules,subresources/resize}',
-      'differential/rules/*',
+      'differential/rules/**',
     ],
   },
   collector: {

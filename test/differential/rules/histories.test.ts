@@ -1,8 +1,15 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { replayHistory } from './histories/replay.js';
-import { histories } from './histories/topics.js';
+import { histories, historiesByFile } from './histories/topics.js';
+import { directory } from './topics.js';
 
 for (const topic of histories.filter(({ quickCases }) => quickCases !== undefined))
   it(`the server answers as kube-apiserver does for a sample of ${topic.title}`, async () => {
     expect(await replayHistory(topic, topic.quickCases)).toEqual([]);
   }, 120_000);
+
+it.each(Object.keys(historiesByFile))('a test file replays the recording %s', (file) => {
+  const path = new URL(`histories/replays/${file}.long.test.ts`, directory);
+  expect(readFileSync(path, 'utf8')).toContain(`testRecording('${file}')`);
+});
