@@ -43,6 +43,14 @@ export interface LmdbFileOptions {
  */
 const mapHeadroomBytes = 128 * 2 ** 20;
 
+/**
+ * By default, lmdb 3.5.9 keeps its list of free pages between commits, and saves only the part that
+ * it has marked as changed. If saving uses up the list, a page returns to it unmarked. That page is
+ * then lost, or the commit fails with MDB_BAD_TXN. This option, which lmdb does not declare, makes
+ * each commit read the list from the file. That is also faster if the file is fragmented.
+ */
+const freeListOptions = { maxFreeSpaceToRetain: 0 };
+
 /** Loads LMDB and returns a function that opens or creates a file synchronously. */
 export async function lmdbOpener({
   waitsForDisk,
@@ -74,6 +82,7 @@ export async function lmdbOpener({
       // Automatic batches have an internal promise, whose rejection on a disk error would be
       // unhandled and end the process before the error could be reported.
       eventTurnBatching: false,
+      ...freeListOptions,
     });
     const binary = { encoding: 'binary', keyEncoding: 'binary' } as const;
     const openBucket = (name: string): Bucket =>
