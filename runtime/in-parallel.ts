@@ -27,7 +27,10 @@ export async function inParallel<T>(
       throw error;
     });
   const done = await Promise.allSettled(Array.from({ length: concurrency }, guardedWorker));
-  for (const result of done) if (result.status === 'rejected') throw result.reason;
+  const failure = done.find((result) => result.status === 'rejected');
+  if (!failure) return;
+  await rest.return?.();
+  throw failure.reason;
 }
 
 const iteratorOf = <T>(items: Iterable<T> | AsyncIterable<T>): AsyncIterator<T> | Iterator<T> =>

@@ -11,6 +11,11 @@ export function runToCompletion<T>(steps: Incremental<T>): T {
   }
 }
 
+/** Ends unfinished steps, which runs their `finally` blocks and closes what they iterate over. */
+export function abandon(steps: Iterator<unknown, unknown>): void {
+  steps.return?.();
+}
+
 const runLength = 2_000;
 const mergeLength = 20_000;
 

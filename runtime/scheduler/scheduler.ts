@@ -5,7 +5,7 @@
 // An iteration has three parts, each with one budget: new work from sockets and timers, one large
 // step, and the small steps that had to wait. No part can starve another.
 import { setImmediate } from 'node:timers';
-import type { Incremental } from './incremental.js';
+import { abandon, type Incremental } from './incremental.js';
 
 /** Runs a task after the current event-loop iteration's I/O, like setImmediate. */
 export type Defer = (task: () => void) => void;
@@ -68,8 +68,13 @@ export class Scheduler {
   ): Promise<T> {
     for (;;) {
       if (pending === undefined) this.charge(1);
-      await (pending ?? this.yield());
-      check?.();
+      try {
+        await (pending ?? this.yield());
+        check?.();
+      } catch (error) {
+        abandon(steps);
+        throw error;
+      }
       const step = steps.next();
       if (step.done === true) return step.value;
       pending = step.value;

@@ -106,77 +106,59 @@ export async function* encodeFile(
 
 /**
  * Yields every page after the freelist in ID order. The last one is the root of the root bucket.
+ * Closing the generator must close the bucket's iterator, whose cursor keeps a read transaction open.
  */
 function* buildPages(
   buckets: readonly BucketSource[],
   pageBytes: number,
 ): Generator<Page, undefined> {
-  let next = firstPage;
-  const assignIds = function* (
-    tree: Generator<PageWithoutId, number, number>,
-  ): Generator<Page, number> {
-    for (let step = tree.next(0); ;) {
-      if (step.done === true) return step.value;
-      const page = { ...step.value, id: next };
-      next += page.span;
-      yield page;
-      step = tree.next(page.id);
-    }
-  };
+  const layout: Layout = { pageBytes, nextId: firstPage };
   const roots: Entry[] = [];
   for (const { name, entries } of buckets) {
-    const root = yield* assignIds(buildTree(leafEntries(entries()), pageBytes));
+    const root = yield* buildTree(leafEntries(entries()), layout);
     const value = Buffer.alloc(bucketHeaderBytes);
     value.writeBigUInt64LE(BigInt(root));
     roots.push({ key: Buffer.from(name), value, isBucket: true });
   }
-  yield* assignIds(buildTree(roots, pageBytes));
+  yield* buildTree(roots, layout);
   return undefined;
 }
 
-type PageWithoutId = Omit<Page, 'id'>;
+interface Layout {
+  readonly pageBytes: number;
+  nextId: number;
+}
 
 interface Level {
   entries: Entry[];
   bytes: number;
 }
 
-/**
- * Yields a tree's pages, children before parents, and returns the root's ID. The caller passes each
- * page's assigned ID back through `next()`.
- */
-function* buildTree(
-  leaf: Iterable<Entry>,
-  pageBytes: number,
-): Generator<PageWithoutId, number, number> {
+/** Yields a tree's pages, children before parents, and returns the root's ID. */
+function* buildTree(leaf: Iterable<Entry>, layout: Layout): Generator<Page, number> {
   const levels: Level[] = [newLevel()];
-  for (const entry of leaf) yield* add(levels, 0, entry, pageBytes);
+  for (const entry of leaf) yield* add(levels, 0, entry, layout);
   for (let depth = 0; ; depth++) {
-    const { id, first } = yield* closePage(levels, depth, pageBytes);
+    const { id, first } = yield* closePage(levels, depth, layout);
     if (levels.length === depth + 1) return id;
     assert(first, 'only an empty root has no entry');
-    yield* add(levels, depth + 1, { key: first.key, child: id }, pageBytes);
+    yield* add(levels, depth + 1, { key: first.key, child: id }, layout);
   }
 }
 
-function* add(
-  levels: Level[],
-  depth: number,
-  entry: Entry,
-  pageBytes: number,
-): Generator<PageWithoutId, void, number> {
+function* add(levels: Level[], depth: number, entry: Entry, layout: Layout): Generator<Page, void> {
   const level = (levels[depth] ??= newLevel());
   const bytes = entryBytes(entry);
   // Every branch needs two children: bbolt asserts it, and with keys as large as a page the tree
   // would otherwise grow forever. A full branch therefore passes its last child to the next one.
   const isBranch = depth > 0;
-  if (level.entries.length > (isBranch ? 2 : 0) && level.bytes + bytes > pageBytes) {
+  if (level.entries.length > (isBranch ? 2 : 0) && level.bytes + bytes > layout.pageBytes) {
     const carried = isBranch ? level.entries.pop() : undefined;
     if (carried) level.bytes -= entryBytes(carried);
-    const { id, first } = yield* closePage(levels, depth, pageBytes);
+    const { id, first } = yield* closePage(levels, depth, layout);
     assert(first, 'a full page has entries');
-    yield* add(levels, depth + 1, { key: first.key, child: id }, pageBytes);
-    if (carried) yield* add(levels, depth, carried, pageBytes);
+    yield* add(levels, depth + 1, { key: first.key, child: id }, layout);
+    if (carried) yield* add(levels, depth, carried, layout);
   }
   level.entries.push(entry);
   level.bytes += bytes;
@@ -185,14 +167,17 @@ function* add(
 function* closePage(
   levels: readonly Level[],
   depth: number,
-  pageBytes: number,
-): Generator<PageWithoutId, { id: number; first: Entry | undefined }, number> {
+  layout: Layout,
+): Generator<Page, { id: number; first: Entry | undefined }> {
   const level = levels[depth];
   assert(level, 'the level exists');
   const { entries, bytes } = level;
   level.entries = [];
   level.bytes = pageHeaderBytes;
-  const id = yield { isLeaf: depth === 0, entries, span: Math.ceil(bytes / pageBytes) };
+  const id = layout.nextId;
+  const span = Math.ceil(bytes / layout.pageBytes);
+  layout.nextId += span;
+  yield { id, isLeaf: depth === 0, entries, span };
   return { id, first: entries[0] };
 }
 
