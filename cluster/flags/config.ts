@@ -22,6 +22,7 @@ import {
   type AggregationConfig,
   type KubeletConfig,
 } from './proxy-flags.js';
+import { frontProxyConfig, type FrontProxyConfig } from './request-header-flags.js';
 import { flags } from './server-flags.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
 import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
@@ -121,17 +122,6 @@ export interface ServiceAccountTokenConfig {
   readonly maxExpirationSeconds: number;
   readonly extendsExpiration: boolean;
   readonly jwksUrl: string | undefined;
-}
-
-/** The configuration of request header authentication. Header names are in lower case. */
-export interface FrontProxyConfig {
-  /** If undefined, identity headers are not trusted. */
-  readonly caFile: string | undefined;
-  readonly allowedNames: readonly string[];
-  readonly userHeaders: readonly string[];
-  readonly uidHeaders: readonly string[];
-  readonly groupHeaders: readonly string[];
-  readonly extraPrefixes: readonly string[];
 }
 
 /** Settings that apply only when the server runs as its own process. */
@@ -311,15 +301,6 @@ const accountTokenConfig = (values: Values): ServiceAccountTokenConfig => ({
   maxExpirationSeconds: requireFlag(values, 'service-account-max-token-expiration') / 1000,
   extendsExpiration: requireFlag(values, 'service-account-extend-token-expiration'),
   jwksUrl: values['service-account-jwks-uri'],
-});
-
-const frontProxyConfig = (values: Values): FrontProxyConfig => ({
-  caFile: values['requestheader-client-ca-file'],
-  allowedNames: values['requestheader-allowed-names'] ?? [],
-  userHeaders: requireFlag(values, 'requestheader-username-headers'),
-  uidHeaders: requireFlag(values, 'requestheader-uid-headers'),
-  groupHeaders: requireFlag(values, 'requestheader-group-headers'),
-  extraPrefixes: requireFlag(values, 'requestheader-extra-headers-prefix'),
 });
 
 function servingFiles(values: Values): Config['servingFiles'] {

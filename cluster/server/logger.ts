@@ -12,6 +12,8 @@ export const logMessages = {
   'API versions of --runtime-config are not served': 'warn',
   'audit policy has errors': 'warn',
   'users of --token-auth-file have no role': 'warn',
+  'front proxy must remove identity headers': 'warn',
+  'front proxy cannot name users': 'warn',
   'test controls are enabled': 'warn',
   'rule never matched': 'warn',
   'API warning returned to client': 'warn',

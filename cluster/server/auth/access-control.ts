@@ -6,7 +6,7 @@ import { FrontProxy } from '../../../apiserver/auth/authentication/request-heade
 import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
 import type { Config } from '../../flags/config.js';
 import type { Pki } from '../../../apiserver/pki/pki.js';
-import { assertDistinctProxyCas, type Credentials } from '../certs/credential-files.js';
+import { assertDistinctProxyCas } from '../certs/credential-files.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { openAuditLog } from '../serving/audit-file.js';
@@ -32,7 +32,7 @@ export async function openAccessControl(
   const bootstrapTokens = new BootstrapTokenAuthenticator(clock);
   const tokens = [...credentials.tokens, ...(config.bootstrapTokens ? [bootstrapTokens] : [])];
   const authenticators = await createAuthenticators(config, context);
-  const frontProxy = createFrontProxy(config, credentials, pki);
+  const frontProxy = createFrontProxy(config, context, pki);
   const authenticator = new Authenticator(
     tokens,
     accountTokens,
@@ -65,11 +65,17 @@ export async function openAccessControl(
 
 function createFrontProxy(
   { frontProxy }: Config,
-  { proxyAuthorities, clientAuthorities }: Credentials,
+  { credentials: { proxyAuthorities, clientAuthorities }, log }: ServerContext,
   { authority }: Pki,
 ): FrontProxy | undefined {
   if (proxyAuthorities.length === 0) return undefined;
   if (frontProxy.allowedNames.length === 0)
     assertDistinctProxyCas(proxyAuthorities, [authority, ...clientAuthorities]);
+  if (frontProxy.hasDefaultHeaders)
+    log('front proxy must remove identity headers', {
+      headers: 'X-Remote-User, X-Remote-Uid, X-Remote-Group, X-Remote-Extra-*',
+    });
+  if (frontProxy.userHeaders.length === 0)
+    log('front proxy cannot name users', { missingFlag: '--requestheader-username-headers' });
   return new FrontProxy(frontProxy);
 }

@@ -87,6 +87,38 @@ it('takes the user, groups and extra values from the headers of a trusted proxy'
   });
 });
 
+it.each([
+  [
+    { requestheaderUsernameHeaders: ['X-Forwarded-User'] },
+    { username: 'guest', groups: ['system:authenticated'] },
+    [],
+  ],
+  [{ requestheaderGroupHeaders: ['X-Remote-Group'] }, undefined, ['front proxy cannot name users']],
+  [{ requestheaderUidHeaders: ['X-Remote-Uid'] }, undefined, ['front proxy cannot name users']],
+  [{ requestheaderExtraHeadersPrefix: [] }, undefined, ['front proxy cannot name users']],
+  [
+    {},
+    expect.objectContaining({ username: 'ada', uid: '7' }),
+    ['front proxy must remove identity headers'],
+  ],
+])(
+  'trusts the default headers only if no flag names a header: %j',
+  async (flags, user, warnings) => {
+    const messages = [];
+    const server = await start({
+      requestheaderClientCaFile: join(dir, 'ca.crt'),
+      log: ({ message }) => messages.push(message),
+      ...flags,
+    });
+    const headers = { ...ada, 'X-Remote-Uid': '7', 'X-Forwarded-User': 'guest' };
+    expect(await whoIs(tls(proxy('front')), headers, server)).toEqual({
+      code: user ? 201 : 401,
+      user,
+    });
+    expect(messages.filter((message) => message.startsWith('front proxy'))).toEqual(warnings);
+  },
+);
+
 it('accepts non-ASCII user names and system:anonymous from a proxy', async () => {
   // Node.js sends the headers in the encoding of the body, which is UTF-8.
   const named = await whoIs(tls(proxy('front')), { 'X-Remote-User': 'jürgen' });
