@@ -21,17 +21,19 @@ export function receiveBody(context: RequestContext): Uint8Array | Promise<Uint8
   return Number(contentLength) === 0 ? emptyBody : readChunks(context);
 }
 
-function readChunks({ request, beginClientWait }: RequestContext): Promise<Uint8Array> {
+function readChunks(context: RequestContext): Promise<Uint8Array> {
+  const { request, beginClientWait } = context;
   return new Promise((resolve, reject) => {
     const chunks: Uint8Array[] = [];
     let length = 0;
     let hasEnded = false;
-    // APF calls this callback if it evicts the request to free its seats while the body is pending.
-    const endClientWait = beginClientWait?.((createError) => {
+    const abandon = (createError: () => Error): void => {
       length = Infinity; // Chunks that still arrive are discarded as being over the limit.
       chunks.length = 0;
       reject(createError());
-    });
+    };
+    // APF may evict the request to free its seats while the body is pending.
+    const endClientWait = beginClientWait?.(abandon);
     request.on('data', (chunk: Uint8Array) => {
       length += chunk.length;
       if (length <= maxRequestBodyBytes) {
@@ -56,11 +58,12 @@ function readChunks({ request, beginClientWait }: RequestContext): Promise<Uint8
     request.once('error', () => {
       reject(incompleteBody());
     });
-    request.once('close', () => {
-      // Every request emits 'close', and creating an Error costs as much as reading a short body.
+    // An HTTP/1.1 request emits no 'close' if its client leaves after the response, such as a 504.
+    context.onFinish(() => {
+      // Every request finishes, and creating an Error costs as much as reading a short body.
       if (hasEnded) return;
       endClientWait?.();
-      reject(incompleteBody());
+      abandon(incompleteBody);
     });
   });
 }
