@@ -2,6 +2,7 @@
 // loopback only.
 import { readFile } from 'node:fs/promises';
 import { bundlePath } from '../apiserver/paths.js';
+import { abortOnStall, defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
 import { controlHandler, routes, sendError, type RouteDeps } from './routes.js';
 import type { SessionAuth, Viewer } from './session-auth.js';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
@@ -32,6 +33,7 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
   const app = express();
   app.disable('x-powered-by');
   app.use((request, response, next) => {
+    abortOnStall(response, defaultStallTimeoutMs, () => response.destroy());
     response.set(securityHeaders);
     const rejection = deps.auth.checkOrigin(request.headers, request.path === '/');
     if (rejection) response.status(rejection.code).json({ message: rejection.message });

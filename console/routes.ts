@@ -57,7 +57,6 @@ export interface RouteResponse extends EventStreamResponse {
   type(extension: 'json'): this;
   json(body: unknown): unknown;
   attachment(fileName: string): unknown;
-  setTimeout(ms: number, onTimeout: () => void): unknown;
 }
 
 const maxTraceSeconds = 300;
@@ -68,7 +67,6 @@ const maxStreams = 64;
  */
 const maxUserStreams = 48;
 const maxConcurrentReads = 8;
-const writeTimeoutMs = 60_000;
 
 class ConcurrencyLimitError extends Error {}
 
@@ -99,7 +97,6 @@ const parseNonNegativeInt = (value: unknown): number => {
 
 /** Streams the key list with backpressure, because it may have hundreds of thousands of keys. */
 async function sendPages(response: RouteResponse, keyPages: AsyncIterable<KeyPage>): Promise<void> {
-  response.setTimeout(writeTimeoutMs, () => response.destroy());
   let isFirst = true;
   for await (const { keys, revision, count } of keyPages) {
     if (response.destroyed) return;

@@ -15,7 +15,7 @@ import {
 import { electionService } from './etcd-server/services/election-service.js';
 import { lockService } from './etcd-server/services/lock-service.js';
 import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
-import { defaultSlowReaderTimeoutMs } from './etcd-server/slow-reader-timeout.js';
+import { defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
 import { clusterVersion, etcdVersion } from './etcd-server/version.js';
 import { measureLoopDelay } from '../runtime/event-loop-monitor.js';
 import { metric, type MetricFamily } from '../runtime/metrics.js';
@@ -98,7 +98,7 @@ function createGateway(
   const {
     report = () => undefined,
     maxConcurrentStreams = Infinity,
-    slowReaderTimeoutMs = defaultSlowReaderTimeoutMs,
+    slowReaderTimeoutMs = defaultStallTimeoutMs,
   } = options;
   return new Gateway(node, etcdServices(node, options, options.metrics), {
     maxRequestBytes: getMaxRequestBytes(options),

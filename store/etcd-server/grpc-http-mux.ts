@@ -8,7 +8,7 @@ import type { Server } from '@grpc/grpc-js';
 import { http2ServersOf, ignoreAbortedStreams } from '../../runtime/net/http2-aborted-streams.js';
 import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
 import { StreamGate } from './stream-gate.js';
-import { abortOnSlowReader, resetSlowStream } from './slow-reader-timeout.js';
+import { abortOnStall, resetSlowStream } from '../../runtime/net/stalled-client.js';
 import { extendDeadline } from './grpc-deadline.js';
 import type { UnaryRoute } from './unary-call.js';
 
@@ -52,7 +52,7 @@ export function routeStreams(grpc: Server, options: RouteOptions): void {
           route(stream, headers);
           return;
         }
-        abortOnSlowReader(stream, slowReaderTimeoutMs, () => {
+        abortOnStall(stream, slowReaderTimeoutMs, () => {
           resetSlowStream(stream, constants.NGHTTP2_CANCEL, slowReaderTimeoutMs);
         });
         extendDeadline(headers);

@@ -25,7 +25,7 @@ import {
 import { LeaderGuard } from './require-leader.js';
 import { countHandled } from './metrics.js';
 import { routeStreams } from './grpc-http-mux.js';
-import { allowForcedClose } from './slow-reader-timeout.js';
+import { allowForcedClose } from '../../runtime/net/stalled-client.js';
 import { createUnaryRoutes } from './unary-call.js';
 
 export interface GrpcOptions extends GrpcCallOptions {

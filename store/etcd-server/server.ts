@@ -20,7 +20,7 @@ import { leaseService } from './services/lease-service.js';
 import { maintenanceService } from './services/maintenance-service.js';
 import { watchService } from './services/watch-service.js';
 import { createPlainHttp2Server, type HttpHandler } from './grpc-http-mux.js';
-import { defaultSlowReaderTimeoutMs } from './slow-reader-timeout.js';
+import { defaultStallTimeoutMs } from '../../runtime/net/stalled-client.js';
 
 export interface EtcdServerOptions extends Pick<
   ListenerOptions,
@@ -114,7 +114,7 @@ export async function startEtcdServer(
     electionMs: options.electionMs ?? 1000,
     maxReceiveBytes: getMaxRequestBytes(options) + overheadBytes,
     maxStreams: options.maxConcurrentStreams ?? 2 ** 32 - 1,
-    slowReaderTimeoutMs: options.slowReaderTimeoutMs ?? defaultSlowReaderTimeoutMs,
+    slowReaderTimeoutMs: options.slowReaderTimeoutMs ?? defaultStallTimeoutMs,
     usesCommonName: options.tls?.clientCertAuth ?? false,
     plain: createPlainHttp2Server(http),
     report: options.report ?? (() => undefined),

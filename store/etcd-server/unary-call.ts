@@ -21,7 +21,7 @@ import { parseServerTimeoutMs } from './grpc-deadline.js';
 import { CallError, statusCode, type MethodHandler } from './handler-types.js';
 import { countHandled, type MethodCounts } from './metrics.js';
 import { schema } from './schema.js';
-import { abortOnSlowReader, resetSlowStream } from './slow-reader-timeout.js';
+import { abortOnStall, resetSlowStream } from '../../runtime/net/stalled-client.js';
 import { prefixBytes, UnaryRequest } from './unary-request.js';
 
 export type UnaryRoute = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
@@ -121,7 +121,20 @@ class UnaryCall extends GrpcCall {
     this.#stream.on('end', () => {
       if (!this.isOver) void this.#run(request);
     });
+    this.#startStallTimeout();
     this.#startDeadline();
+  }
+
+  #startStallTimeout(): void {
+    const stream = this.#stream;
+    const { slowReaderTimeoutMs } = this.options;
+    const reset = (): void => {
+      // etcd's Go client repeats a canceled call, which must not happen to an applied write.
+      const isWrite = writePath.test(this.#handler.method.path);
+      const code = isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL;
+      resetSlowStream(stream, code, slowReaderTimeoutMs);
+    };
+    abortOnStall(stream, slowReaderTimeoutMs, reset, () => !stream.readableEnded);
   }
 
   #startDeadline(): void {
@@ -168,12 +181,6 @@ class UnaryCall extends GrpcCall {
     body[0] = 0; // Responses are not compressed.
     body.writeUInt32BE(message.length, 1);
     body.set(message, prefixBytes);
-    abortOnSlowReader(stream, this.options.slowReaderTimeoutMs, () => {
-      // etcd's Go client repeats a canceled call, which must not happen to an applied write.
-      const isWrite = writePath.test(this.#handler.method.path);
-      const code = isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL;
-      resetSlowStream(stream, code, this.options.slowReaderTimeoutMs);
-    });
     stream.respond(responseHeaders, responseOptions);
     stream.on('wantTrailers', () => {
       stream.sendTrailers(okTrailers);

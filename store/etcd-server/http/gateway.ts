@@ -3,15 +3,15 @@
 // the user. A client certificate authenticates only the connection.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Caller, MemberApi } from '../../member-api.js';
-import { CallError, statusCode, type Call, type MethodHandler } from '../handler-types.js';
+import { statusCode, type Call, type MethodHandler } from '../handler-types.js';
 import { resolveCaller } from '../caller-identity.js';
 import { checkCall } from '../grpc-call.js';
-import { abortOnSlowReader } from '../slow-reader-timeout.js';
+import { abortOnStall } from '../../../runtime/net/stalled-client.js';
 import { gatewayPaths } from './gateway-paths.js';
 import { isDisconnected, sendGatewayError, toGatewayStatus } from './http-status.js';
+import { JsonBody } from './json-body.js';
 import { JsonLines } from './json-lines.js';
 import { messageFromJson, messageToJson } from './json-messages.js';
-import { JsonStreamSplitter } from './json-stream-splitter.js';
 import { writeStreamingJson } from './streaming-json.js';
 import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
 
@@ -23,7 +23,7 @@ export interface GatewayOptions {
    * Excess calls wait.
    */
   readonly maxCalls: number;
-  /** A response is aborted if the client reads nothing for this long. */
+  /** A call is aborted if its client stops sending or reading for this long. */
   readonly slowReaderTimeoutMs: number;
   /** Called with unexpected errors. */
   readonly report: (error: unknown) => void;
@@ -70,9 +70,11 @@ export class Gateway {
       sendGatewayError(response, { code: statusCode.unimplemented, http: 405, message });
     } else {
       this.#whenSlotIsFree(response, () => {
-        abortOnSlowReader(response, this.#slowReaderTimeoutMs, () => response.destroy());
-        if (handler.type === 'unary') void this.#runUnary(handler, request, response);
-        else this.#runStream(handler, request, response);
+        const body = new JsonBody(request, this.#maxCharacters);
+        const isReceiving = (): boolean => body.isIncompleteFor(handler.method);
+        abortOnStall(response, this.#slowReaderTimeoutMs, () => response.destroy(), isReceiving);
+        if (handler.type === 'unary') void this.#runUnary(handler, body, response);
+        else this.#runStream(handler, body, response);
       });
     }
     return true;
@@ -107,13 +109,13 @@ export class Gateway {
 
   async #runUnary(
     { method, handle }: Extract<MethodHandler, { type: 'unary' }>,
-    request: IncomingMessage,
+    body: JsonBody,
     response: ServerResponse,
   ): Promise<void> {
-    const call = new GatewayCall(this.#node, request, response);
+    const call = new GatewayCall(this.#node, response);
     try {
       const values: unknown[] = [];
-      for await (const each of readJsonValues(request, this.#maxCharacters)) values.push(each);
+      for await (const each of body.values()) values.push(each);
       // As in etcd, any values after the first are ignored.
       const message = messageFromJson(method.request.name, values[0]);
       call.check(method.path, message);
@@ -130,11 +132,11 @@ export class Gateway {
 
   #runStream(
     { method, handle }: Extract<MethodHandler, { type: 'stream' }>,
-    request: IncomingMessage,
+    body: JsonBody,
     response: ServerResponse,
   ): void {
     const out = new JsonLines(response, method.response, this.#report);
-    const call = new GatewayCall(this.#node, request, response);
+    const call = new GatewayCall(this.#node, response);
     try {
       call.check(method.path, undefined);
     } catch (error) {
@@ -152,7 +154,7 @@ export class Gateway {
       incoming.message(messageFromJson(method.request.name, value));
     const readRequests = async (): Promise<void> => {
       let requestCount = 0;
-      for await (const value of readJsonValues(request, this.#maxCharacters))
+      for await (const value of body.values())
         if (method.requestStream || requestCount++ === 0) await deliver(value);
       // An empty body is an empty message.
       if (!method.requestStream && requestCount === 0) await deliver(undefined);
@@ -164,24 +166,6 @@ export class Gateway {
   }
 }
 
-/** Throws CallError. */
-async function* readJsonValues(request: IncomingMessage, maxCharacters: number): AsyncGenerator {
-  const values = new JsonStreamSplitter(maxCharacters);
-  for await (const chunk of readBody(request)) yield* values.push(chunk);
-  yield* values.end();
-}
-
-async function* readBody(request: IncomingMessage): AsyncGenerator<Uint8Array> {
-  try {
-    // Keep the socket open on an early return, so that the response can still be sent.
-    for await (const chunk of request.iterator({ destroyOnReturn: false }))
-      yield chunk as Uint8Array; // Safe because no encoding is set.
-  } catch {
-    // Reading the body fails only when the client disconnects.
-    throw new CallError(statusCode.cancelled, 'context canceled');
-  }
-}
-
 /** Builds a Call from the headers that etcd's gateway forwards as gRPC metadata. */
 class GatewayCall implements Call {
   readonly signal: AbortSignal;
@@ -189,7 +173,8 @@ class GatewayCall implements Call {
   readonly #node: MemberApi;
   readonly #token: string | undefined;
 
-  constructor(node: MemberApi, { headers }: IncomingMessage, response: ServerResponse) {
+  constructor(node: MemberApi, response: ServerResponse) {
+    const { headers } = response.req;
     const aborting = new AbortController();
     response.once('close', () => {
       aborting.abort();

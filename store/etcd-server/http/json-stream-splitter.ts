@@ -29,6 +29,10 @@ export class JsonStreamSplitter {
     this.#maxCharacters = maxCharacters;
   }
 
+  get hasPartialValue(): boolean {
+    return this.#text.trim() !== '';
+  }
+
   /** Returns the values that this chunk completes. Throws a CallError for invalid input. */
   push(chunk: Uint8Array): unknown[] {
     this.#text += this.#decode(chunk);

@@ -1,4 +1,4 @@
-// Tests clients that stop reading, over gRPC and through the gateway.
+// Tests clients that stop sending or reading, over gRPC and through the gateway.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
@@ -41,6 +41,18 @@ it('closes a gateway connection whose client does not read the response', async 
   await new Promise((resolve) => socket.on('error', resolve).on('close', resolve).resume());
   // The values alone have 16 MB.
   expect(socket.bytesRead).toBeLessThan(16_000_000);
+});
+
+it.each([
+  ['/v3/kv/put', ''],
+  ['/v3/kv/put', '{"key":'],
+  ['/v3/election/observe', ''],
+  ['/v3/watch', '{"create_request":'],
+])('closes a gateway connection whose upload to %s stalls after %j', async (path, start) => {
+  const { hostname, port } = new URL(running.url);
+  const socket = connect(Number(port), hostname);
+  socket.write(`POST ${path} HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n${start}`);
+  expect(await socket.toArray()).toEqual([]);
 });
 
 it('cancels a watch whose client stops reading, even after an idle period', async () => {

@@ -1,14 +1,14 @@
-// Aborts a response that the client has stopped reading, to free its memory. An idle stream with no
-// buffered data is not affected.
+// Aborts a call whose client has stopped sending its request or reading its response, to free its
+// memory. An idle stream with no buffered data is not affected.
 import type { ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
-import { systemTimer } from '../../runtime/timer.js';
+import { systemTimer } from '../timer.js';
 
 /**
  * Node may take twice this long to detect the timeout. The kernel buffers megabytes for a slow
  * client and accepts more only after a third has been read, which is once a minute at 20 KB/s.
  */
-export const defaultSlowReaderTimeoutMs = 60_000;
+export const defaultStallTimeoutMs = 60_000;
 
 /** An HTTP/2 stream, or an HTTP/1 or HTTP/2 response. */
 interface TimedWritable {
@@ -17,15 +17,17 @@ interface TimedWritable {
   on(event: 'timeout', listener: () => void): unknown;
 }
 
-export function abortOnSlowReader(
+/** `isReceiving` returns true while the server is waiting for the rest of a request. */
+export function abortOnStall(
   response: TimedWritable,
   afterMs: number,
   abort: () => void,
+  isReceiving?: () => boolean,
 ): void {
   response.setTimeout(afterMs);
   // A listener passed to setTimeout would fire only once, and a watch goes idle many times.
   response.on('timeout', () => {
-    if (response.writableLength > 0) abort();
+    if (response.writableLength > 0 || isReceiving?.() === true) abort();
   });
 }
 
