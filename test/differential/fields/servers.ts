@@ -1,5 +1,5 @@
 // Starts the two servers with the same settings, and runs cases on one of them.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ApiClient } from '../../support/clients/api-client.js';
@@ -27,6 +27,9 @@ export async function withRealServer(use, extraFlags = {}) {
     const certificates = new EnvtestCertificates(join(directory, 'certificates'));
     await certificates.write();
     const flags = { ...sharedFlags, 'disable-admission-plugins': '', ...extraFlags };
+    // The administrator's CA stays trusted beside another bundle, as in frontdesk.
+    const adminCa = await readFile(join(certificates.directory, 'client-cert-auth-ca.crt'));
+    if ('client-ca-file' in flags) await appendFile(flags['client-ca-file'], adminCa);
     await withRealApiServer(realBinary, etcd, certificates, use, flags);
   } finally {
     await Promise.all([etcd.stop(), rm(directory, { recursive: true })]);

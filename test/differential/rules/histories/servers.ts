@@ -2,6 +2,7 @@
 // has the controllers of kube-controller-manager.
 import { systemClock } from '../../../../runtime/clock.js';
 import { TestServer } from '../../../support/servers/running-server.js';
+import { withFlagFiles } from './flag-files.js';
 import { observeHistory } from './session.js';
 
 export const sharedFlags = {
@@ -12,7 +13,9 @@ export const sharedFlags = {
   'allow-privileged': true,
 };
 
-export async function observeOurServer(topic, options) {
+export const observeOurServer = withFlagFiles(observe);
+
+async function observe(topic, options) {
   const flags = {
     ...sharedFlags,
     'kubernetes-version': '1.34',
