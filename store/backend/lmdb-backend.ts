@@ -9,6 +9,7 @@ import { syncPath } from '../../runtime/sync-path.js';
 import { ensureDirectory } from '../data-dir.js';
 import { checkBackendFile, clearUnfinishedFile, repairMetaPage } from './file-check.js';
 import {
+  bucketNames,
   commitFailure,
   type BucketName,
   type BucketEntry,
@@ -117,7 +118,7 @@ export class LmdbBackend implements Backend {
       let path: string;
       try {
         this.#files.remove(copy);
-        await this.#file.copyTo(copy);
+        if ((await this.#file.copyTo(copy)) === 'has-leaked-pages') await this.#copyEntriesTo(copy);
         this.#files.sync(copy);
         path = this.#databaseFiles.replace(copy);
       } catch (error) {
@@ -144,6 +145,23 @@ export class LmdbBackend implements Backend {
     await this.#last.catch(() => undefined);
     await Promise.all([this.#file.close(), ...this.#retired]);
     this.#databaseFiles.removeSuperseded();
+  }
+
+  /** This is slower than LMDB's copy, but works on a file in which 0.9.0 has leaked a page. */
+  async #copyEntriesTo(path: string): Promise<void> {
+    this.#files.remove(path);
+    const copy = this.#open(path);
+    const view = this.view();
+    try {
+      await copy.created();
+      for (const writes of readInBatches(view)) await copy.commit(writes);
+      // The copy has computed new checksums, which would hide any damage.
+      await view.verify?.();
+    } finally {
+      view.close();
+      await copy.close();
+      this.#files.remove(`${path}-lock`);
+    }
   }
 
   /** The copy is already the database, so a failure here must stop all further commits. */
@@ -173,4 +191,23 @@ export class LmdbBackend implements Backend {
     this.#last = result.catch(() => undefined);
     return result;
   }
+}
+
+/** Preparing a commit of this size blocks the event loop only briefly. */
+const maxBatch = { entries: 2_000, bytes: 4 << 20 } as const;
+
+function* readInBatches(view: BackendView): Iterable<readonly BackendWrite[]> {
+  let batch: BackendWrite[] = [];
+  let bytes = 0;
+  for (const bucket of bucketNames) {
+    for (const { key, value } of view.scan(bucket)) {
+      batch.push({ bucket, key: Uint8Array.from(key), value });
+      bytes += value.length;
+      if (batch.length < maxBatch.entries && bytes < maxBatch.bytes) continue;
+      yield batch;
+      batch = [];
+      bytes = 0;
+    }
+  }
+  yield batch;
 }

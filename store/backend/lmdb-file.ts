@@ -308,12 +308,22 @@ export class LmdbFile {
     return view;
   }
 
-  /** Copies the committed data to a new file without the free pages. Does not fsync it. */
-  async copyTo(path: string): Promise<void> {
+  /**
+   * Copies the committed data to a new file without the free pages. Does not fsync it. LMDB refuses
+   * if the pages in use and the free ones do not add up, and then leaves an incomplete file.
+   */
+  async copyTo(path: string): Promise<'copied' | 'has-leaked-pages'> {
     // LMDB rounds the copy's transaction ID up to an odd one, which would outdate the checksums.
     if (readStats(this.#root).lastTxnId % 2 === 0) await this.commit([]);
-    await this.#root.backup(path, true);
+    try {
+      await this.#root.backup(path, true);
+    } catch (error) {
+      // This error of lmdb has no code.
+      if (describeError(error).includes('MDB_INCOMPATIBLE')) return 'has-leaked-pages';
+      throw error;
+    }
     chmodSync(path, 0o600);
+    return 'copied';
   }
 
   /** Returns the size of the pages that hold data. */

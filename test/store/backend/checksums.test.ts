@@ -5,7 +5,7 @@ import { checkBackendFile } from '../../../store/backend/file-check.js';
 import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 import { Random } from '../../store-simulation/random.js';
 import { useFiles } from '../../support/use-files.js';
-import { changeText, writeWithoutChecksums } from './change-file.js';
+import { changeText, leakPage, writeWithoutChecksums } from './change-file.js';
 
 beforeEach(() => useFiles({}));
 
@@ -65,6 +65,16 @@ it.each([0, 1])('damage is still found after %d commits and a defragmentation', 
     await backend.defragment();
   });
   await expect(withBackend()).rejects.toThrow(mismatch('key'));
+});
+
+it('a copy entry by entry does not hide damage behind new checksums', async () => {
+  await withBackend((backend) => backend.commit([put('key', 'a', 'amount-1000')]));
+  leakPage('db');
+  await withBackend(async (backend) => {
+    changeText('db', 'amount-1000', 'amount-9000');
+    await expect(backend.defragment()).rejects.toThrow(mismatch('key'));
+  });
+  expect(fs.readdirSync('.').filter((name) => name.includes('defrag'))).toEqual([]);
 });
 
 it('a commit without checksums is not taken for damage, but later damage is', async () => {
