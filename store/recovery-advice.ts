@@ -1,4 +1,4 @@
-// The error for a damaged database, and the procedures that such errors name.
+// The errors for a damaged or missing database, and the procedures that such errors name.
 
 const guide = 'See "Recover from a damaged file" in docs/guides/back-up-and-restore.md';
 const replaceMember = 'If the other members have a quorum, replace this member';
@@ -17,5 +17,15 @@ export class BackendDamagedError extends Error {
   constructor(path: string, reason: string) {
     super(`${path} is damaged: ${reason}. ${rebuildAdvice}`);
     this.name = 'BackendDamagedError';
+  }
+}
+
+export class BackendMissingError extends Error {
+  constructor(path: string) {
+    super(
+      `${path} is missing or empty, and the write-ahead log cannot rebuild it. ` +
+        `If you moved it, move it back. ${damagedDatabaseAdvice}`,
+    );
+    this.name = 'BackendMissingError';
   }
 }

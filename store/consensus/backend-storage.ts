@@ -6,6 +6,8 @@ import { memoryBackend, type Backend } from '../backend/backend.js';
 export interface BackendStorage {
   /** Opens the current backend, which is initially empty. */
   open(): Promise<Backend>;
+  /** @throws BackendMissingError if `open` would create the current backend. */
+  requireCurrent?(): void;
   /** Creates an empty staging backend, discarding any earlier staged or sealed one. */
   stage(): Promise<Backend>;
   /** Closes the staging backend and atomically makes it the sealed one. */

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { DatabaseFiles } from '../backend/database-files.js';
 import { openLmdbBackend, type LmdbOptions, type LmdbBackend } from '../backend/lmdb-backend.js';
 import { syncPath } from '../../runtime/sync-path.js';
+import { BackendMissingError } from '../recovery-advice.js';
 import type { BackendStorage } from './backend-storage.js';
 
 const fileName = 'db';
@@ -30,6 +31,11 @@ export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): Back
     async open() {
       current = await openLmdbBackend(dir, options);
       return current;
+    },
+    requireCurrent() {
+      const path = new DatabaseFiles(dir).current();
+      const sizeBytes = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+      if (sizeBytes === 0) throw new BackendMissingError(path);
     },
     async stage() {
       await discard();

@@ -28,6 +28,8 @@ export async function openReplica(
     onTornFrame: deps.onTornFrame,
   });
   try {
+    const hasSealedBackend = deps.backendStorage.sealedIndex() === log.snapshot().index;
+    if (!hasSealedBackend && !canStartWithoutBackend(log)) deps.backendStorage.requireCurrent?.();
     const backend = await openBackend(deps.backendStorage, log.snapshot());
     try {
       if (log.isNew) await initialize(log, backend, start);
@@ -125,12 +127,18 @@ function checkBackendMatchesWal(applied: number, log: Wal): void {
       `the database is at entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing from member/wal. ${damagedWalAdvice}`,
     );
   }
-  // A single member can start from a WAL that has every write. The data of a restore, and the names
-  // and URLs of other members, are only in the backend.
-  const { index, membership } = log.snapshot();
-  if (applied < index && (!log.hasEveryWrite || membership.voters.length > 1)) {
+  const { index } = log.snapshot();
+  if (applied < index && !canStartWithoutBackend(log)) {
     throw new Error(
       `the database is at entry ${applied} but the write-ahead log starts after ${index}: the database is older than the log. Check member/snap/db. ${damagedDatabaseAdvice}`,
     );
   }
+}
+
+function canStartWithoutBackend(log: Wal): boolean {
+  const { index, membership } = log.snapshot();
+  if (log.isNew || index === emptySnapshot.index) return true;
+  // A single member can start from a WAL that has every write. The data of a restore, and the names
+  // and URLs of other members, are only in the backend.
+  return log.hasEveryWrite && membership.voters.length <= 1;
 }

@@ -1,5 +1,6 @@
 // Implements etcd's Maintenance API on one member: status, alarms, defragmentation, hashes and
 // snapshots.
+import { errorMessage } from '../../runtime/error-message.js';
 import { writeBackup } from '../backup/write-backup.js';
 import { StoreError } from '../errors.js';
 import type {
@@ -66,10 +67,16 @@ export class Maintenance implements NodeMaintenance {
   }
 
   async defragment(caller?: Caller): Promise<void> {
-    const { machine } = this.#deps;
+    const { machine, options } = this.#deps;
     rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
-    await machine.defragment();
+    try {
+      await machine.defragment();
+    } catch (error) {
+      if (!(error instanceof StoreError))
+        options.onNotice?.('failed to defragment', { error: errorMessage(error) });
+      throw error;
+    }
   }
 
   async hash(caller?: Caller): Promise<number> {

@@ -36,6 +36,7 @@ import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
 import { reportTaskFailure } from './task-failure.js';
 import { reportMissingTransport, reportNoSpaceAlarm } from './notices.js';
+import { verifyDaily } from './verify-daily.js';
 
 const promotionPollMs = 100;
 
@@ -106,6 +107,7 @@ export class Member implements MemberApi {
     this.#scheduleSnapshots();
     void reportNoSpaceAlarm(this.#deps, this.#stopping.signal);
     void syncHeapAlarm(this.#deps, this.#stopping.signal);
+    void verifyDaily(this.#deps, this.#stopping.signal);
   }
 
   async #becomeReady(): Promise<void> {

@@ -15,6 +15,7 @@ type MemberNotice =
   | 'NOSPACE alarm is active'
   | 'NOSPACE alarm has ended'
   | 'slow fdatasync'
+  | 'failed to defragment'
   | 'discarded a torn or damaged last frame of the write-ahead log'
   | 'repaired a damaged meta page of the database'
   | 'rebuilding the database from the write-ahead log'

@@ -41,6 +41,8 @@ export class StateMachine {
   #state: State;
   /** The states that a snapshot has replaced, each with the pending close of its backend. */
   readonly #replaced = new Map<State, Promise<void>>();
+  /** The views that `verify` is reading. Closing one ends its verification. */
+  readonly #verifiedViews = new Set<BackendView>();
   #defragmentations = 0;
   #isClosed = false;
 
@@ -159,7 +161,7 @@ export class StateMachine {
     return this.#defragmentations > 0 ? undefined : this.#state.buffer.runningCommit;
   }
 
-  /** The damage that a backup, or a snapshot for another member, has found in the backend. */
+  /** The damage that `verify`, a backup or a snapshot for another member has found in the backend. */
   get damage(): Error | undefined {
     return this.#state.backend.damage;
   }
@@ -169,9 +171,28 @@ export class StateMachine {
   }
 
   /**
+   * Reads the whole backend incrementally, and compares its checksums.
+   * @throws BackendDamagedError, or StoreError 'stopped'.
+   */
+  async verify(): Promise<void> {
+    const view = this.view();
+    this.#verifiedViews.add(view);
+    try {
+      await view.verify?.();
+    } catch (error) {
+      throw this.#isClosed ? new StoreError('stopped') : error;
+    } finally {
+      this.#verifiedViews.delete(view);
+      view.close();
+    }
+  }
+
+  /**
    * Rewrites the backend file without free pages. Reads and applies continue, buffered in memory.
+   * @throws BackendDamagedError, and then leaves the file as it is.
    */
   async defragment(): Promise<void> {
+    await this.verify();
     await this.flush();
     this.#defragmentations++;
     try {
@@ -261,6 +282,7 @@ export class StateMachine {
     this.#isClosed = true;
     this.#state.compaction.stop();
     for (const { reads } of [this.#state, ...this.#replaced.keys()]) reads.close();
+    for (const view of this.#verifiedViews) view.close();
     this.#state.buffer.dropOpen();
     this.#hub.close();
     try {

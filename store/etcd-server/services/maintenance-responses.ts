@@ -1,4 +1,8 @@
 // Converts a member's results to Maintenance protobuf responses.
+import { errorMessage } from '../../../runtime/error-message.js';
+import { StoreError } from '../../errors.js';
+import { BackendDamagedError } from '../../recovery-advice.js';
+import { CallError, statusCode } from '../handler-types.js';
 import type { HashKvResult, NodeAlarm, NodeStatus } from '../../member-api.js';
 import type { PartialMessage } from '../codec.js';
 import { enums } from '../messages.js';
@@ -40,4 +44,11 @@ const alarmNumbers = {
 
 export function toAlarmMember({ memberId, alarm }: NodeAlarm): AlarmMember {
   return { memberID: memberId, alarm: alarmNumbers[alarm] };
+}
+
+/** Shows the administrator why the database could not be read or copied, such as a full disk. */
+export function throwMaintenanceError(error: unknown): never {
+  if (error instanceof StoreError) throw error;
+  const status = error instanceof BackendDamagedError ? statusCode.dataLoss : statusCode.internal;
+  throw new CallError(status, errorMessage(error));
 }

@@ -13,7 +13,12 @@ import type { AlarmRequest, DowngradeRequest } from '../messages.js';
 import { clusterVersion } from '../version.js';
 import { streamResponses } from '../server-stream.js';
 import { responseHeader } from './headers.js';
-import { toAlarmMember, toHashKvResponse, toStatusResponse } from './maintenance-responses.js';
+import {
+  throwMaintenanceError,
+  toAlarmMember,
+  toHashKvResponse,
+  toStatusResponse,
+} from './maintenance-responses.js';
 import { ResponseMemoryBudget } from './response-memory-budget.js';
 import { snapshotBudgetBytes, snapshotStream } from './snapshot-stream.js';
 
@@ -61,7 +66,7 @@ function adminMethods(node: MemberApi): readonly MethodHandler[] {
   const snapshots = new ResponseMemoryBudget(snapshotBudgetBytes);
   return [
     unary('etcdserverpb.Maintenance/Defragment', async (_, call) => {
-      await maintenance.defragment(await call.caller());
+      await maintenance.defragment(await call.caller()).catch(throwMaintenanceError);
       return {};
     }),
     unary('etcdserverpb.Maintenance/MoveLeader', async ({ targetID }, call) => {

@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import type { NodeSnapshot, MemberApi } from '../../member-api.js';
 import type { PartialMessage } from '../codec.js';
-import { BackendDamagedError } from '../../recovery-advice.js';
-import { CallError, statusCode, type Call } from '../handler-types.js';
+import type { Call } from '../handler-types.js';
 import type { SnapshotResponse } from '../messages.js';
 import { storageVersion } from '../version.js';
+import { throwMaintenanceError } from './maintenance-responses.js';
 import type { ResponseMemoryBudget } from './response-memory-budget.js';
 
 const blobBytes = 32 * 1024;
@@ -26,11 +26,7 @@ export async function* snapshotStream(
   const snapshot = await budget.run(call, async (reservation): Promise<NodeSnapshot> => {
     const caller = await call.caller();
     reservation.addBytes(snapshotBytes);
-    return node.maintenance.snapshot(caller).catch((error: unknown) => {
-      throw error instanceof BackendDamagedError
-        ? new CallError(statusCode.dataLoss, error.message)
-        : error;
-    });
+    return node.maintenance.snapshot(caller).catch(throwMaintenanceError);
   });
   const hash = createHash('sha256');
   let remaining = snapshot.sizeBytes;

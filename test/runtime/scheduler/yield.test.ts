@@ -105,3 +105,14 @@ describe('loops over many items', () => {
     expect([2 ** 21, 0].map(tryChargeEvent)).toEqual([true, false]);
   });
 });
+
+it('runIncrementally closes the steps that a signal has aborted', async () => {
+  const aborting = new AbortController();
+  const steps = (function* () {
+    for (;;) yield undefined;
+  })();
+  const running = runIncrementally(steps, aborting.signal);
+  aborting.abort(new Error('the client has left'));
+  await expect(running).rejects.toThrow('the client has left');
+  expect(steps.next().done).toBe(true);
+});

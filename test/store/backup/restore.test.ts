@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile, type BucketSource } from '../../../store/backup/bbolt-writer.js';
@@ -99,9 +100,10 @@ describe('restoreBackup', () => {
     await restoreTo(dataDir);
     await (await openAt(dataDir)).close();
     lose(join(dataDir, 'member/snap/db'));
-    // The first attempt leaves a new database behind, which the second must not accept.
-    for (let attempt = 0; attempt < 2; attempt++)
-      await expect(openAt(dataDir)).rejects.toThrow('older than the log. Check member/snap/db');
+    await expect(openAt(dataDir)).rejects.toThrow('member/snap/db is missing');
+    // A refused start of 0.9.0 leaves a database without entries.
+    await (await openLmdbBackend(join(dataDir, 'member/snap'))).close();
+    await expect(openAt(dataDir)).rejects.toThrow('older than the log. Check member/snap/db');
     const salvage = { file: join(dataDir, 'member/snap/db'), skipHashCheck: true };
     await expect(restoreTo(join(dir, 'never'), salvage)).rejects.toThrow('is an empty database');
   });

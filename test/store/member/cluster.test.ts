@@ -305,7 +305,7 @@ describe('a member without its data', () => {
     const options = await startThree();
     await nodes.stop('c');
     fs.rmSync(join(nodes.root, 'c', 'member', 'snap'), { recursive: true });
-    await expect(nodes.start('c', options)).rejects.toThrow(/the database is older than the log/);
+    await expect(nodes.start('c', options)).rejects.toThrow(/snap\/db is missing/);
   }, 30_000);
 
   it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
