@@ -2,6 +2,7 @@ import { readFile } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import {
+  runIncrementally,
   tryChargeEvent,
   yieldBeforeItem,
   yieldToEventLoop,
