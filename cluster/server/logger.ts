@@ -52,6 +52,7 @@ export const logMessages = {
   'discarded a torn or damaged last frame of the write-ahead log': 'warn',
   'repaired a damaged meta page of the database': 'warn',
   'rebuilding the database from the write-ahead log': 'warn',
+  'failed to defragment': 'error',
   'this member cannot serve': 'error',
   'this member can serve again': 'info',
   'this cluster member cannot become ready without its peer flags': 'warn',
