@@ -58,7 +58,7 @@ export function priorityAndFairness(
       if (ticket.state === 'waiting') leave();
     });
     context.onSettled(leave);
-    context.releaseSeats = leave;
+    if (ticket.level.limits.isStrict !== true) context.releaseSeats = leave;
     if (isWatch) context.onReply(leave);
     if (isRunning) return;
     evictWhileQueued(context, ticket, flowControl, evictionTimers);

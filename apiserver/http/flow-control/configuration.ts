@@ -130,6 +130,7 @@ function resolveLevel(
       nominal,
       lower: nominal - percentOfNominal(getInt(spec, 'lendablePercent')),
       upper: nominal + (borrowing === undefined ? serverSeats : percentOfNominal(borrowing)),
+      isStrict: borrowing !== undefined,
     },
     shape: {
       queues: getInt(queuing, 'queues'),

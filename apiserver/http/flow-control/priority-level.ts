@@ -188,7 +188,7 @@ export class PriorityLevel implements SeatHolder {
   #tryBypass(ticket: Ticket): boolean {
     const { queue, seats } = ticket;
     if (queue === undefined || queue.running > 0 || seats > 1) return false;
-    if (this.#bypassCount >= this.limits.nominal) return false;
+    if (this.limits.isStrict === true || this.#bypassCount >= this.limits.nominal) return false;
     this.#bypassCount++;
     ticket.bypassesPool = true;
     return true;

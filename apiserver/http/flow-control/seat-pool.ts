@@ -10,6 +10,11 @@ export interface SeatLimits {
   readonly lower: number;
   /** The nominal seats plus the most that the level may borrow. */
   readonly upper: number;
+  /**
+   * True if the level has a `borrowingLimitPercent`. Each of its requests then counts against
+   * `upper`, even one that waits for another server or comes from an idle queue.
+   */
+  readonly isStrict?: boolean;
 }
 
 /** The pool's view of a priority level. */
@@ -55,9 +60,11 @@ export class SeatPool {
 
   #mayTake(holder: SeatHolder, seats: number): boolean {
     const { limits, seatsUsed } = holder;
-    const used = seatsUsed + seats - this.#pendingExternalCalls();
     // A request that is wider than the level's limit may run if the level is otherwise idle.
-    if (used <= limits.lower || seatsUsed === 0) return true;
+    if (seatsUsed === 0) return true;
+    if (limits.isStrict === true && seatsUsed + seats > limits.upper) return false;
+    const used = seatsUsed + seats - this.#pendingExternalCalls();
+    if (used <= limits.lower) return true;
     if (used > limits.upper) return false;
     // The level's first `lower` seats are already counted in `#reserved`.
     const additional = Math.max(seatsUsed + seats, limits.lower) - reservedBy(holder);

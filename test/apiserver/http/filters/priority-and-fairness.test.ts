@@ -81,3 +81,17 @@ it('seats a queued request once slow clients have held their seats for a second'
   expect(polite.map(({ ticket }) => ticket?.state)).toEqual(['running', 'running']);
   await Promise.all(seats);
 });
+
+it.each([
+  [false, 'over'],
+  [true, 'running'],
+])(
+  'if the level has a borrowing limit (%s), the ticket of a forwarded request is %s',
+  (isStrict, state) => {
+    for (const level of fairness.levels) level.limits = { ...level.limits, isStrict };
+    const context = newRequest();
+    void priorityAndFairness(fairness, metrics, 1000)(context);
+    context.releaseSeats?.();
+    expect(context.ticket.state).toBe(state);
+  },
+);

@@ -182,6 +182,25 @@ it('a request that waits for a webhook lends its seat to others', () => {
   expect(write()).toBe('running');
 });
 
+it.each([
+  ['catch-all', 0, 13, 'over'],
+  ['catch-all', 100, 26, 'over'],
+  ['global-default', 0, 49, 'waiting'],
+])(
+  '%s with a borrowing limit of %i runs %i requests, even if they wait for webhooks',
+  (name, percent, seats, excessState) => {
+    const bootstrap = structuredClone(defaultObjects);
+    const named = (kind, wanted) =>
+      bootstrap.find((it) => it.kind === kind && it.metadata.name === wanted);
+    named('PriorityLevelConfiguration', name).spec.limited.borrowingLimitPercent = percent;
+    named('FlowSchema', 'global-default').spec.priorityLevelConfiguration.name = name;
+    const fairness = open({ bootstrap });
+    const write = (user) => fairness.enter(requestBy(user, pods, [], 'POST'), 0).state;
+    for (away = 0; away < seats; away++) expect(write('anna')).toBe('running');
+    expect([write('anna'), write('otto')]).toEqual([excessState, excessState]);
+  },
+);
+
 it('without APF, concurrent bodies of unknown length are not rejected', () => {
   const fairness = open({ isApfEnabled: false });
   const request = { ...requestBy('anna', pods, [], 'POST'), bodyBytes: undefined };
