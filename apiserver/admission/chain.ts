@@ -18,6 +18,9 @@ import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
+/** A value that holds part of an object needs the `level` Request, and is not logged below it. */
+export type Annotate = (key: string, value: string, level?: 'Request') => void;
+
 export interface AdmissionRequest {
   readonly operation: Operation;
   /** For an update, the verb that the request is authorized with. */
@@ -40,7 +43,7 @@ export interface AdmissionRequest {
   /** Adds a Warning header to the response. */
   readonly warn: (message: string, origin?: 'simulation') => void;
   /** Adds an audit annotation. Undefined if the request is not audited. */
-  readonly annotate?: ((key: string, value: string) => void) | undefined;
+  readonly annotate?: Annotate | undefined;
   /**
    * Reports that the object may grow by this many bytes, so that later stages of the write yield to
    * the event loop between steps.

@@ -18,6 +18,11 @@ export class ReinvocationContext {
     return this.#generation > 0;
   }
 
+  /** 0 in the first pass, and 1 in the second. */
+  get round(): number {
+    return this.#firstPass === undefined ? 0 : 1;
+  }
+
   async startSecondPass(object: KubeObject | undefined): Promise<void> {
     const needsSnapshot = object !== undefined && this.#seenGenerations !== undefined;
     if (needsSnapshot) await yieldToEventLoop();

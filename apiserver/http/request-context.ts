@@ -72,14 +72,17 @@ export interface Output {
   onClose(task: () => void): void;
 }
 
+/** The JSON of the Table or the metadata that a client gets in place of objects, built on demand. */
+export type ConvertedResponse = Iterable<Uint8Array>;
+
 /** Collects the audit data of a request while it is handled. */
 export interface AuditRecorder {
-  annotate(key: string, value: string): void;
+  annotate(key: string, value: string, level?: 'Request'): void;
   /** Records the decoded request body. */
   recordRequest(value: Json): void;
   /** Records the response object, as serialized JSON. */
-  recordResponse(object: Uint8Array): void;
-  recordListResponse(layout: ListLayout, page: ListPage): void;
+  recordResponse(object: Uint8Array, converted?: ConvertedResponse): void;
+  recordListResponse(layout: ListLayout, page: ListPage, converted?: ConvertedResponse): void;
   /** Records a Status response, as returned for errors and most deletes. */
   recordStatus(status: Status): void;
 }
@@ -111,7 +114,7 @@ export class RequestContext {
    * to free the seats. Returns a function to call when the wait ends.
    */
   beginClientWait: ((evict: (createError: () => Error) => void) => () => void) | undefined;
-  /** Gives up the request's APF seats before it has finished. */
+  /** Gives up the request's APF seats before it has finished, if its level allows that. */
   releaseSeats: (() => void) | undefined;
   user: UserInfo = anonymous;
   /** The authenticated user, when `user` is impersonated. */

@@ -68,7 +68,10 @@ export class RestHandler implements Rest {
   #dispatch(request: RestRequest): Promise<RestReply> {
     const deps = this.#deps;
     const { converter, deprecationWarning } = request.resource;
-    if (deprecationWarning !== undefined) request.warn(deprecationWarning);
+    if (deprecationWarning !== undefined) {
+      request.warn(deprecationWarning);
+      request.annotate?.('k8s.io/deprecated', 'true');
+    }
     const isConverted = isRead(request) && request.isAsStored !== true;
     if (converter !== undefined && isConverted)
       return handleConvertedRead(deps, this, request, converter);

@@ -1,5 +1,6 @@
 // The contract between http/, which parses requests and negotiates media types, and rest/, which
 // implements the verbs.
+import type { Annotate } from '../admission/chain.js';
 import { encodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Resource, Verb } from '../kinds/resource.js';
@@ -52,7 +53,7 @@ export interface RestRequest {
   /** The warnings so far, if the client reads them, apart from those that `simulation` marks. */
   readonly warnings?: readonly string[] | undefined;
   /** Adds an audit annotation. Undefined if the request is not audited. */
-  readonly annotate?: ((key: string, value: string) => void) | undefined;
+  readonly annotate?: Annotate | undefined;
   /** Starts timing a wait for admission webhooks, and returns the function that ends it. */
   readonly timeWebhooks?: (() => () => void) | undefined;
   /** Records the decoded body for the audit log. The caller may mutate the value afterwards. */

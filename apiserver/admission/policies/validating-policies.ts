@@ -4,6 +4,7 @@
 import type { CelResult } from '../../cel/checker/declarations.js';
 import { CelError } from '../../cel/interpreter/values.js';
 import { ApiError } from '../../apimachinery/api-error.js';
+import { goRawJson } from '../../apimachinery/json/go-json.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
 import { admissionForbidden } from '../plugin-helpers.js';
@@ -76,7 +77,7 @@ function auditFailures(violations: readonly Violation[], { annotate }: Admission
       validationActions: [...binding.actions],
     }));
   if (failures.length > 0)
-    annotate('validation.policy.admission.k8s.io/validation_failure', JSON.stringify(failures));
+    annotate('validation.policy.admission.k8s.io/validation_failure', goRawJson(failures));
 }
 
 const codes: Readonly<Record<string, number>> = {

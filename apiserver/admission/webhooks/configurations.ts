@@ -13,6 +13,8 @@ import { parseMatchCriteria, type MatchCriteria } from '../matching.js';
 
 export interface Webhook {
   readonly name: string;
+  /** The name of the configuration that lists the webhook. */
+  readonly configuration: string;
   readonly client: JsonObject;
   readonly matching: MatchCriteria;
   readonly conditions: readonly MatchCondition[];
@@ -24,9 +26,10 @@ export interface Webhook {
   readonly reviewVersions: readonly string[];
 }
 
-function* readWebhook(webhook: JsonObject): Incremental<Webhook> {
+function* readWebhook(webhook: JsonObject, configuration: string): Incremental<Webhook> {
   return {
     name: getString(webhook, 'name'),
+    configuration,
     client: getObject(webhook, 'clientConfig') ?? {},
     matching: parseMatchCriteria(webhook, 'rules'),
     conditions: yield* compileMatchConditions(webhook),
@@ -41,6 +44,6 @@ function* readWebhook(webhook: JsonObject): Incremental<Webhook> {
 export function* readWebhooks(configuration: KubeObject): Incremental<readonly Webhook[]> {
   const webhooks: Webhook[] = [];
   for (const webhook of getObjects(configuration, 'webhooks'))
-    webhooks.push(yield* readWebhook(webhook));
+    webhooks.push(yield* readWebhook(webhook, getString(configuration, 'metadata', 'name')));
   return webhooks;
 }

@@ -29,6 +29,13 @@ import {
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
 import { replaceFields } from '../plugin-helpers.js';
+import {
+  auditFailedOpen,
+  auditMutation,
+  auditPatch,
+  auditResponse,
+  type CallPosition,
+} from './audit-annotations.js';
 import { countsAsChange, isCustomScale } from './patch-effect.js';
 import type { Webhook } from './configurations.js';
 import {
@@ -98,6 +105,10 @@ interface WebhookInvocation {
   readonly oldObject: KubeObject | undefined;
 }
 
+interface WebhookCall extends WebhookInvocation {
+  readonly position: CallPosition;
+}
+
 /** The state of one pass over the mutating webhooks. */
 interface PassContext {
   readonly reinvocation: ReinvocationContext;
@@ -146,11 +157,11 @@ interface WebhookResult extends Omit<AdmissionResponse, 'patch'> {
 /** Calls one webhook. Returns undefined if it is simulated, or failed under the policy Ignore. */
 async function callWebhook(
   deps: WebhookPluginDeps,
-  invocation: WebhookInvocation,
+  call: WebhookCall,
   request: AdmissionRequest,
-  isMutating: boolean,
 ): Promise<WebhookResult | undefined> {
-  const { hook, resource, object = null, oldObject = null } = invocation;
+  const { hook, resource, object = null, oldObject = null } = call;
+  const isMutating = call.position.phase === 'mutation';
   if (request.isDryRun && hook.hasSideEffects)
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
   const uid = deps.newUid();
@@ -179,8 +190,7 @@ async function callWebhook(
     problem = 'received invalid webhook response';
     const response = verifyResponse(review, { version, uid, isMutating });
     for (const warning of response.warnings) request.warn(warning);
-    for (const [key, value] of Object.entries(response.annotations))
-      request.annotate?.(`${hook.name}/${key}`, value);
+    auditResponse(request, hook, response.annotations);
     problem = 'received undecodable patch in webhook response';
     if (response.patch.length > largeObjectBytes) await yieldToEventLoop();
     return { ...response, patch: response.isAllowed ? readPatch(response.patch, requestBody) : [] };
@@ -194,7 +204,10 @@ async function callWebhook(
       request.warn(`admission webhook ${name} was skipped, because ${error.message}`, 'simulation');
       return undefined;
     }
-    if (!hook.failsClosed && !isResponseTooLarge(error)) return undefined;
+    if (!hook.failsClosed && !isResponseTooLarge(error)) {
+      auditFailedOpen(request, call);
+      return undefined;
+    }
     throw internalError(
       `failed calling webhook ${name}: ${problem}: ${errorMessage(error)}`,
       error,
@@ -213,8 +226,9 @@ async function validate(
     const invocation = await matchWebhook(deps, hook, request);
     if (invocation !== undefined) invocations.push(invocation);
   }
-  const calls = invocations.map(async (invocation) => {
-    const response = await callWebhook(deps, invocation, request, false);
+  const calls = invocations.map(async (invocation, index) => {
+    const position: CallPosition = { phase: 'validating', round: 0, index };
+    const response = await callWebhook(deps, { ...invocation, position }, request);
     if (response?.isAllowed === false)
       throw webhookDenialError(invocation.hook.name, response.denial);
   });
@@ -231,11 +245,19 @@ async function mutate(
 ): Promise<void> {
   await reinvocation.beginPlugin(request.object);
   const pass: PassContext = { reinvocation };
-  for (const hook of hooks) {
+  for (const [index, hook] of hooks.entries()) {
     // The matchConditions can also fail in the second pass, for a webhook that is not reinvoked.
     const invocation = await matchWebhook(deps, hook, request, pass.unprunedScale);
     if (invocation === undefined || !reinvocation.shouldInvoke(hook)) continue;
-    if (await applyWebhook(deps, invocation, request, pass)) reinvocation.recordMutation();
+    const position: CallPosition = { phase: 'mutation', round: reinvocation.round, index };
+    const call = { ...invocation, position };
+    let isChanged = false;
+    try {
+      isChanged = await applyWebhook(deps, call, request, pass);
+    } finally {
+      auditMutation(request, call, isChanged);
+    }
+    if (isChanged) reinvocation.recordMutation();
     // Record the generation after mutating, so that a webhook's own change does not reinvoke it.
     if (hook.isReinvoked) reinvocation.markReinvocable(hook);
   }
@@ -244,24 +266,24 @@ async function mutate(
 /** Calls a mutating webhook and applies its patch. Returns true if the object changed. */
 async function applyWebhook(
   deps: WebhookPluginDeps,
-  invocation: WebhookInvocation,
+  call: WebhookCall,
   request: AdmissionRequest,
   pass: PassContext,
 ): Promise<boolean> {
-  const { hook, resource } = invocation;
-  const response = await callWebhook(deps, invocation, request, true);
+  const { hook, resource } = call;
+  const response = await callWebhook(deps, call, request);
   if (response === undefined) return false;
   if (!response.isAllowed) throw webhookDenialError(hook.name, response.denial);
   if (response.patch.length === 0) return false;
   const { object } = request;
-  if (object === undefined || invocation.object === undefined)
+  if (object === undefined || call.object === undefined)
     throw internalError(
       `admission webhook ${JSON.stringify(hook.name)} attempted to modify the object, which is not supported for this operation`,
     );
-  const before = invocation.object;
-  const after = await withPatchErrors(() =>
-    runIncrementally(applyJsonPatch(before, [...response.patch])),
-  );
+  const before = call.object;
+  // The result shares values with the operations, and defaulting must not change the audited ones.
+  const operations = request.annotate ? response.patch.map(cloneJson) : [...response.patch];
+  const after = await withPatchErrors(() => runIncrementally(applyJsonPatch(before, operations)));
   const counts = countsAsChange(request, { before, after, isFirst: !pass.reinvocation.isChanged });
   // Safe because the request fails below if the result is not a valid object.
   if (isCustomScale(request)) pass.unprunedScale = cloneJson(after) as KubeObject;
@@ -269,6 +291,7 @@ async function applyWebhook(
   const defaulted = await withPatchErrors(() =>
     deps.pruneAndDefault(resource, after as JsonObject),
   );
+  auditPatch(request, call, response.patch);
   const isSentAsIs = request.operation !== 'CONNECT' && !isCustomScale(request);
   const isChanged = counts || !equalJson(isSentAsIs ? before : object, defaulted);
   replaceFields(object, await convertForAdmission(defaulted, resource, request.resource, request));

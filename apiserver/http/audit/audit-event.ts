@@ -3,18 +3,16 @@ import { withoutManagedFields } from '../../apimachinery/without-managed-fields.
 import type { Status } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import {
-  metadataText,
-  textWithoutManagedFields,
-} from '../../apimachinery/json/metadata-offsets.js';
+import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
 import { formatMicroTime } from '../../apimachinery/time.js';
 import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
 import type { ListLayout } from '../response/list-body.js';
-import type { AuditRecorder, RequestContext } from '../request-context.js';
+import type { AuditRecorder, ConvertedResponse, RequestContext } from '../request-context.js';
 import type { HttpRequest } from '../transport/types.js';
 import type { RequestInfo } from '../filters/request-info.js';
 import type { AuditLog } from './audit-log.js';
+import { omitFromConverted, omitFromObject } from './omit-managed-fields.js';
 import type { AuditConfig, AuditStage } from './policy.js';
 import { sourceIps, type RequestSource } from './source-ips.js';
 
@@ -56,14 +54,20 @@ function appendFields(object: JsonText, fields: Record<string, JsonText | undefi
   return `${withoutClosingBrace}${members.join('')}}`;
 }
 
+const totalLength = (texts: Readonly<Record<string, string | undefined>>): number =>
+  Object.values(texts).reduce((total, text) => total + (text?.length ?? 0), 0);
+
 export class AuditRecord implements AuditRecorder {
   readonly auditing: AuditConfig;
   readonly #annotations: Record<string, string> = {};
+  /** Annotations that hold part of an object. They have the same level and limits as a body. */
+  readonly #bodyAnnotations: Record<string, string> = {};
   #requestObject: JsonText | undefined;
   #responseObject: JsonText | undefined;
   #status: Status | undefined;
   #responseBytes: Uint8Array | undefined;
   #requestVersion: string | undefined;
+  #requestUid: string | undefined;
   #requestName: string | undefined;
   readonly #info: RequestInfo;
 
@@ -73,8 +77,18 @@ export class AuditRecord implements AuditRecorder {
   }
 
   /** Adds an annotation. The first value for a key wins. */
-  annotate(key: string, value: string): void {
-    this.#annotations[key] ??= value;
+  annotate(key: string, value: string, level?: 'Request'): void {
+    if (level === undefined) this.#annotations[key] ??= value;
+    else if (
+      this.#logsRequestBody &&
+      this.#checkSize(totalLength(this.#bodyAnnotations) + value.length)
+    )
+      this.#bodyAnnotations[key] ??= value;
+  }
+
+  get #logsRequestBody(): boolean {
+    const { level } = this.auditing;
+    return level === 'Request' || level === 'RequestResponse';
   }
 
   /**
@@ -82,41 +96,55 @@ export class AuditRecord implements AuditRecorder {
    * anything from the log's reader.
    */
   recordRequest(value: Json): void {
-    const { level, omitsManagedFields } = this.auditing;
+    const { omitsManagedFields } = this.auditing;
     this.#requestVersion ??= getMetadataString(value, 'resourceVersion');
     this.#requestName ??= getMetadataString(value, 'name');
-    if (level !== 'Request' && level !== 'RequestResponse') return;
+    this.#requestUid ??= getMetadataString(value, 'uid');
+    if (!this.#logsRequestBody) return;
     const text = stringifyJson(omitsManagedFields ? withoutManagedFields(value) : value);
     if (this.#checkSize(Buffer.byteLength(text))) this.#requestObject ??= text;
   }
 
-  recordResponse(object: Uint8Array): void {
+  recordResponse(object: Uint8Array, converted?: ConvertedResponse): void {
     this.#responseBytes = object;
-    if (this.auditing.level === 'RequestResponse' && this.#checkSize(object.length))
-      this.#responseObject = this.#serialize(object);
+    if (this.auditing.level !== 'RequestResponse' || !this.#checkSize(object.length)) return;
+    if (converted === undefined) this.#responseObject = this.#serialize(object);
+    else this.#recordConverted(converted);
   }
 
-  recordListResponse(
-    { kind, apiVersion, itemStart }: ListLayout,
-    { revision, entries }: ListPage,
-  ): void {
+  recordListResponse(layout: ListLayout, page: ListPage, converted?: ConvertedResponse): void {
     if (this.auditing.level !== 'RequestResponse') return;
-    const items: JsonText[] = [];
     let size = 0;
-    for (const { bytes } of entries) {
+    for (const { bytes } of page.entries) {
       size += bytes.length + 1;
       if (!this.#checkSize(size)) return;
-      // An item of a built-in list has no kind and apiVersion, which end at `itemStart`.
-      items.push(`{${this.#serialize(bytes).slice(itemStart + 1)}`);
     }
+    if (converted === undefined) this.#responseObject = this.#serializeList(layout, page);
+    else this.#recordConverted(converted);
+  }
+
+  #recordConverted(converted: ConvertedResponse): void {
+    const json = Buffer.concat([...converted]);
+    if (!this.#checkSize(json.length)) return;
+    // A list ends with a newline, which would split the event.
+    this.#responseObject = this.auditing.omitsManagedFields
+      ? omitFromConverted(json)
+      : json.toString().trimEnd();
+  }
+
+  #serializeList(
+    { kind, apiVersion, itemStart }: ListLayout,
+    { revision, entries }: ListPage,
+  ): JsonText {
+    // An item of a built-in list has no kind and apiVersion, which end at `itemStart`.
+    const items = entries.map(({ bytes }) => `{${this.#serialize(bytes).slice(itemStart + 1)}`);
     const listHeader = { kind, apiVersion, metadata: { resourceVersion: String(revision) } };
-    this.#responseObject = appendFields(JSON.stringify(listHeader), { items: `[${items.join()}]` });
+    return appendFields(JSON.stringify(listHeader), { items: `[${items.join()}]` });
   }
 
   #serialize(object: Uint8Array): JsonText {
-    return this.auditing.omitsManagedFields
-      ? textWithoutManagedFields(object)
-      : Buffer.from(object).toString();
+    const json = Buffer.from(object);
+    return this.auditing.omitsManagedFields ? omitFromObject(json) : json.toString();
   }
 
   recordStatus(status: Status): void {
@@ -135,18 +163,24 @@ export class AuditRecord implements AuditRecorder {
       stage === 'RequestReceived'
         ? {}
         : { requestObject: this.#requestObject, responseObject: this.#responseObject };
-    const bodyChars = (bodies.requestObject?.length ?? 0) + (bodies.responseObject?.length ?? 0);
+    const bodyChars = totalLength(bodies) + totalLength(this.#bodyAnnotations);
     const shouldTruncate = isOversizedUntrusted(context);
     const omitsBodies = bodyChars > (shouldTruncate ? maxStringLength : log.maxObjectChars);
     if (omitsBodies) this.annotate(truncatedAnnotation, 'true');
+    const annotations = { ...this.#annotations, ...(!omitsBodies && this.#bodyAnnotations) };
     const event = JSON.stringify(
-      this.#buildEvent(context, stage, log),
+      this.#buildEvent(context, stage, log, annotations),
       shouldTruncate ? truncateStrings : undefined,
     );
     return `${omitsBodies ? event : appendFields(event, bodies)}\n`;
   }
 
-  #buildEvent(context: AuditedRequest, stage: AuditStage, log: AuditLog): object {
+  #buildEvent(
+    context: AuditedRequest,
+    stage: AuditStage,
+    log: AuditLog,
+    annotations: object,
+  ): object {
     const authenticatedUser = context.impersonator ?? context.user;
     const hasResponse = stage !== 'RequestReceived';
     // A Status embedded in an Event has no kind or apiVersion.
@@ -168,8 +202,7 @@ export class AuditRecord implements AuditRecorder {
       ...(hasResponse && { responseStatus: { metadata: {}, ...status, code: context.code } }),
       requestReceivedTimestamp: formatMicroTime(Math.floor(context.receivedAtMs)),
       stageTimestamp: log.stamp(context.clock.now()),
-      ...(hasResponse &&
-        Object.keys(this.#annotations).length > 0 && { annotations: this.#annotations }),
+      ...(hasResponse && Object.keys(annotations).length > 0 && { annotations }),
     };
   }
 
@@ -179,10 +212,14 @@ export class AuditRecord implements AuditRecorder {
    */
   #writtenRef(info: RequestInfo): WrittenRef {
     const isWrite = info.verb === 'create' || info.verb === 'update';
-    if (info.type === 'path' || info.subresource !== '' || !isWrite) return {};
+    if (info.type === 'path' || !isWrite) return {};
     const resourceVersion = this.#requestVersion ?? '';
-    if (this.#responseBytes === undefined)
-      return { name: this.#status?.details?.name ?? this.#requestName, resourceVersion };
+    if (this.#responseBytes === undefined || info.subresource !== '')
+      return {
+        name: this.#status?.details?.name ?? this.#requestName,
+        uid: this.#requestUid,
+        resourceVersion,
+      };
     // Safe because stored metadata has these fields.
     const { name, uid } = JSON.parse(metadataText(this.#responseBytes)) as WrittenRef;
     return { name, uid, resourceVersion };

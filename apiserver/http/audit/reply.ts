@@ -2,15 +2,16 @@
 // are the only record of what was deleted.
 import type { RestRequest, RestReply } from '../../rest/rest-request.js';
 import { getListLayout } from '../response/list-body.js';
-import type { AuditRecorder } from '../request-context.js';
+import type { AuditRecorder, ConvertedResponse } from '../request-context.js';
 
 export function recordReply(
   recorder: AuditRecorder,
   reply: RestReply,
   { verb, resource }: Pick<RestRequest, 'verb' | 'resource'>,
+  converted?: ConvertedResponse,
 ): void {
-  if (reply.type === 'object') recorder.recordResponse(reply.entry.bytes);
+  if (reply.type === 'object') recorder.recordResponse(reply.entry.bytes, converted);
   if (reply.type === 'status') recorder.recordStatus(reply.status);
   if (reply.type === 'list' && verb === 'deletecollection')
-    recorder.recordListResponse(getListLayout(resource), reply.page);
+    recorder.recordListResponse(getListLayout(resource), reply.page, converted);
 }

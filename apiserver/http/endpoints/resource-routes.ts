@@ -14,7 +14,7 @@ import { recordReply } from '../audit/reply.js';
 import { contentTypeOf, receiveBody } from '../request-body.js';
 import type { RequestContext, Reply } from '../request-context.js';
 import { Negotiator } from '../response/negotiate.js';
-import { render, type RenderDeps } from '../response/render.js';
+import { convertResponse, render, type RenderDeps } from '../response/render.js';
 import { isLongRunning, type ResourceInfo } from '../filters/request-info.js';
 import { warningHeader } from '../response/util.js';
 
@@ -88,11 +88,14 @@ export class ResourceRoutes {
       await cache.beforeResponse({ connection: context.request.socket, namespace, name });
       await setImmediate();
     }
-    const { record: auditRecord } = context;
-    if (auditRecord) recordReply(auditRecord, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;
     const { objectClock } = this.#deps;
-    return render(context, reply, { resource, subresource, media, objectClock }, this.#deps);
+    const target = { resource, subresource, media, objectClock };
+    if (context.record) {
+      const converted = media.as && convertResponse(context, reply, target);
+      recordReply(context.record, reply, resolved, converted);
+    }
+    return render(context, reply, target, this.#deps);
   }
 
   #countWatch(context: RequestContext, { group, version, plural }: Resource): void {

@@ -14,7 +14,7 @@ import {
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 import type { ListPage, WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { RequestContext, Reply } from '../request-context.js';
+import type { ConvertedResponse, RequestContext, Reply } from '../request-context.js';
 import {
   encodeJsonBody,
   indentBytes,
@@ -136,24 +136,39 @@ function scheduleObjectReply(
   return yieldToEventLoop().then(() => objectReply(context, code, bytes, target));
 }
 
-function objectReply(
+const objectReply = (
   context: RequestContext,
   code: number,
   bytes: Uint8Array,
   target: RenderTarget,
-): Reply {
+): Reply => formatReply(context, code, convertObject(context, bytes, target), target.media);
+
+function convertObject(
+  context: RequestContext,
+  bytes: Uint8Array,
+  target: RenderTarget,
+): Uint8Array {
   const { media, resource } = target;
   switch (media.as) {
     case undefined:
-      return formatReply(context, code, bytes, media);
-    case 'Table': {
-      const table = tableOfObject(resource, { bytes }, tableOptions(context, target));
-      return formatReply(context, code, table, media);
-    }
+      return bytes;
+    case 'Table':
+      return tableOfObject(resource, { bytes }, tableOptions(context, target));
     case 'PartialObjectMetadata':
     case 'PartialObjectMetadataList':
-      return formatReply(context, code, partialMetadata(bytes, media.version), media);
+      return partialMetadata(bytes, media.version);
   }
+}
+
+/** Generates the requested Table or metadata as JSON, whatever the response's format is. */
+export function* convertResponse(
+  context: RequestContext,
+  reply: RestReply,
+  target: RenderTarget,
+): ConvertedResponse {
+  if (reply.type === 'object') yield convertObject(context, reply.entry.bytes, target);
+  if (reply.type === 'list')
+    yield* convertList(context, reply.page, target).toChunks(new ChunkBuilder());
 }
 
 /**
@@ -188,21 +203,26 @@ function listReply(context: RequestContext, page: ListPage, target: RenderTarget
       toParts: () => listParts(layout, page),
     });
   }
+  return formatList(context, page, target, convertList(context, page, target));
+}
+
+function convertList(context: RequestContext, page: ListPage, target: RenderTarget): ListSource {
+  const { media, resource } = target;
   if (media.as === 'Table') {
     const options = tableOptions(context, target);
-    return formatList(context, page, target, {
+    return {
       toChunks: (builder) => tableChunks(resource, page, options, builder),
       toParts: () => tableParts(resource, page, options),
-    });
+    };
   }
   const layout = { kind: 'PartialObjectMetadataList', apiVersion: `meta.k8s.io/${media.version}` };
   const write = (builder: ChunkBuilder, bytes: Uint8Array): void => {
     writePartialMetadata(builder, bytes.subarray(...metadataSpans(bytes).metadata), media.version);
   };
-  return formatList(context, page, target, {
+  return {
     toChunks: (builder) => transformedListChunks(layout, page, write, builder),
     toParts: () => transformedListParts(layout, page, write),
-  });
+  };
 }
 
 interface ListSource {

@@ -100,7 +100,8 @@ function checkStandards(
   if (isPrivileged && request.annotate === undefined) return undefined;
   const isPod = request.resource.plural === 'pods';
   // Only Pods skip unchanged updates. Reapplying a workload warns about the current policy.
-  if (isPod && !isChanged(pod, request.oldObject)) return undefined;
+  // As in kube-apiserver, a privileged namespace's policy is audited even then.
+  if (isPod && !isPrivileged && !isChanged(pod, request.oldObject)) return undefined;
   // Audit first, so that rejected Pods are recorded too.
   return auditStandard(request, pod, audit)
     .then(() => (isPod ? enforceStandard(request, pod, enforce) : undefined))

@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { AuditRecord } from '../../../../apiserver/http/audit/audit-event.js';
 import { startCluster } from '../../../../cluster/index.js';
 import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
@@ -164,3 +165,26 @@ describe('object history', () => {
     expect(binding).toMatchObject({ objectRef: { resource: 'bindings', name: 'bound' } });
   });
 });
+
+it.each([
+  ['Metadata', 10, Infinity, []],
+  ['Request', 10, 20, ['first', 'second']],
+  ['RequestResponse', 10, Infinity, ['first', 'second']],
+  ['Request', 2_000_000, Infinity, ['audit.k8s.io/truncated', 'first']],
+  ['Request', 10, 19, ['audit.k8s.io/truncated']],
+])(
+  'at the level %s, two patches of %i characters, with room for %d, give the annotations %j',
+  (level, length, maxObjectChars, keys) => {
+    const record = new AuditRecord({ level }, { type: 'path' });
+    for (const key of ['first', 'second']) record.annotate(key, 'x'.repeat(length), 'Request');
+    const context = {
+      request: { headers: {}, socket: {} },
+      user: { groups: [], extra: {} },
+      userAgent: '',
+      receivedAtMs: 0,
+      clock: { now: () => 0 },
+    };
+    const line = record.toLine(context, 'ResponseComplete', { maxObjectChars, stamp: String });
+    expect(Object.keys(JSON.parse(line).annotations ?? {})).toEqual(keys);
+  },
+);

@@ -7,9 +7,11 @@
 // cases with the same context are skipped. Each entry is also in ../../README.md or
 // docs/reference/compatibility.md.
 import { scriptDifferences } from '../../../apiserver/rest/scripts/known-differences.js';
+import { auditDifferences } from './audit-differences.js';
 
 export const knownDifferences = [
   ...scriptDifferences,
+  ...auditDifferences,
   // Token and access reviews reach no webhook, as in 1.37.
   { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
   // The rules of a SelfSubjectRulesReview are in no fixed order.

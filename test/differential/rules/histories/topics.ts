@@ -1,6 +1,7 @@
 // The topics that are histories of requests, by the file of their recording. ../../README.md
 // describes their fields.
 import { scriptTopics } from '../../../apiserver/rest/scripts/topics.js';
+import { auditTopics } from './topics/audit.js';
 import { builtInPluginTopics } from './topics/built-in-plugins.js';
 import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
@@ -13,6 +14,7 @@ export const historiesByFile = {
   'admission-sweeps': sweepTopics,
   'admission-matching': matchingTopics,
   'admission-plugins': builtInPluginTopics,
+  audit: auditTopics,
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
   writes: writeTopics,
   scripts: scriptTopics,

@@ -39,10 +39,10 @@ async function store(session, collection, object) {
 }
 
 /** `variants` has the labels of the cases for each verb. The webhook finds them in `tier`. */
-async function* sweep(
+export async function* sweep(
   session,
   configuration,
-  { isIncluded = () => true, variants = ['web'] } = {},
+  { isIncluded = () => true, variants = ['web'], observe = session.observe.bind(session) } = {},
 ) {
   await createNamespace(session, namespace);
   await createWidgetCrd(session);
@@ -60,7 +60,7 @@ async function* sweep(
           ? sample
           : await store(session, collection, sample);
         const path = object.metadata.name && `${collection}/${object.metadata.name}`;
-        yield session.observe(`${verb} ${endpoint.id} ${tier}`, {
+        yield observe(`${verb} ${endpoint.id} ${tier}`, {
           ...requestFor(endpoint, verb, object, { namespace, tier }),
           user: alice,
           // A read would race with the server's own writes to such an object.
