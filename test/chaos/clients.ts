@@ -1,13 +1,16 @@
 // The workload of a chaos run: clients that read and write a few keys through any member, and one
 // watcher per member that must see every revision exactly once and in order, across reconnects.
-import { prefixEnd, type KeyValueStore, type RangeResult } from '../../store/index.js';
+import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { KeyValueStore, RangeResult } from '../../store/index.js';
 import type { Random } from '../store-simulation/random.js';
 import type { Reply, History, Request } from './history.js';
 
 const encode = (text: string): Uint8Array => Buffer.from(text);
 const decode = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
-export const prefix = 'chaos/';
+const prefix = 'chaos/';
+const allKeys = { key: Uint8Array.of(0), end: Uint8Array.of(0) };
 const keyCount = 24;
 
 export interface Progress {
@@ -25,9 +28,10 @@ export async function runClient(
     readonly random: Random;
     readonly progress: Progress;
     readonly stopped: AbortSignal;
+    readonly pauseMs: number;
   },
 ): Promise<void> {
-  const { stores, history, random, progress, stopped } = deps;
+  const { stores, history, random, progress, stopped, pauseMs } = deps;
   for (let count = 0; !stopped.aborted; count++) {
     const store = stores[random.integer(stores.length)];
     if (store === undefined) return;
@@ -38,6 +42,7 @@ export async function runClient(
       progress.lastWriteMs = performance.now();
       progress.onWrite();
     }
+    if (pauseMs > 0) await sleep(pauseMs);
   }
 }
 
@@ -120,10 +125,9 @@ export class Watcher {
   }
 
   async run(): Promise<void> {
-    const key = encode(prefix);
     while (!this.#stopped.aborted) {
       try {
-        const query = { key, end: prefixEnd(key), startRevision: Math.max(1, this.#last + 1) };
+        const query = { ...allKeys, startRevision: Math.max(1, this.#last + 1) };
         for await (const { revision, events } of this.#store.watch(query, this.#stopped)) {
           if (events.length > 0) this.#record(revision, events.map(eventText).join('\n'));
         }
@@ -133,6 +137,23 @@ export class Watcher {
         await new Promise((resolve) => setTimeout(resolve, 50));
       }
     }
+  }
+
+  /** Checks that the member stores exactly what the recorded events lead to. */
+  async compareWithStore(): Promise<void> {
+    const expected = new Map<string, string>();
+    for (const event of [...this.seen.values()].flatMap((text) => text.split('\n'))) {
+      const [type, key] = event.split(' ');
+      if (type === 'put') expected.set(key, event);
+      else expected.delete(key);
+    }
+    const { kvs } = await this.#store.range({ ...allKeys, revision: this.#last });
+    const missing = new Set(expected.values());
+    for (const kv of kvs) {
+      const event = eventText({ type: 'put', kv });
+      if (!missing.delete(event)) this.faults.push(`${this.#name} has the unexpected ${event}`);
+    }
+    for (const event of missing) this.faults.push(`${this.#name} lost the ${event}`);
   }
 
   #record(revision: number, text: string): void {
@@ -147,4 +168,11 @@ export class Watcher {
 const eventText = (event: {
   type: string;
   kv: { key: Uint8Array; value: Uint8Array; modRevision: number };
-}): string => `${event.type} ${decode(event.kv.key)} ${decode(event.kv.value)}`;
+}): string => {
+  const { key, value } = event.kv;
+  // Kubernetes objects are too large to keep.
+  const text = decode(key).startsWith(prefix)
+    ? decode(value)
+    : createHash('sha1').update(value).digest('hex');
+  return `${event.type} ${decode(key)} ${text}`;
+};

@@ -1,18 +1,24 @@
 // `npm run chaos [-- --seconds=N --members=N --seed=N]` kills, pauses and partitions real processes
 // and hangs their disks, while clients write, read and watch. Exits with 1 on a lost write, a
 // non-linearizable history, a gap in a watch, an unexpected member exit, a hash mismatch, a wrong
-// health report, a cluster that does not recover or a duplicate Pod.
+// health report, a cluster that does not recover or a duplicate Pod. With `--endurance`, the same
+// checks apply to the long run of endurance/run.ts.
 import { parseArgs } from 'node:util';
 import { connectEtcd } from '../../store/index.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
 import { Random } from '../store-simulation/random.js';
-import { until } from '../support/until.js';
 import { runClient, Watcher, type Progress } from './clients.js';
+import { enduranceFlags, runEndurance } from './endurance/run.js';
 import { hungDisk, nextFault } from './faults.js';
 import { History } from './history.js';
 import { Members } from './members.js';
-import { completions, countPodsAfterPause, startSimulatedMembers } from './paused-controllers.js';
-import { findViolations } from './verdict.js';
+import {
+  completions,
+  countPodsAfterPause,
+  poll,
+  startSimulatedMembers,
+} from './paused-controllers.js';
+import { findLostObjects, findViolations } from './verdict.js';
 
 const clientCount = 6;
 const controllerPauses = 2;
@@ -22,24 +28,31 @@ const statusTimeoutMs = 1_000;
 
 const { values } = parseArgs({
   options: {
-    seconds: { type: 'string', default: '130' },
+    seconds: { type: 'string' },
+    endurance: { type: 'boolean', default: false },
     members: { type: 'string', default: '3' },
     seed: { type: 'string' },
   },
 });
+const seconds = Number(values.seconds ?? (values.endurance ? 2_700 : 130));
 const seed = Number(values.seed ?? Date.now() % 2 ** 31);
 const random = new Random(seed);
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 const faults: string[] = [];
-const members = await Members.start(Number(values.members), (member, log) => {
-  faults.push(`m${member + 1} exited unexpectedly: ${log.slice(-1500)}`);
-});
-print(`chaos: ${members.size} members, ${values.seconds} s, seed ${seed}`);
+const members = await Members.start(
+  Number(values.members),
+  (member, log) => {
+    faults.push(`m${member + 1} exited unexpectedly: ${log.slice(-1500)}`);
+  },
+  values.endurance ? enduranceFlags : undefined,
+);
+print(`chaos: ${members.size} members, ${seconds} s, seed ${seed}`);
+const requestTimeoutMs = values.endurance ? 15_000 : 3_000;
 const stores = await Promise.all(
   members.endpoints.map((endpoint) =>
-    connectEtcd({ endpoints: [endpoint], connectTimeoutMs: 30_000, requestTimeoutMs: 3_000 }),
+    connectEtcd({ endpoints: [endpoint], connectTimeoutMs: 30_000, requestTimeoutMs }),
   ),
 );
 const stop = new AbortController();
@@ -48,23 +61,27 @@ const progress: Progress = { lastWriteMs: 0, onWrite: () => undefined };
 const watchers = stores.map((store, member) => new Watcher(`m${member + 1}`, store, stop.signal));
 const watching = watchers.map((watcher) => watcher.run());
 const clientStop = new AbortController();
-const deps = { stores, history, progress, stopped: clientStop.signal };
+const pauseMs = values.endurance ? 2_000 : 0;
+const deps = { stores, history, progress, pauseMs, stopped: clientStop.signal };
 const clients = Array.from({ length: clientCount }, (_, i) =>
   runClient(`c${i}`, { ...deps, random: random.fork() }),
 );
 
 try {
   await waitForWrite();
-  const endAt = performance.now() + Number(values.seconds) * 1000;
-  let count = 0;
-  while (performance.now() < endAt && faults.length === 0) {
-    await injectFault(++count);
+  if (values.endurance) {
+    const writes = await runEndurance(seconds, { members, random, faults, print });
+    await checkFinalState();
+    print(`${writes.length} acknowledged writes of Kubernetes objects`);
+    faults.push(...findLostObjects(writes, watchers[0]));
+  } else {
+    const endAt = performance.now() + seconds * 1000;
+    for (let count = 1; performance.now() < endAt && faults.length === 0; count++) {
+      await injectFault(count);
+    }
+    await checkFinalState();
+    await pauseControllers();
   }
-  clientStop.abort();
-  await Promise.all(clients);
-  await finish();
-  await waitForHashCheck();
-  await pauseControllers();
 } catch (error) {
   faults.push(String(error));
 } finally {
@@ -143,6 +160,16 @@ async function findLeader(endpoints: readonly string[]): Promise<number> {
   return Math.max(0, leads.indexOf(true));
 }
 
+async function checkFinalState(): Promise<void> {
+  clientStop.abort();
+  await Promise.all(clients);
+  await finish();
+  // An API server keeps writing its Lease, so the watches must end at this revision.
+  stop.abort();
+  for (const watcher of watchers) await watcher.compareWithStore();
+  await waitForHashCheck();
+}
+
 /** Heals all faults and waits until every member and every watch reaches the last revision. */
 async function finish(): Promise<void> {
   members.links.heal();
@@ -177,7 +204,7 @@ async function waitForHashCheck(): Promise<void> {
     return count;
   };
   const before = await countChecks();
-  await until(async () => (await countChecks()) > before + 1, recoveryTimeoutMs);
+  await poll(async () => (await countChecks()) > before + 1);
 }
 
 /** Runs on a cluster of its own, because `frontdesk etcd` has no controllers. */

@@ -1,11 +1,11 @@
-// Runs a cluster of `frontdesk etcd` processes whose peer traffic all passes through PeerLinks.
+// Runs a cluster of frontdesk processes whose peer traffic all passes through PeerLinks.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { frontdeskEtcd } from '../support/programs/etcd-process.js';
+import { program } from '../support/program.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
 import { PeerLinks } from './peer-links.js';
 import { freePorts } from '../support/network/free-ports.js';
@@ -16,14 +16,26 @@ const healthTimeoutMs = 30_000;
 /** Attempts are 500 ms apart. */
 const maxChangeAttempts = 60;
 
+interface Layout {
+  readonly dir: string;
+  readonly endpoints: readonly string[];
+  readonly peerPorts: readonly number[];
+  readonly apiPorts: readonly number[];
+  readonly serveFlags: readonly string[] | undefined;
+}
+
+const preload = (file: string): string => `--import=${new URL(file, import.meta.url).href}`;
+
 export class Members {
   readonly size: number;
   readonly links: PeerLinks;
   readonly endpoints: readonly string[];
-  /** Log lines that report different data, or a stall that no injected fault has caused. */
+  /** Log lines that report different or damaged data, or a stall that no injected fault has caused. */
   readonly falseAlarms: string[] = [];
   readonly #dir: string;
   readonly #peerPorts: readonly number[];
+  readonly #apiPorts: readonly number[];
+  readonly #serveFlags: readonly string[] | undefined;
   readonly #running: (ChildProcess | undefined)[];
   readonly #logs: string[];
   /** Members that replaced an initial member. */
@@ -34,7 +46,7 @@ export class Members {
   readonly #onDeath: (member: number, log: string) => void;
 
   private constructor(
-    layout: { dir: string; endpoints: readonly string[]; peerPorts: readonly number[] },
+    layout: Layout,
     links: (pidOf: (member: number) => number | undefined) => PeerLinks,
     onDeath: (member: number, log: string) => void,
   ) {
@@ -42,24 +54,32 @@ export class Members {
     this.endpoints = layout.endpoints;
     this.#dir = layout.dir;
     this.#peerPorts = layout.peerPorts;
+    this.#apiPorts = layout.apiPorts;
+    this.#serveFlags = layout.serveFlags;
     this.#running = layout.endpoints.map(() => undefined);
     this.#logs = layout.endpoints.map(() => '');
     this.links = links((member) => this.#running[member]?.pid);
     this.#onDeath = onDeath;
   }
 
-  /** Starts the members. `onDeath` is called when one exits without having been killed. */
+  /**
+   * Starts the members. `onDeath` is called when one exits without having been killed. They run
+   * `frontdesk serve` if `serveFlags` is given, and otherwise `frontdesk etcd`.
+   */
   static async start(
     size: number,
     onDeath: (member: number, log: string) => void,
+    serveFlags?: readonly string[],
   ): Promise<Members> {
     const dir = await mkdtemp(join(tmpdir(), 'frontdesk-chaos-'));
-    const ports = await freePorts(2 * size);
-    const peerPorts = ports.slice(size);
+    const ports = await freePorts(3 * size);
+    const peerPorts = ports.slice(size, 2 * size);
+    const apiPorts = ports.slice(2 * size);
     const running: { members?: Members } = {};
     const links = await PeerLinks.open(peerPorts, (member) => running.members?.pidOf(member));
     const endpoints = ports.slice(0, size).map((port) => `http://127.0.0.1:${port}`);
-    const members = new Members({ dir, endpoints, peerPorts }, () => links, onDeath);
+    const layout = { dir, endpoints, peerPorts, apiPorts, serveFlags };
+    const members = new Members(layout, () => links, onDeath);
     running.members = members;
     for (let member = 0; member < size; member++) members.launch(member);
     return members;
@@ -67,6 +87,22 @@ export class Members {
 
   pidOf(member: number): number | undefined {
     return this.#running[member]?.pid;
+  }
+
+  dataDirOf(member: number): string {
+    return join(this.#dir, `m${member + 1}`);
+  }
+
+  apiUrlOf(member: number): string {
+    return `https://127.0.0.1:${this.#apiPorts[member]}`;
+  }
+
+  kubeconfigOf(member: number): string {
+    return join(this.#dir, `kubeconfig-${member}`);
+  }
+
+  heapReportOf(member: number): string {
+    return join(this.#dir, `heap-${member}`);
   }
 
   isRunning(member: number): boolean {
@@ -80,29 +116,27 @@ export class Members {
 
   launch(member: number): void {
     if (this.#running[member]) return;
-    const [command = '', ...args] = frontdeskEtcd;
     const cluster = this.endpoints.map((_, i) => `m${i + 1}=${this.links.urlOf(i)}`).join(',');
     const endpoint = this.endpoints[member] ?? '';
     const child = spawn(
-      command,
+      process.execPath,
       [
-        ...args,
+        ...this.#commandOf(member),
         `--name=m${member + 1}`,
-        `--data-dir=${join(this.#dir, `m${member + 1}`)}`,
+        `--data-dir=${this.dataDirOf(member)}`,
         `--listen-client-urls=${endpoint}`,
         `--advertise-client-urls=${endpoint}`,
         `--listen-peer-urls=http://127.0.0.1:${this.#peerPorts[member] ?? 0}`,
         `--initial-advertise-peer-urls=${this.links.urlOf(member)}`,
         `--initial-cluster=${cluster}`,
         '--snapshot-count=500',
-        '--corrupt-check-time=1s',
         ...(this.#added.has(member) ? ['--initial-cluster-state=existing'] : []),
       ],
       {
         stdio: ['ignore', 'ignore', 'pipe'],
         env: {
           ...process.env,
-          NODE_OPTIONS: `--import=${new URL('hung-disk.js', import.meta.url).href}`,
+          HEAP_REPORT_FILE: this.heapReportOf(member),
           HUNG_DISK_FILE: this.#hungDiskFile(member),
         },
       },
@@ -112,13 +146,27 @@ export class Members {
       this.#logs[member] = `${this.#logs[member] ?? ''}${chunk.toString()}`.slice(-maxLogBytes);
     });
     createInterface(child.stderr).on('line', (line) => {
-      if (/hash mismatch|different history/.test(line)) this.falseAlarms.push(line);
+      if (/hash mismatch|different history|damage/.test(line)) this.falseAlarms.push(line);
       if (line.includes('cannot serve') && !this.#hung.has(member)) this.falseAlarms.push(line);
     });
     child.once('close', () => {
       if (this.#running[member] === child) this.#running[member] = undefined;
       if (!this.#ending.delete(child)) this.#onDeath(member, this.logOf(member));
     });
+  }
+
+  #commandOf(member: number): string[] {
+    if (!this.#serveFlags)
+      return [preload('hung-disk.js'), program, 'etcd', '--corrupt-check-time=1s'];
+    return [
+      '--expose-gc',
+      preload('endurance/report-heap.js'),
+      program,
+      'serve',
+      `--secure-port=${this.#apiPorts[member]}`,
+      `--kubeconfig=${this.kubeconfigOf(member)}`,
+      ...this.#serveFlags,
+    ];
   }
 
   async kill(member: number, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
@@ -134,7 +182,7 @@ export class Members {
   async replace(member: number): Promise<void> {
     await this.kill(member);
     // A member that has just joined may not have a data directory yet.
-    await rm(join(this.#dir, `m${member + 1}`), { recursive: true, force: true });
+    await rm(this.dataDirOf(member), { recursive: true, force: true });
     const others = this.endpoints.filter((_, i) => i !== member);
     const url = this.links.urlOf(member);
     await retryChange(others, async (loader) => {
@@ -148,6 +196,19 @@ export class Members {
       await loader.call('etcdserverpb.Cluster/MemberAdd', { peerURLs: [url] });
     });
     this.#added.add(member);
+  }
+
+  /** Transfers the leadership to the member. All members must be running. */
+  async moveLeader(member: number): Promise<void> {
+    await retryChange(this.endpoints, async (loader) => {
+      const statuses = await Promise.all(
+        this.endpoints.map((_, at) => loader.call('etcdserverpb.Maintenance/Status', {}, at)),
+      );
+      const ids = statuses.map(({ header }) => header?.member_id);
+      const leader = ids.indexOf(statuses[member].leader);
+      if (leader === member) return;
+      await loader.call('etcdserverpb.Maintenance/MoveLeader', { targetID: ids[member] }, leader);
+    });
   }
 
   pause(member: number): void {
@@ -192,7 +253,8 @@ export class Members {
 }
 
 /**
- * Retries a membership change, which is rejected for a few seconds after an election or restart.
+ * Retries a change of members or leader, which is rejected for a few seconds after an election or
+ * restart.
  */
 async function retryChange(
   endpoints: readonly string[],

@@ -16,7 +16,7 @@ export function findViolations(history: History, watchers: readonly Watcher[]): 
   ];
 }
 
-/** Every revision is a write under the prefix, so all watches must see the same events for each. */
+/** The watches cover all keys, so they must see the same events for every revision. */
 function findGaps(watchers: readonly Watcher[]): string[] {
   const last = Math.max(...watchers.map((watcher) => watcher.last));
   const found: string[] = [];
@@ -27,6 +27,17 @@ function findGaps(watchers: readonly Watcher[]): string[] {
     }
   }
   return found;
+}
+
+/** Returns one line for each acknowledged write of a Kubernetes object that the store lacks. */
+export function findLostObjects(
+  writes: readonly { name: string; revision: number }[],
+  { seen }: Watcher,
+): string[] {
+  return writes
+    .filter(({ name, revision }) => !seen.get(revision)?.includes(`/${name} `))
+    .slice(0, maxReported)
+    .map(({ name, revision }) => `lost: ${name}, acknowledged at ${revision}`);
 }
 
 function findLostWrites(history: History, watchers: readonly Watcher[]): string[] {
