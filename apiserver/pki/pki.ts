@@ -1,7 +1,16 @@
 // Manages the server's CA, serving certificate and admin certificate. They are generated on first
 // start and stored in <data-dir>/pki with mode 0600. A certificate is reissued when it nears expiry
 // or lacks a required SAN. It keeps its key, because the clock that calls for the renewal may be wrong.
-import { createPrivateKey, randomUUID, sign, verify, X509Certificate } from 'node:crypto';
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  randomUUID,
+  sign,
+  verify,
+  X509Certificate,
+} from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isRecord } from '../../runtime/fields.js';
@@ -64,8 +73,7 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
     const stored = inUse ?? (await readNamedPair(directory, fileName));
     // An operator replaces the CA after a compromise, so the keys that it certified are not kept.
     const old = stored && isIssuedBy(stored, ca) ? stored : undefined;
-    if (old && isFresh(old, nowMs) && coversHosts(old, requiredHosts)) return old;
-    if (directory !== undefined) checkCaKey(ca, join(directory, 'ca'));
+    if (old && isUsable(old, requiredHosts, nowMs)) return old;
     const issued = await issue(old?.key);
     await saveNamedPair(options, fileName, issued);
     return issued;
@@ -108,8 +116,8 @@ export async function openCa(
   const { directory, nowMs } = options;
   const stored = await readNamedPair(directory, fileName);
   if (stored && directory !== undefined) {
-    if (isFresh(stored, nowMs) || !isGeneratedCa(stored, commonName)) return stored;
     checkCaKey(stored, join(directory, fileName));
+    if (isFresh(stored, nowMs) || !isGeneratedCa(stored, commonName)) return stored;
   }
   // The key is kept even if its certificate is missing.
   const key = directory && (await readFileIfExists(join(directory, `${fileName}.key`)));
@@ -159,13 +167,21 @@ export function isFresh(pair: Pick<KeyPair, 'certificate'>, nowMs: number): bool
   return Date.parse(validFrom) <= nowMs && Date.parse(validTo) - renewBeforeMs > nowMs;
 }
 
-/** The two files may have been copied from different servers. No client would accept what they sign. */
-function checkCaKey({ certificate, key }: KeyPair, basePath: string): void {
-  if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
-    throw new Error(
-      `${basePath}.key is not the key of ${basePath}.crt; ` +
-        'copy both from the same server or backup. If the key is the right one, remove only the certificate',
-    );
+const isMatching = ({ certificate, key }: KeyPair): boolean =>
+  new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
+
+/** Returns false if a leaf certificate must be issued again for its key. */
+export const isUsable = (pair: KeyPair, hosts: readonly string[], nowMs: number): boolean =>
+  isMatching(pair) && isFresh(pair, nowMs) && coversHosts(pair, hosts);
+
+/** Only the operator knows which file is right. An earlier key may be a compromised one. */
+function checkCaKey(ca: KeyPair, basePath: string): void {
+  if (isMatching(ca)) return;
+  const replacedPath = replacedPathOf(`${basePath}.crt`, ca.key);
+  const remedy = existsSync(replacedPath)
+    ? `it belongs to a CA that was replaced. To return to that CA, rename ${replacedPath} to ${basePath}.crt`
+    : 'copy both from the same server or backup. If the key is the right one, remove only the certificate';
+  throw new Error(`${basePath}.key is not the key of ${basePath}.crt; ${remedy}`);
 }
 
 function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
@@ -173,7 +189,7 @@ function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
   return new X509Certificate(pair.certificate).verify(publicKey);
 }
 
-export function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
+function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
   const certificate = new X509Certificate(pair.certificate);
   return hosts.every((host) =>
     isIpSan(host)
@@ -270,12 +286,30 @@ export async function savePair(
   pair: KeyPair,
 ): Promise<void> {
   ensureDirectory(dirname(certificatePath));
-  if ((await readFileIfExists(keyPath)) !== pair.key) {
-    // After an interruption, the certificate of a replaced key must not look current.
-    await rm(certificatePath, { force: true });
+  // After an interruption, the certificate of a replaced key must not look current.
+  await setAsideUnlessFor(pair.key, certificatePath);
+  if ((await readFileIfExists(keyPath)) !== pair.key)
     await writePrivate(keyPath, pair.key, { flush: true });
-  }
   await writePrivate(certificatePath, pair.certificate, { flush: true });
+}
+
+/** Renames the certificate of another key, because the operator may put that key back. */
+async function setAsideUnlessFor(key: string, certificatePath: string): Promise<void> {
+  const certificate = await readFileIfExists(certificatePath);
+  if (certificate === undefined) return;
+  const path = replacedPathOf(certificatePath, certificate);
+  if (path !== replacedPathOf(certificatePath, key)) await rename(certificatePath, path);
+}
+
+/** Returns a path such as `ca.crt.replaced-1a2b3c4d`, the same for a key and its certificate. */
+function replacedPathOf(certificatePath: string, pem: string): string {
+  try {
+    const publicKey = createPublicKey(pem).export({ type: 'spki', format: 'der' });
+    const hash = createHash('sha256').update(publicKey).digest('hex');
+    return `${certificatePath}.replaced-${hash.slice(0, 8)}`;
+  } catch {
+    return `${certificatePath}.replaced-damaged`;
+  }
 }
 
 /** Atomically writes a file that only its owner can read. With `flush`, it survives a power loss. */

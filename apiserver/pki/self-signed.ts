@@ -3,7 +3,7 @@
 // file. The file includes the CA and is stored where etcd and kube-apiserver store theirs. The
 // certificate and its CA share one key, so a client's copy of the file still works after a renewal.
 import type { KeyPair } from './certificates.js';
-import { coversHosts, isFresh, readPair, savePair, validity } from './pki.js';
+import { isUsable, readPair, savePair, validity } from './pki.js';
 
 const validityDays = 365;
 
@@ -19,7 +19,7 @@ export interface SelfSignedOptions {
 export async function openSelfSigned(options: SelfSignedOptions): Promise<KeyPair> {
   const { hosts, nowMs, paths } = options;
   const stored = paths ? await readPair(paths.certificate, paths.key) : undefined;
-  if (stored && isFresh(stored, nowMs) && coversHosts(stored, hosts)) return stored;
+  if (stored && isUsable(stored, hosts, nowMs)) return stored;
   const generated = await generate(options, stored?.key);
   if (paths) await savePair(paths.certificate, paths.key, generated);
   return generated;

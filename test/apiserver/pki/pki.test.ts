@@ -1,5 +1,5 @@
-import { X509Certificate } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -73,6 +73,16 @@ describe('the certificates of a data dir', () => {
     expect(await readdir(directory)).not.toContain('ca.crt');
   });
 
+  it('are set aside if they are damaged and have no key, but not in a renewal', async () => {
+    const open = (atMs) => openPki({ directory, persists: true, hosts, nowMs: atMs });
+    await open(nowMs);
+    await rm(join(directory, 'admin.key'));
+    await writeFile(join(directory, 'admin.crt'), '');
+    await open(nowMs + 3640 * dayMs);
+    const replaced = (await readdir(directory)).filter((name) => name.includes('replaced'));
+    expect(replaced).toEqual(['admin.crt.replaced-damaged']);
+  });
+
   it('are readable by their owner only', async () => {
     await openPki({ directory, persists: true, hosts, nowMs });
     for (const name of await readdir(directory)) {
@@ -101,6 +111,51 @@ describe('the certificates of a data dir', () => {
     await expect(readdir(directory)).rejects.toThrow('ENOENT');
     const persisted = await openPki({ directory, persists: true, hosts, nowMs });
     expect(await openPki({ directory, persists: false, hosts, nowMs })).toEqual(persisted);
+  });
+});
+
+describe('a key that is missing for two starts and then put back', () => {
+  const options = () => ({ directory, persists: true, hosts, nowMs });
+
+  async function loseAndPutBack(name, open) {
+    const original = await open();
+    for (let start = 0; start < 2; start++) {
+      await rm(join(directory, `${name}.key`));
+      await open();
+    }
+    await writeFile(join(directory, `${name}.key`), original.key);
+    return original;
+  }
+
+  it.each(['ca', 'front-proxy-ca'])(
+    'fails the start with a remedy that restores %s.crt',
+    async (name) => {
+      const open = () => openCa(options(), name, `frontdesk-${name}`);
+      const original = await loseAndPutBack(name, open);
+      const { message } = await open().catch((error) => error);
+      expect(message).toContain(`${name}.key is not the key of`);
+      const [, from, to] = /rename (.+) to (.+)$/.exec(message);
+      await rename(from, to);
+      expect(await open()).toEqual(original);
+    },
+  );
+
+  const openAuto = () => {
+    const paths = { certificate: join(directory, 'auto.crt'), key: join(directory, 'auto.key') };
+    return openSelfSigned({ commonName: 'etcd', hosts, paths, nowMs });
+  };
+
+  it.each([
+    ['apiserver', async () => (await openPki(options())).serving],
+    ['admin', async () => (await openPki(options())).admin],
+    ['auto', openAuto],
+  ])('gets a matching %s.crt, and the original is kept', async (name, open) => {
+    const original = await loseAndPutBack(name, open);
+    const { certificate, key } = await open();
+    expect(key).toBe(original.key);
+    expect(new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key))).toBe(true);
+    const files = (await readdir(directory)).map((file) => readFile(join(directory, file), 'utf8'));
+    expect(await Promise.all(files)).toContain(original.certificate);
   });
 });
 
