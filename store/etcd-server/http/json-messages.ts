@@ -141,9 +141,9 @@ function parseInteger(field: ProtoFieldDescriptor, json: unknown): number | bigi
   const [min, max] = limits[field.kind as keyof typeof limits];
   if (number < min || number > max) throw invalidArgumentError(`${field.name} is out of range`);
   if (field.isIdentity) return number;
-  const counter = Number(number);
-  if (!Number.isSafeInteger(counter)) throw invalidArgumentError(`${field.name} is out of range`);
-  return counter;
+  // Clients send the largest int64 for "no limit". No revision, count or TTL reaches 2^53, so the
+  // nearest safe integer has the same effect.
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number(number), Number.MAX_SAFE_INTEGER));
 }
 
 const byJsonName = new Map<string, ReadonlyMap<string, ProtoFieldDescriptor>>();

@@ -11,6 +11,8 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
+const maxInt64 = '9223372036854775807';
+const minInt64 = '-9223372036854775808';
 const key = base64('foo');
 
 /** Opens a streaming call and reads its response line by line. The request body stays open. */
@@ -77,6 +79,27 @@ describe('the JSON gateway', () => {
     expect(revoke.status).toBe(200);
   });
 
+  it.each([
+    ['limit', maxInt64, 1],
+    ['limit', minInt64, 1],
+    ['revision', minInt64, 1],
+    ['max_mod_revision', maxInt64, 1],
+    ['max_create_revision', maxInt64, 1],
+    ['min_mod_revision', maxInt64, 0],
+  ])('accepts a range with the %s %s', async (field, number, count) => {
+    const { status, body } = await post(
+      url,
+      '/v3/kv/range',
+      `{"key":"${key}","${field}":${number}}`,
+    );
+    expect([status, body.kvs?.length ?? 0]).toEqual([200, count]);
+  });
+
+  it('compares a revision with the largest int64', async () => {
+    const compare = [{ key, target: 'MOD', result: 'LESS', mod_revision: maxInt64 }];
+    expect((await post(url, '/v3/kv/txn', { compare })).body.succeeded).toBe(true);
+  });
+
   it('runs transactions', async () => {
     const { body } = await post(url, '/v3/kv/txn', {
       compare: [{ key, target: 'VALUE', value: base64('bar') }],
@@ -109,6 +132,9 @@ describe('the JSON gateway', () => {
     ['/v3/kv/range', { key, sort_order: 'UP' }, 400, 3, 'unknown value "UP"'],
     ['/v3/kv/range', { key, sort_target: 9 }, 400, 3, 'etcdserver: invalid sort option'],
     ['/v3/kv/range', { key, revision: '99' }, 400, 11, 'is a future revision'],
+    ['/v3/kv/range', { key, revision: maxInt64 }, 400, 11, 'is a future revision'],
+    ['/v3/kv/compaction', { revision: maxInt64 }, 400, 11, 'is a future revision'],
+    ['/v3/lease/grant', { TTL: maxInt64 }, 400, 11, 'too large lease TTL'],
     ['/v3/kv/txn', { success: {} }, 400, 3, 'success must be a list'],
     ['/v3/lease/revoke', { ID: '1' }, 404, 5, 'etcdserver: requested lease not found'],
     ['/v3/auth/enable', {}, 400, 9, 'etcdserver: root user does not exist'],
