@@ -1,6 +1,8 @@
 // Assembles the etcd API for one member. Client URLs serve gRPC (including elections and locks),
 // the JSON gateway, health and metrics. Metrics URLs serve only health and metrics. This module is
 // loaded lazily, when URLs are served.
+import { Http2ServerRequest } from 'node:http2';
+import { clientSocketOf } from './etcd-server/authority-repair-stream.js';
 import { Gateway } from './etcd-server/http/gateway.js';
 import { httpHandler } from './etcd-server/http/handler.js';
 import { startHttpOnlyServer } from './etcd-server/http/metrics-server.js';
@@ -132,7 +134,9 @@ function restrictHosts(hosts: readonly string[] | undefined, handler: HttpHandle
     // HTTP/2 uses `:authority` instead of Host.
     const { host: hostHeader = request.headers[':authority'] ?? '' } = request.headers;
     const host = String(hostHeader).replace(/:\d+$/, '');
-    if ('encrypted' in request.socket || hosts.includes(host)) handler(request, response);
+    const session = request instanceof Http2ServerRequest ? request.stream.session : undefined;
+    const socket = session ? clientSocketOf(session.socket) : request.socket;
+    if ('encrypted' in socket || hosts.includes(host)) handler(request, response);
     else response.writeHead(421, { 'Content-Type': 'text/plain' }).end('unknown Host\n');
   };
 }

@@ -20,6 +20,10 @@ export const nativeHandleOf = (socket: Duplex): NativeHandle | null | undefined 
 export const tcpSocketOf = (socket: Duplex): Duplex | undefined =>
   (socket as { _parent?: Duplex })._parent;
 
+/** Returns the stream that an HTTP/2 session was given, if Node.js had to wrap it in a socket. */
+export const wrappedStreamOf = (socket: Duplex): Duplex | undefined =>
+  (socket as { stream?: Duplex }).stream;
+
 /** Whether the peer has closed its side. `readableEnded` stays false while any data is unread. */
 export const hasReceivedEnd = (socket: Duplex): boolean =>
   (socket as { _readableState?: { ended?: boolean } })._readableState?.ended === true;

@@ -1,7 +1,8 @@
 // Aborts a call whose client has stopped sending its request or reading its response, to free its
 // memory. An idle stream with no buffered data is not affected.
 import type { ServerHttp2Stream } from 'node:http2';
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { wrappedStreamOf } from './socket-internals.js';
 import { systemTimer } from '../timer.js';
 
 /**
@@ -33,7 +34,7 @@ export function abortOnStall(
 
 /** `session.socket` forbids destroy(), and destroying the session waits for the blocked write. */
 const destroyKey = Symbol('destroy');
-type DestroyableSocket = Socket & { [destroyKey]?: () => void };
+type DestroyableSocket = Duplex & { [destroyKey]?: () => void };
 
 /** Call this for each HTTP/2 connection, so that `resetSlowStream` can close it. */
 export function allowForcedClose(socket: DestroyableSocket): void {
@@ -45,8 +46,9 @@ export function allowForcedClose(socket: DestroyableSocket): void {
  * so the whole connection is closed after `graceMs`.
  */
 export function resetSlowStream(stream: ServerHttp2Stream, code: number, graceMs: number): void {
-  const socket: DestroyableSocket | undefined = stream.session?.socket;
-  const destroy = socket?.[destroyKey];
+  const socket = stream.session?.socket;
+  const connection: DestroyableSocket | undefined = socket && (wrappedStreamOf(socket) ?? socket);
+  const destroy = connection?.[destroyKey];
   if (destroy) stream.once('close', systemTimer.after(graceMs, destroy));
   stream.close(code);
 }

@@ -1,11 +1,12 @@
 // Serves the method handlers over gRPC. One grpc-js server takes the connections of all listeners
 // and serves the streaming calls. Unary calls bypass it (see unary-call.ts).
-import type { Http2Server } from 'node:http2';
-import type { Socket } from 'node:net';
+import type { Http2Server, ServerHttp2Stream } from 'node:http2';
+import type { Duplex } from 'node:stream';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
+import { getCommonName } from './common-name.js';
 import {
   CallError,
   statusCode,
@@ -67,15 +68,18 @@ class StreamingCall extends GrpcCall {
   }
 
   protected getCommonName(): string | undefined {
-    const name: unknown = this.#raw.getAuthContext().sslPeerCertificate?.subject.CN;
-    return typeof name === 'string' ? name : undefined;
+    // Safe because these private fields exist in the pinned version of grpc-js. Its getAuthContext
+    // does not find the certificate behind an AuthorityRepairStream.
+    const { session } = (this.#raw as unknown as { call: { stream: ServerHttp2Stream } }).call
+      .stream;
+    return session && getCommonName(session);
   }
 }
 
 export class GrpcServer {
   readonly #options: GrpcOptions;
   readonly #server: Server;
-  readonly #inject: (socket: Socket) => void;
+  readonly #inject: (socket: Duplex) => void;
   readonly #guard: LeaderGuard;
   /** One callback per open stream, which ends that stream. */
   readonly #open = new Set<(error: StoreError) => void>();
@@ -103,7 +107,7 @@ export class GrpcServer {
   }
 
   /** Takes over an HTTP/2 connection. Any bytes already read must have been unshifted. */
-  accept(socket: Socket): void {
+  accept(socket: Duplex): void {
     this.#inject(socket);
   }
 

@@ -1,5 +1,6 @@
 // Serves HTTP/1 and HTTP/2 on one port. ALPN or the client's first bytes select the protocol.
 import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import {
   firstByteTimeoutMs,
@@ -7,7 +8,9 @@ import {
   type ListenerTls,
   type Listeners,
 } from '../../runtime/net/listen.js';
-import { prepareHttp2Connection, preface, read } from './http2-authority-fix.js';
+import { AuthorityRepairStream } from './authority-repair-stream.js';
+import { preface } from './http2-authority.js';
+import { prepareHttp2Connection, read } from './http2-handover.js';
 import type { EtcdMetrics } from './metrics.js';
 
 export interface ListenerOptions {
@@ -22,7 +25,7 @@ export interface ListenerOptions {
   /** Called with the remote address and the reason when a TLS client is rejected. */
   readonly rejected?: (from: string, reason: string) => void;
   readonly http1: (socket: Socket) => void;
-  readonly http2: (socket: Socket) => void;
+  readonly http2: (socket: Duplex) => void;
 }
 
 const defaultMaxConnections = 10_000;
@@ -77,7 +80,7 @@ const serveHttp2 = (
   seen: Buffer,
   { clock = systemClock, http2 }: ListenerOptions,
 ): void => {
-  prepareHttp2Connection(socket, seen, clock, () => {
-    http2(socket);
+  prepareHttp2Connection(socket, seen, clock, (mayNeedRepair) => {
+    http2(mayNeedRepair ? new AuthorityRepairStream(socket) : socket);
   });
 };

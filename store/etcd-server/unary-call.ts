@@ -6,8 +6,8 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from 'node:http2';
-import { TLSSocket, type PeerCertificate } from 'node:tls';
 import { systemClock } from '../../runtime/clock.js';
+import { getCommonName } from './common-name.js';
 import {
   checkCall,
   decodeRequest,
@@ -216,19 +216,4 @@ function sendError(stream: ServerHttp2Stream, { code, details }: GrpcStatus): vo
     errorOptions,
   );
   stream.resume();
-}
-
-/** Reading a certificate costs more than a whole call, so it is done once per connection. */
-const commonNames = new WeakMap<Http2Session, string | undefined>();
-
-function getCommonName(session: Http2Session): string | undefined {
-  if (!commonNames.has(session) && !session.destroyed) {
-    const { socket } = session;
-    const isVerified = socket instanceof TLSSocket && socket.authorized && !socket.destroyed;
-    // The object is empty if the client sent no certificate.
-    const certificate: Partial<PeerCertificate> = isVerified ? socket.getPeerCertificate() : {};
-    const name: unknown = certificate.subject?.CN;
-    commonNames.set(session, typeof name === 'string' ? name : undefined);
-  }
-  return commonNames.get(session);
 }

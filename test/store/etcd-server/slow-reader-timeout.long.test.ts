@@ -72,11 +72,12 @@ it('cancels a watch whose client stops reading, even after an idle period', asyn
 
 // Both requests cover the keys from "a" to "b", and the watch starts at revision 1.
 it.each([
-  ['Watch/Watch', '0a080a01611201621801'],
-  ['KV/Range', '0a0161120162'],
+  ['Watch/Watch', '0a080a01611201621801', 'localhost'],
+  ['Watch/Watch', '0a080a01611201621801', '#initially=[localhost]'],
+  ['KV/Range', '0a0161120162', 'localhost'],
 ])(
-  'closes the connection of a %s call whose client stops reading its socket',
-  async (method, hex) => {
+  'closes the connection of a %s call whose client stops reading its socket (%s to %s)',
+  async (method, hex, authority) => {
     const { metrics } = running.api;
     const { hostname, port } = new URL(running.url);
     const socket = connect(Number(port), hostname).on('error', () => undefined);
@@ -98,6 +99,7 @@ it.each([
       const call = session.request({
         ':method': 'POST',
         ':path': `/etcdserverpb.${method}`,
+        ':authority': authority,
         'content-type': 'application/grpc',
         te: 'trailers',
       });

@@ -5,7 +5,7 @@ import { connect as connectSocket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
 import { expect, it } from '@jest/globals';
-import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
+import { preface } from '../../../store/etcd-server/http2-authority.js';
 import { runEtcd } from './running-etcd.js';
 import { maxStreamsPerIteration, StreamGate } from '../../../store/etcd-server/stream-gate.js';
 
