@@ -55,6 +55,31 @@ describe('an informer', () => {
   );
 
   it.each([
+    [undefined, undefined, 'default'],
+    ['', undefined, 'default'],
+    [undefined, 'kube-public', 'kube-public'],
+    [undefined, 'kube-system', undefined],
+    ['kube-public', undefined, 'kube-public'],
+    ['kube-public', 'kube-public', 'kube-public'],
+    ['kube-public', 'default', undefined],
+  ])('of the namespace %j answers get(name, %j) from %j', async (watched, requested, expected) => {
+    for (const namespace of ['default', 'kube-public'])
+      await admin.create({ ...secrets, metadata: { name: 'a', namespace } });
+    const informer = await startInformer(client, { ...secrets, namespace: watched });
+    onTestFinished(informer.stop);
+    expect(informer.get('a', requested)?.metadata.namespace).toBe(expected);
+  });
+
+  it.each([undefined, '', 'other'])(
+    'of a cluster-scoped kind ignores the namespace in get(name, %j)',
+    async (requested) => {
+      const informer = await startInformer(client, { apiVersion: 'v1', kind: 'Namespace' });
+      onTestFinished(informer.stop);
+      expect(informer.get('kube-public', requested).metadata.name).toBe('kube-public');
+    },
+  );
+
+  it.each([
     [{ fieldSelector: 'type=example.com/a' }, {}],
     [{}, { fieldSelector: 'type=example.com/a' }],
     [{ labelSelector: 'app=a' }, {}],
