@@ -17,7 +17,7 @@ const formatNumber = (value: number): string =>
 export const formatValue = ({ value, unit }: Omit<Measurement, 'label'>): string =>
   `${formatNumber(value)}${unit === '%' ? '' : ' '}${unit}`;
 
-function formatTable(rows: readonly (readonly string[])[]): string {
+export function formatTable(rows: readonly (readonly string[])[]): string {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const [header, ...body] = rows.map((row) => row.map((cell, i) => cell.padEnd(widths[i]!)));
   const rule = widths.map((width) => '-'.repeat(width));

@@ -30,6 +30,9 @@ function applyDeployment(index: number, replicas: number): Request {
   };
 }
 
+const createDeployments = ({ client }: Server, scale: Scale) =>
+  client.sendAll(objectCount(scale), (i) => ({ ...applyDeployment(i, 0), status: 201 }));
+
 const podCreation: LoadOptions = { name: 'create-pod', label: 'Create a Pod', request: createPod };
 const statusPatch: LoadOptions = {
   name: 'patch-status',
@@ -94,8 +97,19 @@ export const requestCases: readonly Case[] = [
     name: 'apply',
     label: 'Apply a change to a Deployment',
     count: 2500,
-    setUp: ({ client }, scale) =>
-      client.sendAll(objectCount(scale), (i) => ({ ...applyDeployment(i, 0), status: 201 })),
+    setUp: createDeployments,
     request: (index, scale) => applyDeployment(index % objectCount(scale), index + 1),
+  }),
+  loadCase({
+    name: 'update',
+    label: 'Update a Deployment',
+    isOptional: true,
+    count: 2500,
+    setUp: createDeployments,
+    request: (index, scale) => {
+      const name = `app-${index % objectCount(scale)}`;
+      const body = buildDeployment(name, index + 1);
+      return { method: 'PUT', path: `${paths.deployments}/${name}`, body };
+    },
   }),
 ];

@@ -11,21 +11,30 @@ import {
   startEtcdCluster,
 } from '../../support/programs/etcd-process.js';
 import { median } from '../case.js';
+import { compareAgedStores } from './aged-store.js';
 import { cases, clusterCases, type Case } from './cases.js';
 import { durablePuts, growth } from './embedded.js';
 
 // `--xl` runs only `etcdctl check perf --load=xl`, and `--perf` adds the three smaller loads.
 // `--cluster` runs only the cases with three members. `--rounds COUNT` reports the median of each case.
+// `--aged` runs only the case of an aged store, whose content `--scale FACTOR` multiplies.
+// `--against DIR` compares with the built checkout in that directory instead of etcd.
 const { values: flags } = parseArgs({
   options: {
     xl: { type: 'boolean' },
     perf: { type: 'boolean' },
     cluster: { type: 'boolean' },
+    aged: { type: 'boolean' },
+    scale: { type: 'string' },
+    against: { type: 'string' },
     rounds: { type: 'string', default: '1' },
   },
 });
 const rounds = Number(flags.rounds);
 if (!Number.isInteger(rounds) || rounds < 1) throw new Error('--rounds must be a positive integer');
+const scale = Number(flags.scale ?? 1);
+if (!(scale >= 0)) throw new Error('--scale must be a number that is not negative');
+if (flags.scale !== undefined && !flags.aged) throw new Error('--scale requires --aged');
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const rate = (perSecond: number): string => `${Math.round(perSecond).toLocaleString('en')}/s`;
@@ -34,7 +43,12 @@ const row = (name: string, ours: string, theirs: string, ratio: string): void =>
   print(`${name.padEnd(44)} ${ours.padEnd(14)} ${theirs.padEnd(14)} ${ratio}`);
 };
 
-const programs = [frontdeskEtcd, ['etcd']] as const;
+const otherName = flags.against ?? 'etcd';
+const other =
+  flags.against === undefined
+    ? ['etcd']
+    : [process.execPath, `${flags.against}/dist/bundle/frontdesk/main.js`, 'etcd'];
+const programs = [frontdeskEtcd, other] as const;
 
 /** Runs each case on fresh servers, frontdesk and then etcd, so that machine noise affects both. */
 async function compare(
@@ -87,7 +101,13 @@ async function checkPerf(load: string): Promise<void> {
 }
 
 print(`node ${process.version}, ${os.cpus().length} x ${os.cpus()[0]?.model ?? 'CPU'}\n`);
-row('WHAT', 'FRONTDESK', 'ETCD', 'RATIO');
+if (flags.aged) {
+  print(
+    await compareAgedStores({ frontdesk: frontdeskEtcd, [otherName]: other }, { rounds, scale }),
+  );
+  process.exit(0);
+}
+row('WHAT', 'FRONTDESK', flags.against ?? 'ETCD', 'RATIO');
 if (flags.xl) await checkPerf('xl');
 else if (flags.cluster) await compareClusters();
 else {
