@@ -31,23 +31,26 @@ function collectWarnings(crd: KubeObject | undefined, release: Release): Set<str
         `x-kubernetes-list-type: set for items of type "${itemType}" is not supported by server-side apply or CEL validation rules`,
       );
   }
-  if (sharesSelectableFieldsButNoSchema(getObjects(crd, 'spec', 'versions')))
-    warnings.add(
-      'spec.versions: all versions have the same selectableFields but not the same schema, which kube-apiserver 1.34 rejects; give one version other selectableFields, or another order of them',
-    );
+  for (const warning of selectableFieldsWarnings(getObjects(crd, 'spec', 'versions')))
+    warnings.add(warning);
   return warnings;
 }
 
 /**
- * kube-apiserver moves what all versions share to the top of the spec, and then finds no schema
- * there for the selectable fields (kubernetes/kubernetes#140689). frontdesk accepts such a CRD.
+ * kube-apiserver moves what all versions share to the top of the spec, and then looks for the schema
+ * only beside the selectable fields (kubernetes/kubernetes#140689). frontdesk accepts such a CRD.
  */
-function sharesSelectableFieldsButNoSchema(versions: readonly JsonObject[]): boolean {
-  const [first] = versions;
+function selectableFieldsWarnings(versions: readonly JsonObject[]): string[] {
+  if (versions.every((version) => getObjects(version, 'selectableFields').length === 0)) return [];
   const isShared = (field: string): boolean =>
-    versions.every((version) => equalJson(version[field], first?.[field]));
-  const hasFields = getObjects(first, 'selectableFields').length > 0;
-  return hasFields && isShared('selectableFields') && !isShared('schema');
+    versions.every((version) => equalJson(version[field], versions[0]?.[field]));
+  const sharesSchema = isShared('schema');
+  if (sharesSchema === isShared('selectableFields')) return [];
+  return [
+    sharesSchema
+      ? 'spec.versions: all versions have the same schema but not the same selectableFields, which kube-apiserver 1.34 rejects; give all versions the same selectableFields, or one schema another description'
+      : 'spec.versions: all versions have the same selectableFields but not the same schema, which kube-apiserver 1.34 rejects; give one version other selectableFields, or another order of them',
+  ];
 }
 
 /** Returns the warnings of a write. An update gets only those that it introduces. */

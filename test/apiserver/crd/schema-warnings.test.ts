@@ -15,6 +15,13 @@ it.each([
     [version('a', '.a', '.b'), version('b', '.b', '.a')],
     false,
   ],
+  ['a schema, while one has selectableFields', [version('a'), version('a', '.a')], true],
+  [
+    'a schema, but not the order of fields',
+    [version('a', '.a', '.b'), version('a', '.b', '.a')],
+    true,
+  ],
+  ['nothing', [version('a'), version('b', '.a')], false],
   ['an empty list of selectableFields', [version('a'), version('b')], false],
 ])(
   'warns about versions that share %s only if kube-apiserver rejects them',
