@@ -1,18 +1,22 @@
 // Turns the propagation policy of a deletion into the garbage collector's finalizers. See
 // deletionFinalizersForGarbageCollection in k8s.io/apiserver. Namespaces and CRDs have a Delete of
 // their own there.
+import { isNamespaces } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { isPolicyFinalizer, policyFinalizers } from '../apimachinery/policy-finalizers.js';
 import type { Resource } from '../kinds/resource.js';
 import type { DeleteOptions } from './delete-options.js';
+import type { RestDeps } from './rest-deps.js';
 
 /** Returns the finalizers that the stored object has after a DELETE with these options. */
 export function propagationFinalizers(
   resource: Resource,
   stored: KubeObject,
   options: DeleteOptions,
+  { ignoresPropagationPolicy = false }: Pick<RestDeps, 'ignoresPropagationPolicy'> = {},
 ): string[] {
   const { finalizers = [] } = stored.metadata;
+  if (ignoresPropagationPolicy && !isNamespaces(resource)) return [...finalizers];
   if (isEvent(resource)) return finalizers.filter((name) => !isPolicyFinalizer(name));
   const policy = requestedPolicy(options) ?? defaultPolicy(resource, finalizers);
   if (policy === undefined || ignoresPolicy(resource, stored, policy)) return [...finalizers];

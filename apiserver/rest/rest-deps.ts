@@ -38,6 +38,8 @@ export interface RestDeps {
   readonly accountTokens: ServiceAccountTokens;
   /** A watch without timeoutSeconds lasts one to two times this long. */
   readonly minWatchTimeoutMs: number;
+  /** Whether a deletion leaves the finalizers unchanged, because no garbage collector runs. */
+  readonly ignoresPropagationPolicy?: boolean;
   readonly clock: Clock;
   /** Uniform in [0, 1). */
   readonly random: () => number;

@@ -8,6 +8,7 @@ import {
   type ProcessConfig,
 } from '../../cluster/flags/config.js';
 import { parseArguments, valuesOf, type Flag, type FlagTable } from '../../runtime/flag-parser.js';
+import { boolean } from '../../cluster/flags/parser/value-parsers.js';
 import { processFlags } from '../../cluster/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
 import { unsupportedFlags } from './unsupported-flags.js';
@@ -51,11 +52,19 @@ const lenient = <T>(flag: Flag<T>, fallback: T): Flag<T> => ({
   },
 });
 
+const garbageCollectorFlag: Flag<boolean> = {
+  value: '',
+  default: 'true',
+  help: "Add the garbage collector's finalizers to a deleted object, as its propagation policy requires. Set it to false only if no garbage collector runs.",
+  parse: boolean,
+};
+
 export const kubeApiserverFlags: FlagTable = {
   ...unsupportedFlags,
   ...sharedFlags,
   'advertise-address': lenient(flags['advertise-address'], '0.0.0.0'),
   'shutdown-delay-duration': lenient(flags['shutdown-delay-duration'], 0),
+  'enable-garbage-collector': lenient(garbageCollectorFlag, true),
   'emulated-version': {
     ...kubernetesVersionFlag,
     default: undefined,
@@ -93,7 +102,7 @@ export function readConfig(
   const release = typeof emulated === 'string' ? { 'kubernetes-version': emulated } : {};
   const config = buildProcessConfig({ ...defaultValues, ...provided, ...release });
   if (config.etcd === undefined) throw new UsageError('--etcd-servers must be specified');
-  return config;
+  return { ...config, ignoresPropagationPolicy: provided['enable-garbage-collector'] === false };
 }
 
 /** The defaults of `serve` without --data-dir, so that files are written only where a flag says. */

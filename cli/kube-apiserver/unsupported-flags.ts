@@ -5,7 +5,7 @@ import type { Flag, FlagTable } from '../../runtime/flag-parser.js';
 import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.js';
 
 const ignoredSwitches = `
-  shutdown-send-retry-after enable-garbage-collector watch-cache permit-address-sharing permit-port-sharing
+  shutdown-send-retry-after watch-cache permit-address-sharing permit-port-sharing
   audit-log-batch-throttle-enable audit-log-truncate-enabled audit-webhook-batch-throttle-enable
   audit-webhook-truncate-enabled contention-profiling profiling service-account-lookup log-json-split-stream
   log-text-split-stream enable-aggregator-routing enable-logs-handler`;

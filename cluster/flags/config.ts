@@ -94,6 +94,8 @@ export interface Config {
   /** Whether StorageVersionMigrations are served and executed. */
   readonly storageMigration: boolean;
   readonly allowPrivileged: boolean;
+  /** Set by --enable-garbage-collector=false, which only `frontdesk kube-apiserver` has. */
+  readonly ignoresPropagationPolicy?: boolean;
   /** The items of --controllers. */
   readonly controllers: readonly string[];
   readonly simulation: SimulationConfig;

@@ -7,7 +7,7 @@
 /** A flood of broken HTTP/2 connections, which needs no credentials, has crashed older versions. */
 const minNodeMajorForRemoteClients = 24;
 
-const loopbackAddress = /^(?:127\.|::1$)/;
+export const loopbackAddress = /^(?:127\.|::1$)/;
 
 export const servesHttp2ByDefault = (bindAddress: string, nodeVersion: string): boolean =>
   parseInt(nodeVersion, 10) >= minNodeMajorForRemoteClients || loopbackAddress.test(bindAddress);

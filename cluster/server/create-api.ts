@@ -86,6 +86,7 @@ export function createApi(
         connection: `user ${fairnessKey}`,
       }),
     accountTokens,
+    ignoresPropagationPolicy: config.ignoresPropagationPolicy ?? false,
     minWatchTimeoutMs: config.watchTimeoutMinMs,
     clock,
     random,

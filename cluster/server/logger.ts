@@ -61,6 +61,7 @@ export const logMessages = {
   'heap has space again': 'info',
   "the store's quota does not fit the memory limit": 'warn',
   'watches were ended to free memory': 'warn',
+  '--advertise-address is not served, because --bind-address is a loopback address': 'warn',
   'connection limit reached': 'warn',
   'event loop blocked': 'warn',
   'Node.js runtime warning': 'warn',

@@ -86,6 +86,7 @@ export async function removeObject(
       nowMs,
       marksFirst,
       isPending,
+      finalizers: propagationFinalizers(resource, current.object, options, deps),
       onMarked,
     });
     if (yielder.isLarge) await yielder.next();
@@ -124,6 +125,7 @@ interface RemovalContext {
   readonly marksFirst: boolean;
   /** True if the request's options have no effect, because an earlier deletion is in progress. */
   readonly isPending: boolean;
+  readonly finalizers: string[];
   readonly onMarked: Removal['onMarked'];
 }
 
@@ -132,7 +134,7 @@ function decideRemoval(
   resource: Resource,
   { object: old }: StoredObject,
   options: DeleteOptions,
-  { nowMs, marksFirst, isPending, onMarked }: RemovalContext,
+  { nowMs, marksFirst, isPending, finalizers, onMarked }: RemovalContext,
 ): Pick<Mutation, 'type' | 'object'> | undefined {
   const object = copyForDeletion(old);
   onMarked?.(object, formatTime(nowMs));
@@ -140,7 +142,6 @@ function decideRemoval(
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
   if (!wasMarked) markForDeletion(resource, object, options, nowMs);
   else shortenGrace(object.metadata, options, nowMs);
-  const finalizers = propagationFinalizers(resource, old, options);
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
   if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));

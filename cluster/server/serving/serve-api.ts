@@ -5,6 +5,7 @@ import type { FailureLog } from '../../../apiserver/http/filters/error-to-status
 import { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
 import { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.js';
 import type { Config } from '../../flags/config.js';
+import { loopbackAddress } from '../../flags/http2-default.js';
 import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
@@ -41,11 +42,29 @@ function proxyDeps(config: Config, { credentials }: ServerContext, pki: Pki): Ha
   };
 }
 
+const createFailureLog =
+  ({ log }: ServerContext): FailureLog =>
+  (message, error, { method, rawPath: path, auditId }) => {
+    log(message, { method, path, auditId }, error);
+  };
+
 const logConnectionLimit =
   ({ maxConnections }: Config, { log }: ServerContext) =>
   (): void => {
     log('connection limit reached', { 'max-connections': String(maxConnections) });
   };
+
+/** kube-apiserver listens on all addresses by default, so its flags often lack --bind-address. */
+function warnIfAddressNotServed(
+  { bindAddress, advertiseAddress = bindAddress }: Config,
+  { log }: ServerContext,
+): void {
+  if (advertiseAddress === bindAddress || !loopbackAddress.test(bindAddress)) return;
+  log('--advertise-address is not served, because --bind-address is a loopback address', {
+    'advertise-address': advertiseAddress,
+    'bind-address': bindAddress,
+  });
+}
 
 export async function serveApi(
   config: Config,
@@ -59,13 +78,12 @@ export async function serveApi(
   const metrics = new RequestMetrics(deps.resources);
   const localIp = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
   const ip = config.advertiseAddress ?? localIp;
+  warnIfAddressNotServed(config, context);
   // The handler is built before the listener, whose port is known only once it is bound.
   const bound: { listener?: ApiListener } = {};
   const addressOf = (host: string): string =>
     `${host.includes(':') ? `[${host}]` : host}:${bound.listener?.port ?? 0}`;
-  const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
-    context.log(message, { method, path, auditId }, error);
-  };
+  const logFailure = createFailureLog(context);
   const checks = healthChecks({ ...context, caches: deps.caches }, config, state);
   const handlerDeps: HandlerDeps = {
     ...context,

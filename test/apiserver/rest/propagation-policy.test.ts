@@ -17,3 +17,17 @@ it.each([
     );
   },
 );
+
+it.each([
+  ['configmaps', [], 'Foreground', []],
+  ['configmaps', ['orphan'], 'Background', ['orphan']],
+  ['events', ['orphan'], 'Foreground', ['orphan']],
+  ['namespaces', ['orphan'], 'Foreground', ['foregroundDeletion']],
+])(
+  'without a garbage collector, %s with %j and the policy %s get %j',
+  (plural, finalizers, propagation, expected) => {
+    const [resource, stored] = [{ group: '', plural }, { metadata: { finalizers } }];
+    const deps = { ignoresPropagationPolicy: true };
+    expect(propagationFinalizers(resource, stored, { propagation }, deps)).toEqual(expected);
+  },
+);

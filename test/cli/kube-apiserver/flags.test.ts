@@ -55,3 +55,13 @@ it('serves the default release if FRONTDESK_KUBERNETES_VERSION is empty', () => 
   const env = { FRONTDESK_KUBERNETES_VERSION: '' };
   expect(readConfig(['--etcd-servers=http://127.0.0.1:2379'], env).release.name).toBe('1.36');
 });
+
+it.each([
+  [[], false],
+  [['--enable-garbage-collector'], false],
+  [['--enable-garbage-collector=maybe'], false],
+  [['--enable-garbage-collector=false'], true],
+])('with %j, whether deletions ignore their propagation policy is %s', (flags, isIgnored) => {
+  const config = readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags]);
+  expect(config.ignoresPropagationPolicy).toBe(isIgnored);
+});

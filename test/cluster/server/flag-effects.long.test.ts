@@ -172,13 +172,23 @@ it('--etcd-readycheck-timeout limits the readiness check of an unresponsive etcd
 });
 
 it('--advertise-address is the endpoint of the kubernetes Service and a name of the certificate', async () => {
-  const { api, server } = await start(['--advertise-address=192.0.2.7']);
+  const { api, server } = await start(['--advertise-address=192.0.2.7'], { log: () => undefined });
   const { json } = await api.get('/api/v1/namespaces/default/endpoints/kubernetes');
   expect(json.subsets[0].addresses).toEqual([{ ip: '192.0.2.7' }]);
   const socket = await api.socket();
   expect(socket.getPeerCertificate().subjectaltname).toContain('IP Address:192.0.2.7');
   socket.destroy();
   expect(new URL(server.url).hostname).toBe('127.0.0.1');
+});
+
+it.each([
+  ['127.0.0.2', 1],
+  ['127.0.0.1', 0],
+  ['0.0.0.0', 0],
+])('--advertise-address=%s logs %d warnings on a server at 127.0.0.1', async (address, count) => {
+  const messages = [];
+  await start([`--advertise-address=${address}`], { log: (message) => messages.push(message) });
+  expect(messages.filter((message) => message.includes('is not served'))).toHaveLength(count);
 });
 
 it('--shutdown-delay-duration keeps serving while /readyz fails, and lets requests finish', async () => {
