@@ -35,7 +35,7 @@ import { dryRunResult, unchangedResult } from './write-result.js';
 import type { WriteDeps, WriteTarget } from './write-target.js';
 
 /** Like an UpdateFunction, but it is also called if the object does not exist. */
-type Decide = (current: StoredObject | undefined, isRetry: boolean) => MaybePromise<Outcome>;
+export type Decide = (current: StoredObject | undefined) => MaybePromise<Outcome>;
 
 /** Each conflict means that another write succeeded. kube-apiserver retries until the timeout. */
 const maxAttempts = 10_000;
@@ -65,7 +65,7 @@ export class ObjectWrite implements WriteTarget {
   run(creation?: Mutation): Promise<WriteResult> {
     const cached = creation === undefined ? findCachedObject(this, this.#lock) : undefined;
     this.#isUnconfirmed = cached !== undefined;
-    return cached === undefined ? this.#run(creation, false) : this.#runFromCache(cached);
+    return cached === undefined ? this.#run(creation) : this.#runFromCache(cached);
   }
 
   async #runFromCache(cached: CachedValue): Promise<WriteResult> {
@@ -73,10 +73,10 @@ export class ObjectWrite implements WriteTarget {
     try {
       await yieldIfOverBudget(cached.value.length);
       this.#current = await storageVersion.decode(this.location.key, cached, this.options.user);
-      return await this.#run(undefined, false);
+      return await this.#run();
     } catch (error) {
       if (!this.#isUnconfirmed || (await this.#confirm())) throw error;
-      return this.#run(undefined, true);
+      return this.#run();
     }
   }
 
@@ -87,22 +87,21 @@ export class ObjectWrite implements WriteTarget {
     return cachedRevision !== undefined && this.#current?.revision === cachedRevision;
   }
 
-  /** `hasDecided` says that `decide` has already been called, with a stale object. */
-  async #run(creation: Mutation | undefined, hasDecided: boolean): Promise<WriteResult> {
+  async #run(creation?: Mutation): Promise<WriteResult> {
     const isCreate = creation !== undefined;
     try {
       if (!isCreate && this.#current === undefined) await this.#readInOrder();
       // While this is set, `decide` is skipped. It is cleared if a conflict invalidates it.
       let validMutation = creation;
       for (let count = 0; count < maxAttempts; count++) {
-        const pending = validMutation ?? this.#decide(this.#current, hasDecided || count > 0);
+        const pending = validMutation ?? this.#decide(this.#current);
         const decided = pending instanceof Promise ? await this.#awaitDecision(pending) : pending;
         if (decided.type === 'unchanged' && this.#isUnconfirmed && !(await this.#confirm()))
           continue;
         const outcome = this.#rewriteIfOutdated(decided);
         if (outcome.type === 'unchanged') return unchangedResult(this.deps, this.#current);
         if (this.#current !== undefined) keepLegacyMembers(outcome.object, this.#current.object);
-        if (this.options.isDryRun) return await this.#finishDryRun(outcome);
+        if (this.options.isDryRun) return await this.#finishDryRun(outcome, isCreate);
 
         const attempt = await this.#prepare(outcome);
         const contendedKey = this.#findContendedKey(attempt);
@@ -244,9 +243,9 @@ export class ObjectWrite implements WriteTarget {
     return failedTxn.revision;
   }
 
-  async #finishDryRun(mutation: Mutation): Promise<WriteResult> {
+  async #finishDryRun(mutation: Mutation, isCreate: boolean): Promise<WriteResult> {
     const current = this.#current;
-    if (current === undefined) {
+    if (isCreate) {
       // A create has not read the object, and must fail if it exists.
       await this.#read();
       if (this.#current !== undefined)

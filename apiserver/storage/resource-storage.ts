@@ -12,8 +12,8 @@ import type { ReadVersion, WatchStart } from './cache/read-version.js';
 import type { ListPage, PreparedWatch } from './cache/watch-cache-types.js';
 import type { CacheWatcherOptions } from './cache/cache-watcher.js';
 import type { Codec } from './codec.js';
-import { encodeKey, type KeyLayout } from './keys.js';
-import { ObjectWrite } from './object-write.js';
+import type { KeyLayout } from './keys.js';
+import { ObjectWrite, type Decide } from './object-write.js';
 import type { WriteDeps } from './write-target.js';
 import type { RangeCondition } from './preconditions.js';
 import { StorageVersion } from './storage-version.js';
@@ -25,7 +25,6 @@ import type {
   WriteOptions,
   WriteResult,
 } from './storage-types.js';
-import { mapStoreErrors } from './store-errors.js';
 
 export interface ResourceStorageDeps extends Omit<WriteDeps, 'storageVersion'> {
   readonly layout: KeyLayout;
@@ -99,12 +98,6 @@ export class ResourceStorage {
     return { namespace, name, key, lockKey };
   }
 
-  /** Asks the store, not the cache. */
-  async exists({ key }: ObjectLocation): Promise<boolean> {
-    const query = { key: encodeKey(key), keysOnly: true };
-    return (await mapStoreErrors(this.#deps.store.range(query))).kvs.length > 0;
-  }
-
   /**
    * Stores a new object. `prepareAgain` must build it again, and is called only if one of its
    * preconditions fails.
@@ -134,11 +127,19 @@ export class ResourceStorage {
     options: WriteOptions,
     tryUpdate: UpdateFunction,
   ): Promise<WriteResult> {
-    const write = new ObjectWrite(this.#deps, location, options, (current, isRetry) => {
+    return this.createOrUpdate(location, options, (current) => {
       if (current === undefined) throw notFound(this.#deps.resource, location.name);
-      return tryUpdate(current, isRetry);
+      return tryUpdate(current);
     });
-    return write.run();
+  }
+
+  /** Like `guaranteedUpdate`, but also calls `decide` if the object is missing. A put creates it. */
+  createOrUpdate(
+    location: ObjectLocation,
+    options: WriteOptions,
+    decide: Decide,
+  ): Promise<WriteResult> {
+    return new ObjectWrite(this.#deps, location, options, decide).run();
   }
 
   /**

@@ -72,7 +72,7 @@ export type Outcome = Mutation | NoChange;
  * Decides what becomes of an object, or throws to reject the write. It is called again after a
  * conflict, so it must be safe to repeat. It must not modify `current`.
  */
-export type UpdateFunction = (current: StoredObject, isRetry: boolean) => MaybePromise<Outcome>;
+export type UpdateFunction = (current: StoredObject) => MaybePromise<Outcome>;
 
 export interface WriteOptions {
   readonly isDryRun: boolean;

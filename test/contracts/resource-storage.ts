@@ -75,10 +75,6 @@ function readCases(): void {
     const stored = await get(store, `${root}/configmaps/default/a`);
     expect(JSON.parse(text(stored.value))).toEqual(configMap('a', { count: '0' }));
     expect(await configMaps.get('other', 'a', fresh)).toBeUndefined();
-    expect([await configMaps.exists(at('a')), await configMaps.exists(at('b'))]).toEqual([
-      true,
-      false,
-    ]);
   });
 
   it('list all pages of a namespace at the revision of the first', async () => {
@@ -118,7 +114,7 @@ function createCases(): void {
   it('stores nothing in a dry run', async () => {
     const result = await create(configMap('a', { count: '0' }), configMaps, dryRun);
     expect(parse(result.bytes)).toEqual(configMap('a', { count: '0' }));
-    expect(await configMaps.exists(at('a'))).toBe(false);
+    expect(await get(store, at('a').key)).toBeUndefined();
   });
 
   it('prepares the object again when a snapshot that it depends on is outdated', async () => {
@@ -155,7 +151,7 @@ function createCases(): void {
     };
     const mutation = putOf(configMap('a'), failing);
     await expect(configMaps.create(at('a'), mutation, commit, () => mutation)).rejects.toBe(error);
-    expect(await configMaps.exists(at('a'))).toBe(false);
+    expect(await get(store, at('a').key)).toBeUndefined();
   });
 }
 
@@ -186,8 +182,9 @@ function updateCases(): void {
 
   it('decide again if the object changes before it is deleted', async () => {
     await create(configMap('a', { count: '0' }));
-    const result = await configMaps.delete(at('a'), commit, async (current, isRetry) => {
-      if (!isRetry) await configMaps.guaranteedUpdate(at('a'), commit, increment);
+    let attempts = 0;
+    const result = await configMaps.delete(at('a'), commit, async (current) => {
+      if (++attempts === 1) await configMaps.guaranteedUpdate(at('a'), commit, increment);
       return removal(current);
     });
     expect([result.type, parse(result.bytes).data]).toEqual(['deleted', { count: '1' }]);

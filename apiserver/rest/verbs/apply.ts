@@ -14,10 +14,10 @@ import {
 import { notAMapMessage } from '../../patch/patch-errors.js';
 import { applyConfiguration } from '../../patch/managed-fields/apply.js';
 import { typeOf } from '../../schema/compile-type.js';
-import { createMissing, isAlreadyExists } from './create.js';
+import type { Mutation } from '../../storage/index.js';
+import { prepareMissing } from './create-or-update.js';
 import { mapPatchErrors } from './patch-helpers.js';
 import { ownableFields, managerApiVersions } from '../managed-fields.js';
-import { parseResourceVersion } from '../query-options.js';
 import {
   checkName,
   ensureNamespaceMatches,
@@ -26,7 +26,7 @@ import {
   type BodyKind,
 } from '../read-body.js';
 import { findUnknownFields } from '../release-rules.js';
-import type { RestReply, RestRequest } from '../rest-request.js';
+import type { RestRequest } from '../rest-request.js';
 import type { WriteContext } from '../write-context.js';
 import { rejectOversizedObject } from '../size-limits.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
@@ -108,28 +108,16 @@ export function* applyTo(
   return yield* toTypedObject(deps, request, kind, untyped);
 }
 
-/** Returns undefined if the object was created concurrently and must be patched instead. */
-export async function createByApply(
+export async function prepareCreateByApply(
   write: WriteContext,
   configuration: Configuration,
-): Promise<RestReply | undefined> {
+): Promise<Mutation> {
   const { request, resource, yielder } = write;
-  const readObject = async (): Promise<KubeObject> => {
-    const object = await yielder.run(applyTo(write, undefined, configuration, ownKind(resource)));
-    ensureNamespaceMatches(request, object);
-    checkName(request, object);
-    rejectUid(resource, object);
-    parseResourceVersion(object.metadata.resourceVersion ?? ''); // It rejects anything but a number.
-    // An exported manifest has the resourceVersion of the cluster that it came from.
-    delete object.metadata.resourceVersion;
-    return object;
-  };
-  try {
-    return await createMissing(write, readObject, 'applied');
-  } catch (error) {
-    if (isAlreadyExists(error)) return undefined;
-    throw error;
-  }
+  const object = await yielder.run(applyTo(write, undefined, configuration, ownKind(resource)));
+  ensureNamespaceMatches(request, object);
+  checkName(request, object);
+  rejectUid(resource, object);
+  return prepareMissing(write, object, 'applied');
 }
 
 function rejectUid(resource: Resource, { metadata: { name = '', uid = '' } }: KubeObject): void {

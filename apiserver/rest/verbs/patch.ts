@@ -1,22 +1,23 @@
 // Handles the four PATCH types by patching the current object and running the update pipeline. After
 // a conflict, the newer object is patched, so only a patch with a resourceVersion can get a 409.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { maxPatchedBytes } from '../../patch/json-patch.js';
 import { typeOf } from '../../schema/compile-type.js';
-import type { StoredObject } from '../../storage/index.js';
+import type { Outcome, StoredObject } from '../../storage/index.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, ensureNamespaceMatches, ownKind, toTypedObject } from '../read-body.js';
 import type { RestDeps } from '../rest-deps.js';
-import { throwIfAborted, type RestReply, type RestRequest } from '../rest-request.js';
+import type { RestReply, RestRequest } from '../rest-request.js';
 import { rejectOversizedObject } from '../size-limits.js';
 import { mainRules, prepareUpdate, type UpdateRules } from '../update-pipeline.js';
 import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
 import { checkApplyInOtherVersions } from '../conversion/manager-versions.js';
-import { applyTo, checkConfiguration, createByApply } from './apply.js';
+import { applyTo, checkConfiguration, prepareCreateByApply } from './apply.js';
+import { createOrUpdate } from './create-or-update.js';
 import { patchType, readPatch, type PatchBody } from './patch-body.js';
 import { applyPatch, readPatched } from './patch-helpers.js';
 import { dropNullsInLists } from '../../patch/merge-patch.js';
@@ -27,31 +28,21 @@ export async function patch(
   request: RestRequest,
   rules: UpdateRules = mainRules,
 ): Promise<RestReply> {
-  const { resource, namespace, name = '' } = request;
+  const { resource } = request;
   const type = patchType(request, deps.types.isBuiltIn(resource.schema));
   const parameters = writeParameters(request.query, 'PatchOptions', type === 'apply');
   const write = createWriteContext(deps, request, parameters);
-  const { storage, yielder } = write;
+  const { yielder } = write;
   if (yielder.isLarge) await yielder.next();
   const pendingBody = readPatch(request, type);
   const body = pendingBody instanceof Promise ? await pendingBody : pendingBody;
   // The in-process client's patch belongs to the caller.
   if (type === 'merge' && resource.isCustom !== true && request.value === undefined)
     dropNullsInLists(body.value);
-  const location = storage.locate(namespace, name);
-
-  if (type === 'apply') {
-    checkConfiguration(request, body.value, ownKind(resource));
-    const isMissing = rules.isMain && !(await storage.exists(location));
-    const created = isMissing ? await createByApply(write, body) : undefined;
-    if (created !== undefined) return created;
-  }
+  if (type === 'apply') checkConfiguration(request, body.value, ownKind(resource));
 
   const updateRules: UpdateRules = type === 'apply' ? { ...rules, ownership: 'applied' } : rules;
-  const options = writeOptions(request, parameters);
-  const entry = await storage.guaranteedUpdate(location, options, (current) => {
-    // The request may have waited behind many other writes.
-    throwIfAborted(request);
+  const update = (current: StoredObject): MaybePromise<Outcome> => {
     yielder.expect(current.sizeBytes);
     const checked =
       type === 'apply' ? checkApplyInOtherVersions(write, current.object, body.value) : undefined;
@@ -61,8 +52,10 @@ export async function patch(
       checkName(request, patched);
       return prepareUpdate(write, current, patched, updateRules);
     });
-  });
-  return { type: 'object', code: 200, entry };
+  };
+  const create =
+    type === 'apply' && rules.isMain ? () => prepareCreateByApply(write, body) : undefined;
+  return createOrUpdate(write, writeOptions(request, parameters), { update, create });
 }
 
 /** Returns a patched, decoded and defaulted copy of the stored object. */

@@ -16,12 +16,12 @@ const service = (metadata) => ({
 });
 
 it.each([
-  [undefined, /^ok/, 2],
-  ['0', /^ok/, 2],
-  ['current', /^409 .*has been modified/, 1],
+  [undefined, /^ok/],
+  ['0', /^ok/],
+  ['current', /^409 .*has been modified/],
 ])(
-  'a PUT with the resourceVersion %s that loses a race gets %s after %i attempts',
-  async (version, outcome, count) => {
+  'a PUT with the resourceVersion %s that loses a race gets %s after two attempts',
+  async (version, outcome) => {
     const rest = await openRest();
     const { metadata } = await rest.send('create configmaps', configMap('a'));
     const seen = [];
@@ -33,9 +33,19 @@ it.each([
     expect(
       await rest.outcome('update configmaps/a', configMap('a', { a: 'a' }, { resourceVersion })),
     ).toMatch(outcome);
-    expect(seen).toEqual(Array(count).fill('a!'));
+    expect(seen).toEqual(['a!', 'a!']);
   },
 );
+
+it('a PUT that creates is rejected if admission renames the object', async () => {
+  const rest = await openRest();
+  rest.hooks.mutate = ({ object }) => {
+    object.metadata.name = 'b';
+  };
+  expect(await rest.outcome('update services/a', service())).toMatch(
+    /^400 .*\(b\) does not match the name on the URL/,
+  );
+});
 
 it.each([
   [undefined, undefined, { skipLock: undefined, expectedRevision: undefined }],
@@ -45,7 +55,7 @@ it.each([
   'a PUT with the resourceVersion %j and skipLock %s is stored with %j',
   async (resourceVersion, skipLock, options) => {
     const rest = await openRest();
-    const update = jest.spyOn(rest.storage('configmaps'), 'guaranteedUpdate');
+    const update = jest.spyOn(rest.storage('configmaps'), 'createOrUpdate');
     await rest.outcome('update configmaps/a', configMap('a', {}, { resourceVersion }), {
       skipLock,
     });

@@ -51,7 +51,7 @@ it('a write fails with an API error if the object is too large, exists or cannot
   });
   await expect(create(widget('w'), { isDryRun: true })).rejects.toMatchObject({ code: 409 });
   for (const name of ['w', 'large'])
-    expect(await storage.exists(storage.locate('a', name))).toBe(name === 'w');
+    expect((await storage.get('a', name, { type: 'fresh' })) !== undefined).toBe(name === 'w');
   store.range = () => Promise.reject(new StoreError('no-leader'));
   await expect(update('w', grow)).rejects.toMatchObject({ code: 503 });
   expect(txn).not.toHaveBeenCalled();

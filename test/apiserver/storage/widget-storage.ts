@@ -140,12 +140,14 @@ export async function openWidgets({
       return storage.create(locate(object.metadata.name), mutation, options, () => mutation);
     },
     /** `decide` returns the parts of the outcome that differ from a put of the same object. */
-    update: (name, decide, options = {}) =>
-      storage.guaranteedUpdate(locate(name), options, async (current, isRetry) => ({
+    update(name, decide, options = {}) {
+      let attempts = 0;
+      return storage.guaranteedUpdate(locate(name), options, async (current) => ({
         type: 'put',
         object: current.object,
         preconditions: [],
-        ...(await decide(current, isRetry)),
-      })),
+        ...(await decide(current, ++attempts > 1)),
+      }));
+    },
   };
 }
