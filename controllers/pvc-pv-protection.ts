@@ -1,26 +1,26 @@
-// Removes the protection finalizer from a terminating PersistentVolumeClaim, PersistentVolume or
-// VolumeAttributesClass once it is unused. A PVC is in use while a scheduled Pod mounts it, a PV
-// while it is bound, and a class while a PVC or PV names it. Equivalent to
-// kube-controller-manager's three protection controllers.
+// Keeps the protection finalizer on each PersistentVolumeClaim, PersistentVolume and
+// VolumeAttributesClass, until the object is terminating and unused. A PVC is in use while a
+// scheduled Pod mounts it, a PV while it is bound, and a class while a PVC or PV names it.
+// Equivalent to kube-controller-manager's three protection controllers.
 import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import type { KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
 import { storageProtectionFinalizers } from '../apiserver/kinds/storage/protection-finalizers.js';
-import { getString } from '../apiserver/apimachinery/field-accessors.js';
+import { getObject, getString } from '../apiserver/apimachinery/field-accessors.js';
 import type { InformerEvent } from '../apiserver/storage/informer.js';
 import { controllerIdentity } from './framework/client.js';
 import { resourceFor, type ListedKind } from './framework/listed-kinds.js';
 import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { removeFinalizer } from './framework/reconcile/writes.js';
+import { addFinalizer, removeFinalizer } from './framework/reconcile/writes.js';
 import type { Controller, ControllerContext } from './framework/types.js';
-import { claimNamesOf, startClaimUsage } from './pvc-usage.js';
+import { mountsClaim, startClaimUsage } from './pvc-usage.js';
 
 interface Protection {
   readonly name: string;
   readonly kind: ListedKind;
   /** The kinds whose objects can keep a protected object in use. */
   readonly userKinds: readonly ListedKind[];
-  /** Returns true if `user` references the named object. Both are in the same namespace, if any. */
-  readonly uses: (user: KubeObject, name: string) => boolean;
+  /** Returns true if `user` references the object. Both are in the same namespace, if any. */
+  readonly uses: (user: KubeObject, metadata: ObjectMeta) => boolean;
 }
 
 const protections: readonly Protection[] = [
@@ -28,17 +28,20 @@ const protections: readonly Protection[] = [
     name: 'pvc-protection-controller',
     kind: 'PersistentVolumeClaim',
     userKinds: ['Pod'],
-    uses: (pod, name) =>
-      getString(pod, 'spec', 'nodeName') !== '' && claimNamesOf(pod).includes(name),
+    uses: (pod, claim) => getString(pod, 'spec', 'nodeName') !== '' && mountsClaim(pod, claim),
   },
   { name: 'pv-protection-controller', kind: 'PersistentVolume', userKinds: [], uses: () => false },
   {
     name: 'volumeattributesclass-protection-controller',
     kind: 'VolumeAttributesClass',
     userKinds: ['PersistentVolumeClaim', 'PersistentVolume'],
-    uses: (user, name) =>
+    uses: (user, { name }) =>
       getString(user, 'spec', 'volumeAttributesClassName') === name ||
-      getString(user, 'status', 'currentVolumeAttributesClassName') === name,
+      getString(user, 'status', 'currentVolumeAttributesClassName') === name ||
+      getString(
+        getObject(user, 'status', 'modifyVolumeStatus'),
+        'targetVolumeAttributesClassName',
+      ) === name,
   },
 ];
 
@@ -64,16 +67,21 @@ function startProtection(
     kind,
     identity: controllerIdentity(name),
     filter: ({ metadata: { deletionTimestamp, finalizers = [] } }) =>
-      deletionTimestamp !== undefined && finalizers.includes(finalizer),
+      deletionTimestamp === undefined
+        ? !finalizers.includes(finalizer)
+        : finalizers.includes(finalizer),
     watches: Object.fromEntries(userKinds.map((userKind) => [userKind, afterUpdateOrDeletion])),
     reconcile: async (object, { cluster }) => {
       const { metadata } = object;
+      // Admission adds the finalizer to a new object, but an update can drop it.
+      if (metadata.deletionTimestamp === undefined)
+        return { writes: [addFinalizer(object, finalizer)] };
       if (kind === 'PersistentVolume' && getString(object, 'status', 'phase') === 'Bound')
         return {};
       for (const userKind of userKinds)
         for (const entry of await cluster(userKind).list(metadata.namespace)) {
           await yieldBeforeItem(entry.sizeBytes);
-          if (uses(entry.read(), metadata.name)) return {};
+          if (uses(entry.read(), metadata)) return {};
         }
       return { writes: [removeFinalizer(object, finalizer)] };
     },

@@ -3,7 +3,7 @@
 import { keyFor } from '../apiserver/apimachinery/object-key.js';
 import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
 import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import type { JsonObject, KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
 import { withCondition, type Objects } from '../apiserver/kinds/objects.js';
 import type { InformerEvent } from '../apiserver/storage/informer.js';
 import type { Identity } from './framework/reconcile/reconciler.js';
@@ -13,20 +13,30 @@ import type { ControllerContext } from './framework/types.js';
 
 type Claim = Objects['PersistentVolumeClaim'];
 
-/** Returns the names of a Pod's claims, including those of its ephemeral volumes. */
-export const claimNamesOf = (pod: KubeObject): string[] =>
-  getObjects(pod, 'spec', 'volumes').flatMap((volume) => {
-    if (isSet(volume, 'ephemeral'))
-      return `${pod.metadata.name ?? ''}-${getString(volume, 'name')}`;
-    const name = getString(volume, 'persistentVolumeClaim', 'claimName');
-    return name === '' ? [] : name;
-  });
+/** Returns the name of a volume's claim, which is empty for other types of volume. */
+const claimNameOf = (pod: KubeObject, volume: JsonObject): string =>
+  isSet(volume, 'ephemeral')
+    ? `${pod.metadata.name ?? ''}-${getString(volume, 'name')}`
+    : getString(volume, 'persistentVolumeClaim', 'claimName');
+
+/** An ephemeral volume mounts only a claim that its Pod controls (KEP-1698). */
+export function mountsClaim(pod: KubeObject, { name, ownerReferences = [] }: ObjectMeta): boolean {
+  const isOwned = ownerReferences.some(
+    ({ uid, controller }) => controller === true && uid === pod.metadata.uid,
+  );
+  return getObjects(pod, 'spec', 'volumes').some(
+    (volume) => claimNameOf(pod, volume) === name && (isOwned || !isSet(volume, 'ephemeral')),
+  );
+}
 
 function claimKeysOf({ before, after }: InformerEvent): string[] {
   // The volumes of a Pod are immutable, so either state names the same claims.
   const pod = (after ?? before)?.read();
   if (pod === undefined) return [];
-  return claimNamesOf(pod).map((name) => keyFor(pod.metadata.namespace, name));
+  return getObjects(pod, 'spec', 'volumes')
+    .map((volume) => claimNameOf(pod, volume))
+    .filter((name) => name !== '')
+    .map((name) => keyFor(pod.metadata.namespace, name));
 }
 
 async function isInUse({ metadata }: Claim, cluster: Listers): Promise<boolean> {
@@ -34,7 +44,7 @@ async function isInUse({ metadata }: Claim, cluster: Listers): Promise<boolean> 
     await yieldBeforeItem(entry.sizeBytes);
     const pod = entry.read();
     const isFinished = ['Succeeded', 'Failed'].includes(getString(pod, 'status', 'phase'));
-    if (!isFinished && claimNamesOf(pod).includes(metadata.name)) return true;
+    if (!isFinished && mountsClaim(pod, metadata)) return true;
   }
   return false;
 }

@@ -13,7 +13,7 @@ import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
 import { controllerIdentity, whileUnchanged } from './framework/client.js';
 import { resourceFor } from './framework/listed-kinds.js';
 import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { removeFinalizer, update, updateCopy } from './framework/reconcile/writes.js';
+import { addFinalizer, removeFinalizer, updateCopy } from './framework/reconcile/writes.js';
 import type { ControllerContext } from './framework/types.js';
 
 export const serviceCidrControllerName = 'service-cidr-controller';
@@ -50,8 +50,7 @@ export function startServiceCidrs(context: ControllerContext): Promise<void> {
       });
       if (deletionTimestamp === undefined) {
         if (hasFinalizer) return withCondition(ready);
-        const metadata = { ...cidr.metadata, finalizers: [...finalizers, serviceCidrFinalizer] };
-        return { writes: [update({ ...cidr, metadata })] };
+        return { writes: [addFinalizer(cidr, serviceCidrFinalizer)] };
       }
       const others = (await cluster('ServiceCIDR').list()).filter(
         (entry) => entry.name !== name && !isTerminating(entry),

@@ -60,6 +60,11 @@ export function updateCopy<T extends Observed & JsonObject>(
   return mutate(copy) ? update(copy, { subresource }) : undefined;
 }
 
+export function addFinalizer(object: Observed & JsonObject, finalizer: string): Write {
+  const finalizers = [...(object.metadata.finalizers ?? []), finalizer];
+  return update({ ...object, metadata: { ...object.metadata, finalizers } });
+}
+
 export function removeFinalizer(object: Observed & JsonObject, finalizer: string): Write {
   const finalizers = (object.metadata.finalizers ?? []).filter((other) => other !== finalizer);
   return update({ ...object, metadata: { ...object.metadata, finalizers } });
