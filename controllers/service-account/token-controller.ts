@@ -1,11 +1,15 @@
 // Populates Secrets of type kubernetes.io/service-account-token with a non-expiring token for their
-// ServiceAccount, and deletes them when the ServiceAccount is deleted. Equivalent to
-// kube-controller-manager's serviceaccount-token-controller.
+// ServiceAccount, and deletes them when the ServiceAccount is deleted. It also removes a deleted one
+// from the ServiceAccount's `secrets`. Equivalent to kube-controller-manager's
+// serviceaccount-token-controller.
+import { WorkQueue } from '../../runtime/work-queue.js';
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import { authenticatedGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import type { BoundObjectRef } from '../../apiserver/auth/authentication/service-account/claims.js';
-import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { namespaceOf } from '../../apiserver/storage/cache/entry.js';
+import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { listerFor } from '../framework/listed-kinds.js';
 import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.js';
 import { remove, update } from '../framework/reconcile/writes.js';
 import type { ControllerContext } from '../framework/types.js';
@@ -27,29 +31,68 @@ const controllerManagerUser: UserInfo = {
   extra: {},
 };
 
-export function startTokenController(context: ControllerContext): Promise<void> {
+const isToken = (entry: StoredEntry): boolean => entry.field('type') === tokenType;
+
+export async function startTokenController(context: ControllerContext): Promise<void> {
+  await Promise.all([startTokenReconciler(context), watchDeletedTokens(context)]);
+}
+
+function startTokenReconciler(context: ControllerContext): Promise<void> {
   return startReconciler(context, {
     kind: 'Secret',
     identity: identityFor(controllerManagerUser, tokenControllerName),
     concurrency: 8,
-    filter: (entry) => entry.field('type') === tokenType,
+    filter: isToken,
     watches: {
       // A new ServiceAccount must not inherit the tokens of a deleted one with the same name.
       ServiceAccount: ({ before, after }, tokens) =>
         before && !after ? [...tokens].filter((key) => namespaceOf(key) === before.namespace) : [],
     },
-    reconcile: async (secret, { cluster }) => {
-      const { namespace = '', annotations = {} } = secret.metadata;
-      const name = annotations[nameAnnotation] ?? '';
+    reconcile: async (secret) => {
+      const name = secret.metadata.annotations?.[nameAnnotation] ?? '';
       if (name === '') return {};
-      const account = await cluster('ServiceAccount').get(`${namespace}/${name}`);
-      const uid = account?.metadata.uid ?? '';
-      if (account === undefined || (annotations[uidAnnotation] ?? uid) !== uid)
-        return { writes: [remove(secret)] };
+      const account = await findAccount(context, secret);
+      if (account === undefined) return { writes: [remove(secret)] };
+      const { uid = '' } = account.metadata;
       const populated = await populateSecret(context, secret, { name, uid });
       return equalJson(populated, secret) ? {} : { writes: [update(populated)] };
     },
   });
+}
+
+/** Returns the token's ServiceAccount, unless that has been deleted or replaced. */
+async function findAccount(
+  { api }: ControllerContext,
+  { metadata: { namespace = '', annotations = {} } }: KubeObject,
+): Promise<StoredEntry | undefined> {
+  const { [nameAnnotation]: name = '', [uidAnnotation]: uid = '' } = annotations;
+  const account = await listerFor(api, 'ServiceAccount').get(`${namespace}/${name}`);
+  return uid === '' || uid === account?.metadata.uid ? account : undefined;
+}
+
+/** Only a deletion removes a reference, because a ServiceAccount may list a Secret in advance. */
+function watchDeletedTokens(context: ControllerContext): Promise<void> {
+  const queue = new WorkQueue<StoredEntry>((token) => removeReference(context, token), context, 1);
+  return listerFor(context.api, 'Secret').watch({
+    signal: context.signal,
+    onChange: ({ path, before, after }) => {
+      if (before && !after && isToken(before)) queue.add(path, before);
+    },
+  }).synced;
+}
+
+/** The queue repeats this after a conflict. */
+async function removeReference(context: ControllerContext, token: StoredEntry): Promise<void> {
+  const { api } = context;
+  const account = (await findAccount(context, token.read()))?.read();
+  if (account === undefined) return;
+  const listed = getObjects(account, 'secrets');
+  const secrets = listed.filter((reference) => getString(reference, 'name') !== token.name);
+  if (secrets.length === listed.length) return;
+  const isRecreated = (await listerFor(api, 'Secret').get(token.path)) !== undefined;
+  if (isRecreated) return;
+  const client = api.client(controllerManagerUser, { fieldManager: tokenControllerName });
+  await client.update({ ...account, secrets });
 }
 
 async function populateSecret(
