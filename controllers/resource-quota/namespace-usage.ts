@@ -11,12 +11,14 @@ import { ObjectUsage, type Quota } from '../../apiserver/admission/plugins/resou
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import { listNamespacedResources } from '../namespace/remaining-content.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
+import { resourceKey } from '../framework/aggregated-apis.js';
+import { anyVersion } from '../framework/controller-api.js';
+import type { ControllerContext } from '../framework/types.js';
 import { isUnknownState, UnknownStateError } from '../framework/lookup.js';
 import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
 
 interface Usage {
-  /** The usage of every resource that the quota limits. */
+  /** The usage of every countable resource that the quota limits. */
   readonly used: UsageList;
   /** The next time at which a Pod stops counting without being written, or Infinity. */
   readonly untilMs: number;
@@ -27,12 +29,29 @@ export interface NamespaceUsage extends Usage {
   readonly incomplete: Error | undefined;
 }
 
+/**
+ * A name such as `count/nodes`, or that of a CRD that is not installed, gets no usage. An extension
+ * server's resource gets zero, because that server rejects each create while there is none.
+ */
+const isCountable = ({ api, aggregatedApis }: ControllerContext, name: string): boolean =>
+  api.resources.all().some((resource) => getQuotaEvaluator(resource)?.tracks(name) === true) ||
+  (aggregatedApis?.resources() ?? []).some((resource) => name === `count/${resourceKey(resource)}`);
+
+/** Returns true if the status has the current limits, and a usage for each that can be counted. */
+export const isCounted = (context: ControllerContext, quota: Quota): boolean =>
+  quota.isObserved &&
+  quota.specNames.every((name) => quota.used.has(name) || !isCountable(context, name));
+
 export async function computeNamespaceUsage(
-  api: ControllerApi,
+  context: ControllerContext,
   namespace: string,
   quota: Quota,
 ): Promise<NamespaceUsage> {
-  const used: UsageList = new Map(quota.specNames.map((name) => [name, countQuantity(0)]));
+  const { api } = context;
+  const names = quota.specNames.filter(
+    (name) => quota.used.has(name) || isCountable(context, name),
+  );
+  const used: UsageList = new Map(names.map((name) => [name, countQuantity(0)]));
   const nowMs = api.clock.now();
   let untilMs = Infinity;
   let incomplete: Error | undefined;
@@ -59,7 +78,8 @@ export async function computeNamespaceUsage(
   }
   for (const resource of await listUnservedResources(api, namespace)) {
     const name = `count/${resource.plural}.${resource.group}`;
-    if (used.has(name)) keepPrevious(name, new UnknownStateError(unservedReason(resource)));
+    if (quota.specNames.includes(name))
+      keepPrevious(name, new UnknownStateError(unservedReason(resource)));
   }
   return { used, untilMs, incomplete };
 }

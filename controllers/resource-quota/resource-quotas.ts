@@ -18,7 +18,7 @@ import {
 } from '../framework/client.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
-import { computeNamespaceUsage } from './namespace-usage.js';
+import { computeNamespaceUsage, isCounted } from './namespace-usage.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';
 
@@ -42,6 +42,8 @@ class QuotaController {
   readonly #queue: WorkQueue<string>;
   /** The paths of the quotas in each namespace. */
   readonly #paths = new Map<string, Set<string>>();
+  /** The quotas that have a limit without a usage. A new resource may make it countable. */
+  readonly #partialPaths = new Set<string>();
   readonly #scheduledRecounts = new Map<
     string,
     { readonly atMs: number; readonly cancel: () => void }
@@ -57,7 +59,7 @@ class QuotaController {
   }
 
   async start(): Promise<void> {
-    const { signal } = this.#context;
+    const { signal, aggregatedApis } = this.#context;
     const unobserve = this.#api.observeKeys((_kind, path) => {
       if (this.#paths.size === 0) return;
       const namespace = namespaceOf(path);
@@ -67,11 +69,19 @@ class QuotaController {
       unobserve();
       for (const { cancel } of this.#scheduledRecounts.values()) cancel();
     });
+    const countPartial = (): void => {
+      for (const path of this.#partialPaths) this.#queue.add(path, path);
+    };
+    stopOnAbort(signal, this.#api.resources.onChange(countPartial));
+    if (aggregatedApis) stopOnAbort(signal, aggregatedApis.onChange(countPartial));
     await this.#api.lister(this.#quotas).watch({
       signal: this.#context.signal,
       onChange: ({ path, before, after }) => {
         this.#trackQuota(path, after);
-        if (after !== undefined && (before === undefined || !getQuota(after).isCounted))
+        if (
+          after !== undefined &&
+          (before === undefined || !isCounted(this.#context, getQuota(after)))
+        )
           this.#queue.add(path, path);
       },
     }).synced;
@@ -88,6 +98,8 @@ class QuotaController {
     else paths.add(path);
     if (paths.size === 0) this.#paths.delete(namespace);
     else this.#paths.set(namespace, paths);
+    if (entry !== undefined && lacksUsage(getQuota(entry))) this.#partialPaths.add(path);
+    else this.#partialPaths.delete(path);
   }
 
   #scheduleRecount(namespace: string, delayMs: number): void {
@@ -110,7 +122,7 @@ class QuotaController {
   async #reconcile(path: string): Promise<void> {
     if (await this.#count(path)) return;
     // The lock blocks writers on this server, but not those on other servers.
-    const isCounted = await this.#api.storage.withQuotaLock(
+    const hasCounted = await this.#api.storage.withQuotaLock(
       this.#quotas,
       namespaceOf(path),
       async () => {
@@ -118,7 +130,7 @@ class QuotaController {
         return false;
       },
     );
-    if (!isCounted) await this.#enforce(path);
+    if (!hasCounted) await this.#enforce(path);
   }
 
   /**
@@ -132,14 +144,19 @@ class QuotaController {
     if (entry === undefined) return true;
     const quota = getQuota(entry);
     const fromMs = clock.now();
-    const { used, untilMs, incomplete } = await computeNamespaceUsage(this.#api, namespace, quota);
+    const { used, untilMs, incomplete } = await computeNamespaceUsage(
+      this.#context,
+      namespace,
+      quota,
+    );
     this.#lastCountDurationMs = clock.now() - fromMs;
     if (untilMs < Infinity) this.#scheduleRecount(namespace, untilMs - fromMs + 1);
-    const isCurrent = quota.isCounted && isUsageUnchanged(quota, used);
+    const wasCounted = isCounted(this.#context, quota);
+    const isCurrent = wasCounted && isUsageUnchanged(quota, used);
     const isWritten = isCurrent || (await this.#write(entry, used));
     if (incomplete !== undefined) throw incomplete;
     // For a quota that was counted before, the conflicting write schedules the next recount.
-    return isWritten || quota.isCounted;
+    return isWritten || wasCounted;
   }
 
   /**
@@ -170,6 +187,13 @@ class QuotaController {
   }
 }
 
+const lacksUsage = ({ specNames, used }: Quota): boolean =>
+  specNames.some((name) => !used.has(name));
+
+/** The spelling counts, because 100M + 512Mi - 100M leaves `536870912` where a count has `512Mi`. */
 const isUsageUnchanged = (quota: Quota, used: UsageList): boolean =>
   quota.used.size === used.size &&
-  [...used].every(([name, { nano }]) => quota.used.get(name)?.nano === nano);
+  [...used].every(([name, counted]) => {
+    const stored = quota.used.get(name);
+    return stored !== undefined && formatQuantity(stored) === formatQuantity(counted);
+  });

@@ -17,8 +17,8 @@ export interface Quota {
   readonly used: UsageList;
   /** The resource names in spec.hard. */
   readonly specNames: readonly string[];
-  /** False until the quota controller has computed the usage for the current spec. */
-  readonly isCounted: boolean;
+  /** False until the quota controller has copied the current limits to the status. */
+  readonly isObserved: boolean;
   readonly scopes: readonly QuotaScope[];
 }
 
@@ -30,14 +30,12 @@ export function readQuota(object: KubeObject): Quota {
   const specHard = getObject(spec, 'hard') ?? {};
   const hard = getObject(status, 'hard') ?? {};
   const used = getObject(status, 'used') ?? {};
-  const names = Object.keys(specHard);
-  const isCounted = equalJson(specHard, hard) && names.every((name) => Object.hasOwn(used, name));
   return {
     name: object.metadata.name ?? '',
     hard: new Map(quantityEntries(hard)),
     used: new Map(quantityEntries(used)),
-    specNames: names,
-    isCounted,
+    specNames: Object.keys(specHard),
+    isObserved: equalJson(specHard, hard),
     scopes: parseQuotaScopes(spec),
   };
 }

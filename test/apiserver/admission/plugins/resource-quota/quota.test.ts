@@ -5,12 +5,12 @@ const hard = { pods: '1', secrets: '1' };
 
 it.each([
   [{ hard, used: hard }, true],
-  [{ hard, used: { pods: '1' } }, false],
+  [{ hard, used: { pods: '1' } }, true],
   [{ hard: { ...hard, pods: '2' }, used: hard }, false],
   [undefined, false],
-])('a quota with the status %j is counted: %s', (status, isCounted) => {
+])('a quota with the status %j is observed: %s', (status, isObserved) => {
   expect(readQuota({ metadata: { name: 'a' }, spec: { hard }, status })).toMatchObject({
     name: 'a',
-    isCounted,
+    isObserved,
   });
 });

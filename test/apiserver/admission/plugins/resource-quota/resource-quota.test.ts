@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../../../cluster/testing/index.js';
+import { crd } from '../../../../support/objects/objects.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
@@ -51,6 +52,15 @@ const used = async (): Promise<ResourceList | undefined> =>
   usedOf(await cluster.client().get(quota));
 
 const forbidden = (message: string) => expect.objectContaining({ code: 403, message });
+
+it('a quota counts a custom resource only once its CRD is installed', async () => {
+  const name = 'count/latecomers.example.com';
+  await limit({ pods: '1', [name]: '1' });
+  expect(await used()).toEqual({ pods: '0' });
+  await cluster.client().create(crd('latecomers', 'Latecomer'));
+  await cluster.until(quota, (object) => name in usedOf(object), timeoutMs);
+  expect(await used()).toEqual({ pods: '0', [name]: '0' });
+});
 
 describe('a quota', () => {
   it('of 10 Pods admits exactly 10 of 64 concurrent creates', async () => {
