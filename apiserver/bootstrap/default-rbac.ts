@@ -58,7 +58,19 @@ function readTable(release: Release): RbacTable {
     }
     Object.assign(table.clusterRoleBindings, added.clusterRoleBindings);
   }
+  if (!release.hasRule(35)) limitToCoreEvents(table);
   return table;
+}
+
+/** `view` and `edit` cover events.k8s.io only since 1.35 (kubernetes/kubernetes#133740). */
+function limitToCoreEvents({ clusterRoles }: RbacTable): void {
+  for (const name of ['system:aggregate-to-view', 'system:aggregate-to-edit']) {
+    const role = clusterRoles[name];
+    const rules = (role?.rules ?? []).map((rule) =>
+      rule[1] === 'events' ? rule.with(0, 'core') : rule,
+    );
+    clusterRoles[name] = { ...role, rules };
+  }
 }
 
 function buildObjects(table: RbacTable): KubeObject[] {
