@@ -8,6 +8,7 @@ export interface Condition {
   readonly status: 'True' | 'False';
   readonly reason: string;
   readonly message: string;
+  readonly observedGeneration?: number;
 }
 
 /** Adds or updates a condition. `now` is an RFC 3339 time. Returns true if anything changed. */
@@ -16,9 +17,10 @@ export function setCondition(object: KubeObject, now: string, condition: Conditi
   const old = conditions.find((other) => getString(other, 'type') === condition.type);
   if (old !== undefined && isEquivalentCondition(old, condition)) return false;
   const hasTransitioned = old === undefined || getString(old, 'status') !== condition.status;
-  const { type, status, reason, message } = condition;
+  const { type, status, reason, message, observedGeneration } = condition;
   const lastTransitionTime = hasTransitioned ? now : getString(old, 'lastTransitionTime');
   const updated: JsonObject = { lastTransitionTime, message, reason, status, type };
+  if (observedGeneration !== undefined) updated['observedGeneration'] = observedGeneration;
   const others = conditions.filter((other) => other !== old);
   getOrCreateObject(object, 'status')['conditions'] =
     old === undefined

@@ -2,6 +2,7 @@
 // 429. Otherwise the PDB is decremented in the same transaction that deletes the Pod.
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { setCondition } from '../../crd/conditions.js';
 import { setPodCondition } from '../../kinds/core/pod/set-condition.js';
 import { formatTime } from '../../apimachinery/time.js';
 import {
@@ -156,6 +157,14 @@ function decrementBudget(budget: KubeObject, podName: string, now: string): void
     disruptionsAllowed: left - 1,
     disruptedPods: { ...getObject(status, 'disruptedPods'), [podName]: now },
   };
+  if (left > 1) return;
+  setCondition(budget, now, {
+    type: 'DisruptionAllowed',
+    status: 'False',
+    reason: 'InsufficientPods',
+    message: '',
+    observedGeneration: observed,
+  });
 }
 
 function violation(message: string, retryAfterSeconds: number): ApiError {
