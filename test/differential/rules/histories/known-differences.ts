@@ -8,10 +8,14 @@
 // docs/reference/compatibility.md.
 import { scriptDifferences } from '../../../apiserver/rest/scripts/known-differences.js';
 import { auditDifferences } from './audit-differences.js';
+import { controllerDifferences } from './controller-differences.js';
+import { raceDifferences } from './race-differences.js';
 
 export const knownDifferences = [
   ...scriptDifferences,
   ...auditDifferences,
+  ...raceDifferences,
+  ...controllerDifferences,
   // Token and access reviews reach no webhook, as in 1.37.
   { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
   // The rules of a SelfSubjectRulesReview are in no fixed order.

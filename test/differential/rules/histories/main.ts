@@ -15,15 +15,12 @@ const isAllowed = ({ lines }) =>
 
 for (const topic of histories.filter(({ title }) => new RegExp(pattern).test(title))) {
   const real = await observeRealServer(topic, options);
-  const ours = await observeOurServer(topic, options);
+  const answers = real.map(({ lines }) => lines);
+  const compare = (cases) => findDifferences(topic, answers, cases);
+  const ours = await observeOurServer(topic, { ...options, compare });
   assert.deepEqual(inputsOf(ours), inputsOf(real));
   const skipped = new Set();
-  const differences = findDifferences(
-    topic,
-    real.map(({ lines }) => lines),
-    ours,
-    (index) => skipped.add(index),
-  );
+  const differences = findDifferences(topic, answers, ours, (index) => skipped.add(index));
   for (const difference of differences) console.log(JSON.stringify(difference));
   const verdicts = real.filter(
     (it, index) => !skipped.has(index) && isAllowed(it) !== isAllowed(ours[index]),

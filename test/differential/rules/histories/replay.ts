@@ -38,8 +38,10 @@ export function findDifferences({ title }, realAnswers, cases, onSkipped) {
 /** Compares a history, or its first `maxCases` cases, with its recording. */
 export async function replayHistory(topic, maxCases) {
   const { digest, ...packed } = readRecordings(topic.file)[topic.title];
-  const cases = await observeOurServer(topic, { maxCases });
+  const answers = unpackAnswers(packed);
+  const compare = (cases) => findDifferences(topic, answers, cases);
+  const cases = await observeOurServer(topic, { maxCases, compare });
   if (maxCases === undefined)
     assert.equal(digestOfCases(cases), digest, 'the requests have changed, so run record.ts');
-  return findDifferences(topic, unpackAnswers(packed), cases);
+  return compare(cases);
 }

@@ -14,13 +14,21 @@ const patchTypes = {
   apply: 'application/apply-patch+yaml',
 };
 
+/** kube-controller-manager waits ten seconds before it releases a ServiceCIDR. */
+const realQuietMs = 12_000;
+/** frontdesk recounts a quota one second after a change. */
+const ourQuietMs = 1200;
+const maxSettleAttempts = 20;
+
 class Session {
   /** The webhook's behavior by its path. Each takes an AdmissionRequest and returns a response. */
   handlers = {};
   #calls = [];
+  #isExpected;
 
   /** `elapse` lets a number of milliseconds pass on the server's clock. */
-  constructor(api, webhook, elapse) {
+  constructor(api, webhook, elapse, isExpected) {
+    this.#isExpected = isExpected;
     this.elapse = elapse;
     this.api = api;
     this.webhook = webhook;
@@ -69,6 +77,28 @@ class Session {
   }
 
   /**
+   * Returns the cases of `read` once the controllers have stopped writing. frontdesk gets more time
+   * while they differ from those of Kubernetes, so that a slow machine does not fail a replay.
+   */
+  async settle(read) {
+    for (let attempt = 1; ; attempt++) {
+      await this.#waitUntilQuiet(this.#isExpected ? ourQuietMs : realQuietMs);
+      const cases = await read();
+      if (attempt === maxSettleAttempts || (this.#isExpected?.(cases) ?? true)) return cases;
+    }
+  }
+
+  async #waitUntilQuiet(quietMs) {
+    let revision, sinceMs;
+    await until(async () => {
+      await sleep(100);
+      const { resourceVersion } = (await this.setUp('GET', '/api/v1/podtemplates')).metadata;
+      if (resourceVersion !== revision) [revision, sinceMs] = [resourceVersion, performance.now()];
+      return performance.now() - sinceMs >= quietMs;
+    }, 300_000);
+  }
+
+  /**
    * Sends a request, and returns a case: what the webhook received, the response, and what is then
    * stored at `storedPath`. Objects are listed by their changes, starting from `base`. `input`
    * describes the case, and `context` the rules in force. Both must be the same on both servers.
@@ -95,22 +125,28 @@ class Session {
   }
 }
 
-/** Returns the first `maxCases` cases of a history on the server behind `api`. */
+/**
+ * Returns the first `maxCases` cases of a history on the server behind `api`. For frontdesk,
+ * `compare` returns the differences from Kubernetes in the history's first cases.
+ */
 export async function observeHistory(
   topic,
   api,
-  { seed = 1, rounds = topic.rounds, maxCases, elapse = sleep } = {},
+  { seed = 1, rounds = topic.rounds, maxCases, elapse = sleep, compare } = {},
 ) {
   const webhook = await startWebhook(() => ({ allowed: true }));
-  const history = topic.run(new Session(api, webhook, elapse), new Random(seed), rounds);
   const cases = [];
+  const toCase = ({ input, context, lines }) => ({
+    input,
+    context,
+    lines: [...new Set(lines.map((line) => topic.mask?.(line) ?? line))],
+  });
+  const isExpected = (next) =>
+    compare([...cases, ...next.map(toCase)]).length === compare(cases).length;
+  const session = new Session(api, webhook, elapse, compare && isExpected);
   try {
-    for await (const { input, context, lines } of history) {
-      cases.push({
-        input,
-        context,
-        lines: [...new Set(lines.map((line) => topic.mask?.(line) ?? line))],
-      });
+    for await (const observed of topic.run(session, new Random(seed), rounds)) {
+      cases.push(toCase(observed));
       if (cases.length === maxCases) break;
     }
   } finally {

@@ -3,8 +3,10 @@
 import { scriptTopics } from '../../../apiserver/rest/scripts/topics.js';
 import { auditTopics } from './topics/audit.js';
 import { builtInPluginTopics } from './topics/built-in-plugins.js';
+import { controllerTopics } from './topics/controllers.js';
 import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
+import { raceTopics } from './topics/races.js';
 import { roleTopics } from './topics/roles.js';
 import { sweepTopics } from './topics/sweeps.js';
 import { tokenTopics } from './topics/tokens.js';
@@ -17,6 +19,8 @@ export const historiesByFile = {
   audit: auditTopics,
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
   writes: writeTopics,
+  races: raceTopics,
+  controllers: controllerTopics,
   scripts: scriptTopics,
 };
 

@@ -1,0 +1,23 @@
+import { expect, it } from '@jest/globals';
+import { optionalControllers } from '../../../../../controllers/registry.js';
+import { comparedControllers } from '../topics/controllers.js';
+import { testRecording } from './test-recording.js';
+
+testRecording('controllers');
+
+it('each default controller runs beside that of kube-controller-manager, or has a reason', () => {
+  const exceptions = {
+    'kube-apiserver does this': ['flowschema-status-controller', 'event-cleaner', 'compactor'],
+    'it waits for an hour or more': [
+      'legacy-serviceaccount-token-cleaner-controller',
+      'certificatesigningrequest-cleaner-controller',
+    ],
+    'it is off in 1.34': [
+      'podcertificaterequest-cleaner-controller',
+      'kube-apiserver-serving-clustertrustbundle-publisher-controller',
+      'storage-version-migrator-controller',
+    ],
+  };
+  const listed = [...Object.keys(comparedControllers), ...Object.values(exceptions).flat()];
+  expect(listed.sort()).toEqual(optionalControllers.map(({ name }) => name).sort());
+});
