@@ -13,18 +13,30 @@ const rebuildAdvice =
   `${replaceMember}. Otherwise, stop the member, move the file aside and start it again. ` +
   `If it cannot rebuild the database from its log, restore a snapshot. ${guide}`;
 
-export class BackendDamagedError extends Error {
+/** The member cannot run on its database. At startup, consensus/repair.ts may replace it. */
+export class BackendUnusableError extends Error {
+  readonly problem: string;
+  readonly advice: string;
+
+  constructor(problem: string, advice = damagedDatabaseAdvice, options?: ErrorOptions) {
+    super(`${problem}. ${advice}`, options);
+    this.problem = problem;
+    this.advice = advice;
+  }
+}
+
+export class BackendDamagedError extends BackendUnusableError {
   constructor(path: string, reason: string) {
-    super(`${path} is damaged: ${reason}. ${rebuildAdvice}`);
+    super(`${path} is damaged: ${reason}`, rebuildAdvice);
     this.name = 'BackendDamagedError';
   }
 }
 
-export class BackendMissingError extends Error {
+export class BackendMissingError extends BackendUnusableError {
   constructor(path: string) {
     super(
-      `${path} is missing or empty, and the write-ahead log cannot rebuild it. ` +
-        `If you moved it, move it back. ${damagedDatabaseAdvice}`,
+      `${path} is missing or empty, and the write-ahead log cannot rebuild it`,
+      `If you moved it, move it back. ${damagedDatabaseAdvice}`,
     );
     this.name = 'BackendMissingError';
   }

@@ -52,6 +52,8 @@ export const logMessages = {
   'discarded a torn or damaged last frame of the write-ahead log': 'warn',
   'repaired a damaged meta page of the database': 'warn',
   'rebuilding the database from the write-ahead log': 'warn',
+  'repairing the database from another member': 'warn',
+  'repaired the database: check the disk': 'warn',
   'failed to defragment': 'error',
   'this member cannot serve': 'error',
   'this member can serve again': 'info',

@@ -8,6 +8,8 @@ export interface BackendStorage {
   open(): Promise<Backend>;
   /** @throws BackendMissingError if `open` would create the current backend. */
   requireCurrent?(): void;
+  /** Keeps the closed current backend, if there is one, under a new path, and returns that. */
+  moveAside?(): Promise<string | undefined>;
   /** Creates an empty staging backend, discarding any earlier staged or sealed one. */
   stage(): Promise<Backend>;
   /** Closes the staging backend and atomically makes it the sealed one. */

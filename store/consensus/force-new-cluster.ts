@@ -34,7 +34,7 @@ export async function forceNewCluster(log: Wal): Promise<void> {
 }
 
 /** Returns the membership as of the last log entry. */
-function lastMembership(log: Wal): Membership {
+export function lastMembership(log: Wal): Membership {
   return log
     .entries(log.firstIndex, log.lastIndex + 1, Infinity)
     .filter(({ type }) => type === 'conf-change')

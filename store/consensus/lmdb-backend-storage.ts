@@ -37,6 +37,7 @@ export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): Back
       const sizeBytes = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
       if (sizeBytes === 0) throw new BackendMissingError(path);
     },
+    moveAside: () => Promise.resolve(moveAside(dir)),
     async stage() {
       await discard();
       staged = await openLmdbBackend(staging, options);
@@ -68,6 +69,18 @@ export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): Back
     },
     discard,
   };
+}
+
+function moveAside(dir: string): string | undefined {
+  const path = new DatabaseFiles(dir).current();
+  if (!fs.existsSync(path)) return undefined;
+  for (let number = 1; ; number++) {
+    const keptPath = join(dir, `db.damaged-${number}`);
+    if (fs.existsSync(keptPath)) continue;
+    fs.renameSync(path, keptPath);
+    syncPath(dir);
+    return keptPath;
+  }
 }
 
 const listDir = (dir: string): string[] => (fs.existsSync(dir) ? fs.readdirSync(dir) : []);

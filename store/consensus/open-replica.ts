@@ -3,13 +3,19 @@ import { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
 import { encodeCounter, type Backend } from '../backend/backend.js';
 import { indexKey, termKey } from '../backend/write-buffer.js';
-import { damagedDatabaseAdvice, damagedWalAdvice } from '../recovery-advice.js';
+import {
+  BackendUnusableError,
+  damagedDatabaseAdvice,
+  damagedWalAdvice,
+} from '../recovery-advice.js';
+import type { BackendStorage } from './backend-storage.js';
 import { confStateWrite } from './conf-state.js';
 import { raftLimits } from './limits.js';
 import { emptySnapshot, Wal } from './wal/wal.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.js';
 import type { SnapshotMetadata } from './raft/message.js';
 import { Raft } from './raft/raft.js';
+import { Repair } from './repair.js';
 import { Replica } from './replica.js';
 import { openBackend } from './snapshot/receiver.js';
 import { forceNewCluster } from './force-new-cluster.js';
@@ -27,28 +33,50 @@ export async function openReplica(
     start: initialSnapshot(start),
     onTornFrame: deps.onTornFrame,
   });
+  const load = (backend: Backend): Promise<Replica> =>
+    loadReplica(deps, options, start, { log, backend });
   try {
-    const hasSealedBackend = deps.backendStorage.sealedIndex() === log.snapshot().index;
-    if (!hasSealedBackend && !canStartWithoutBackend(log)) deps.backendStorage.requireCurrent?.();
-    const backend = await openBackend(deps.backendStorage, log.snapshot());
-    try {
-      if (log.isNew) await initialize(log, backend, start);
-      else if (options.forceNewCluster === true) await forceNewCluster(log);
-      const { clock, scheduler, random } = deps;
-      const machine = await StateMachine.load(backend, {
-        ...options.machine,
-        clock,
-        scheduler,
-      }).catch(explainLoadError);
-      const raft = startRaft(log, machine.appliedIndex, options, random);
-      if (machine.appliedIndex < log.snapshot().index) deps.onRebuild?.();
-      return new Replica(deps, options, { log, machine, raft });
-    } catch (error) {
-      await backend.close();
-      throw error;
-    }
+    return await openOwnBackend(deps.backendStorage, log)
+      .then(load)
+      .catch(async (error: unknown) => {
+        if (!(error instanceof BackendUnusableError) || log.isNew) throw error;
+        return load(await new Repair(deps, options, log).run(error));
+      });
   } catch (error) {
+    await deps.transport.stop();
     log.close();
+    throw error;
+  }
+}
+
+async function openOwnBackend(storage: BackendStorage, log: Wal): Promise<Backend> {
+  const hasSealedBackend = storage.sealedIndex() === log.snapshot().index;
+  if (!hasSealedBackend && !canStartWithoutBackend(log)) storage.requireCurrent?.();
+  return openBackend(storage, log.snapshot());
+}
+
+/** Closes the backend if it fails. */
+async function loadReplica(
+  deps: ReplicaDeps,
+  options: ReplicaOptions,
+  start: ReplicaStart,
+  { log, backend }: { readonly log: Wal; readonly backend: Backend },
+): Promise<Replica> {
+  try {
+    if (log.isNew) await initialize(log, backend, start);
+    else if (options.forceNewCluster === true) await forceNewCluster(log);
+    checkBackendMatchesWal(readApplied(backend).index, log);
+    const { clock, scheduler, random } = deps;
+    const machine = await StateMachine.load(backend, {
+      ...options.machine,
+      clock,
+      scheduler,
+    }).catch(explainLoadError);
+    const raft = startRaft(log, machine.appliedIndex, options, random);
+    if (machine.appliedIndex < log.snapshot().index) deps.onRebuild?.();
+    return new Replica(deps, options, { log, machine, raft });
+  } catch (error) {
+    await backend.close();
     throw error;
   }
 }
@@ -57,8 +85,9 @@ export async function openReplica(
 function explainLoadError(error: unknown): never {
   const decodingErrors = ['AssertionError', 'WireError', 'RangeError', 'SyntaxError'];
   if (!(error instanceof Error) || !decodingErrors.includes(error.name)) throw error;
-  throw new Error(
-    `member/snap/db is damaged: a record is invalid (${error.message}). ${damagedDatabaseAdvice}`,
+  throw new BackendUnusableError(
+    `member/snap/db is damaged: a record is invalid (${error.message})`,
+    damagedDatabaseAdvice,
     { cause: error },
   );
 }
@@ -93,7 +122,6 @@ function startRaft(
   { electionMs, heartbeatMs }: ReplicaOptions,
   random: () => number,
 ): Raft {
-  checkBackendMatchesWal(appliedIndex, log);
   const { index, membership } = log.snapshot();
   const raft = new Raft(
     {
@@ -129,8 +157,8 @@ function checkBackendMatchesWal(applied: number, log: Wal): void {
   }
   const { index } = log.snapshot();
   if (applied < index && !canStartWithoutBackend(log)) {
-    throw new Error(
-      `the database is at entry ${applied} but the write-ahead log starts after ${index}: the database is older than the log. Check member/snap/db. ${damagedDatabaseAdvice}`,
+    throw new BackendUnusableError(
+      `the database is at entry ${applied} but the write-ahead log starts after ${index}: the database is older than the log. Check member/snap/db`,
     );
   }
 }

@@ -16,6 +16,13 @@ export type PeerRequest =
   /** The leader's hash check tells the recipient its result. Versions up to 0.5.0 fail. */
   | { readonly type: 'hash-verdict'; readonly isDifferent: boolean }
   /**
+   * Any member starts to send its snapshot for a repair, and replies with 'none', or fails with
+   * 'corrupt'. Versions up to 0.9.0 fail.
+   */
+  | { readonly type: 'send-snapshot'; readonly to: bigint }
+  /** Any member replies with 'status', or fails with 'corrupt' during its repair. Versions up to 0.9.0 fail. */
+  | { readonly type: 'status' }
+  /**
    * Replies with 'members'. This is the only request allowed without a member ID: a joining member
    * uses it to discover its own.
    */

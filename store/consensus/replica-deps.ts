@@ -31,6 +31,10 @@ export interface ReplicaDeps {
   readonly onTornFrame?: (path: string, offset: number) => void;
   /** Called at startup if the backend is empty, and the WAL has every write. */
   readonly onRebuild?: () => void;
+  /** Called at startup, before an unusable backend is replaced with a peer's. See repair.ts. */
+  readonly onRepairStarted?: (problem: string) => void;
+  /** Receives the new path of the unusable file, unless it was missing. */
+  readonly onRepaired?: (keptPath: string | undefined) => void;
   readonly trace?: Tracer;
   readonly faultInjector?: FaultInjector;
 }

@@ -4,6 +4,7 @@
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
+import { isCompleteHistoryId } from '../state/history-id.js';
 import { hasStarted } from '../state/members.js';
 import type { StateMachine } from '../state/state-machine.js';
 import { decodeCommands, isCommitUrgent } from './command.js';
@@ -17,6 +18,7 @@ import {
   type OpenedState,
 } from './replica-components.js';
 import { computeRequestTimeoutMs } from './limits.js';
+import { writeHistoryFile } from './wal/history-file.js';
 import type { LogIdentity } from './wal/record.js';
 import type { PeerRequestHandler, ReplicaOptions, ReplicaDeps } from './replica-deps.js';
 import type { ConfChange, MemberId, Membership, Role } from './raft/message.js';
@@ -298,6 +300,22 @@ export class Replica {
     this.#seedMembers = members;
   }
 
+  /**
+   * Starts to send a snapshot to a member that is repairing its database. This needs no leader.
+   * @throws StoreError 'corrupt', or 'unhealthy' while this member is loading its own state.
+   */
+  sendSnapshot(to: MemberId): void {
+    const { applier, log, outbox } = this.#components;
+    const { damage, durableIndex } = this.machine;
+    if (this.#stopped) throw new StoreError('stopped');
+    if (damage) throw new StoreError('corrupt');
+    const snapshot = log.snapshot();
+    const isMembershipKnown = snapshot.index <= durableIndex && durableIndex <= applier.seenIndex;
+    if (!isMembershipKnown) throw new StoreError('unhealthy');
+    // Term 0 is outdated for every Raft core, so a late message never makes this member its leader.
+    outbox.send([{ type: 'snapshot', from: this.identity.memberId, to, term: 0, snapshot }]);
+  }
+
   /** Passes the current member list to the transport. */
   refreshPeers(): void {
     const { members } = this.machine;
@@ -307,6 +325,7 @@ export class Replica {
       isStarted: hasStarted(member),
     }));
     this.#deps.transport.setPeers(others, members.removed);
+    this.#saveHistory();
     this.#checkRemoved();
   }
 
@@ -344,6 +363,13 @@ export class Replica {
     await this.#components.leadership
       .until(isDone, 2 * this.#options.electionMs)
       .catch(() => undefined);
+  }
+
+  #saveHistory(): void {
+    const { disk } = this.#deps;
+    const { historyId, announcedHistory = '' } = this.machine.members;
+    if (disk && isCompleteHistoryId(historyId) && this.otherMembers.length > 0)
+      writeHistoryFile(disk, announcedHistory);
   }
 
   #checkRemoved(): void {

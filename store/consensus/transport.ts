@@ -27,7 +27,10 @@ export interface Peer {
 export interface Transport {
   /** True if it keeps members with different history IDs apart. Otherwise no ID is assigned. */
   readonly checksHistory?: boolean;
-  /** Starts delivering to `handlers`. Call it once, before sending. Rejects if it cannot listen. */
+  /**
+   * Starts delivering to `handlers`. Call it before sending. Rejects if it cannot listen. A second
+   * call, with the same identity, only replaces the handlers.
+   */
   start(self: LogIdentity, handlers: TransportHandlers): Promise<void>;
   /**
    * Replaces the list of other members. Calls from `removed` members are rejected as such. It is

@@ -14,6 +14,7 @@ const diskSecondsBounds = Array.from({ length: 14 }, (_, index) => 0.001 * 2 ** 
 export class MemberCounters {
   readonly walSync = new BucketCounts(diskSecondsBounds);
   readonly commit = new BucketCounts(diskSecondsBounds);
+  repairs = 0;
   readonly #clock: Clock;
   #pending = 0;
   #failed = 0;
@@ -77,6 +78,12 @@ export class MemberCounters {
         'etcd_server_proposals_failed_total',
         'The total number of failed proposals seen.',
         this.#failed,
+      ),
+      metric(
+        'counter',
+        'frontdesk_store_repairs_total',
+        "The number of times that this process has replaced a damaged database with another member's.",
+        this.repairs,
       ),
     ];
   }

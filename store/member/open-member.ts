@@ -186,12 +186,14 @@ async function determineStart(
     : { start: await bootstrapNewCluster(plan, transport), members: [] };
 }
 
+type StorageCallback = 'onTornFrame' | 'onRebuild' | 'onRepairStarted' | 'onRepaired';
+
 async function openStorage(
   { faultInjector, waitsForDisk, initialRevision, onNotice }: MemberSettings,
   storage: MemberStorage | undefined,
   counters: MemberCounters,
   clock: Clock,
-): Promise<Pick<ReplicaDeps, 'disk' | 'backendStorage' | 'onTornFrame' | 'onRebuild'>> {
+): Promise<Pick<ReplicaDeps, 'disk' | 'backendStorage' | StorageCallback>> {
   if (storage === undefined) {
     const backend = memoryBackend();
     if (initialRevision !== undefined) {
@@ -215,6 +217,12 @@ async function openStorage(
         offset: String(offset),
       }),
     onRebuild: () => onNotice?.('rebuilding the database from the write-ahead log', {}),
+    onRepairStarted: (problem) =>
+      onNotice?.('repairing the database from another member', { problem }),
+    onRepaired: (damagedFile) => {
+      counters.repairs++;
+      onNotice?.('repaired the database: check the disk', damagedFile ? { damagedFile } : {});
+    },
   };
 }
 

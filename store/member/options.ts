@@ -19,6 +19,8 @@ type MemberNotice =
   | 'discarded a torn or damaged last frame of the write-ahead log'
   | 'repaired a damaged meta page of the database'
   | 'rebuilding the database from the write-ahead log'
+  | 'repairing the database from another member'
+  | 'repaired the database: check the disk'
   | 'this member cannot serve'
   | 'this member can serve again'
   | 'this cluster member cannot become ready without its peer flags'

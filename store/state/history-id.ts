@@ -54,6 +54,14 @@ export function historiesConflict(one: string | undefined, other: string | undef
   return [...a.starts].some(([member, start]) => (b.starts.get(member) ?? start) !== start);
 }
 
+/** Unlike the absence of a conflict, this needs the same ID on both sides. */
+export function isSameHistory(one: string | undefined, other: string | undefined): boolean {
+  if (one === undefined || other === undefined) return false;
+  return (
+    parseAnnouncement(one).id === parseAnnouncement(other).id && !historiesConflict(one, other)
+  );
+}
+
 export const historyIdWrite = (id: string): BackendWrite => ({
   bucket: 'cluster',
   key: historyIdKey,

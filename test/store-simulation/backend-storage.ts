@@ -2,6 +2,7 @@
 // a crash in the middle leaves it either done or not done.
 import type { BackendStorage } from '../../store/consensus/backend-storage.js';
 import type { Backend } from '../../store/backend/backend.js';
+import { BackendDamagedError } from '../../store/recovery-advice.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 import { SimulatedBackend } from './backend.js';
@@ -14,6 +15,8 @@ interface FinalizedBackend {
 const neverSettle = (): Promise<never> => new Promise(() => undefined);
 
 export class SimulatedBackendStorage {
+  /** True from the damage until a snapshot has replaced the backend. */
+  needsRepair = false;
   readonly #random: Random;
   readonly #commitMs: number;
   #current: SimulatedBackend;
@@ -26,6 +29,11 @@ export class SimulatedBackendStorage {
     this.#random = random;
     this.#commitMs = commitMs;
     this.#current = new SimulatedBackend(random, commitMs);
+  }
+
+  damage(): void {
+    this.#current.isDamaged = true;
+    this.needsRepair = true;
   }
 
   planFailure(): void {
@@ -54,7 +62,16 @@ export class SimulatedBackendStorage {
     // The promises of a killed process can still settle, for example when a snapshot stream breaks.
     // The code that then runs must not change the files of the process that has replaced it.
     return {
-      open: () => Promise.resolve(open()),
+      open: () =>
+        this.#current.isDamaged
+          ? Promise.reject(new BackendDamagedError('db', 'simulated'))
+          : Promise.resolve(open()),
+      moveAside: async () => {
+        await this.#do(process, () => {
+          this.#current = new SimulatedBackend(this.#random, this.#commitMs);
+        });
+        return 'db.damaged';
+      },
       stage: () => {
         if (!process.isAlive) return neverSettle();
         this.#finalized = undefined;
@@ -75,6 +92,7 @@ export class SimulatedBackendStorage {
         if (!finalized) throw new Error('nothing is sealed');
         await this.#do(process, () => {
           this.#current = finalized.backend;
+          this.needsRepair = false;
           this.#finalized = undefined;
         });
         return open();

@@ -13,6 +13,7 @@ import {
   type Backend,
   type BackendWrite,
 } from '../../store/backend/backend.js';
+import { BackendDamagedError } from '../../store/recovery-advice.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 
@@ -23,6 +24,8 @@ export class SimulatedBackend {
   #inFlight: (readonly BackendWrite[])[] = [];
   #failNext = false;
   slowness = 1;
+  /** A damaged backend cannot be opened. If it is open, its views lack the keys and fail `verify`. */
+  isDamaged = false;
 
   constructor(random: Random, commitMs: number) {
     this.#random = random;
@@ -48,15 +51,25 @@ export class SimulatedBackend {
 
   mount(process: Process): Backend {
     let last = Promise.resolve();
+    let damage: Error | undefined;
     return {
       volatile: false,
+      get damage() {
+        return damage;
+      },
       get: (bucket, key) => this.#map(bucket).get(keyToString(key)),
       scan: (bucket, start) => this.#scan(bucket, start),
       commit: (writes) => {
         last = last.then(() => this.#commit(process, writes));
         return last;
       },
-      view: () => createMapView((bucket) => this.#map(bucket)),
+      view: () => {
+        if (!this.isDamaged) return createMapView((bucket) => this.#map(bucket));
+        return {
+          ...createMapView((bucket) => (bucket === 'key' ? sortedMap() : this.#map(bucket))),
+          verify: () => Promise.reject((damage = new BackendDamagedError('db', 'simulated'))),
+        };
+      },
       fileBytes: () => 0,
       bytesInUse: () => 0,
       defragment: () => Promise.resolve(),

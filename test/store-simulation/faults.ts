@@ -1,6 +1,7 @@
 // Injects and heals faults at random times. Each run draws a subset of fault kinds and a frequency,
 // because a few kinds at a time find more bugs than all kinds at once.
 import type { MemberId } from '../../store/consensus/raft/message.js';
+import { isCompleteHistoryId } from '../../store/state/history-id.js';
 import type { Cluster } from './cluster.js';
 import type { Machine } from './machine.js';
 import { changeOf } from './members.js';
@@ -111,6 +112,11 @@ const kinds = {
     faults.remove();
     faults.addLearner();
   },
+  'damaged database': (faults) => {
+    faults.withRunning((machine) => {
+      faults.damage(machine);
+    });
+  },
 } as const satisfies Record<string, Fault>;
 
 export type FaultKind = keyof typeof kinds;
@@ -128,6 +134,10 @@ export class Faults {
   readonly #world: World;
   readonly #options: FaultOptions;
   #isOver = false;
+  /** The members whose removal was proposed, and which therefore may never serve a repair. */
+  readonly #leaving = new Set<MemberId>();
+  /** A database must have reached this index to repair each member that was damaged so far. */
+  #neededIndex = 0;
 
   constructor(world: World, cluster: Cluster, options: FaultOptions) {
     this.cluster = cluster;
@@ -206,6 +216,31 @@ export class Faults {
     });
   }
 
+  /**
+   * Damages the database of a member that has started. Another voter's must stay intact and have
+   * what this member's log lacks, or the data would be lost for good.
+   */
+  damage(machine: Machine): void {
+    const replica = machine.node?.replica;
+    if (!replica || !isCompleteHistoryId(replica.machine.members.historyId)) return;
+    const voters = replica.membership.voters.map((id) => this.cluster.machines.get(id)!);
+    const sources = voters.filter(
+      (other) =>
+        other !== machine &&
+        !other.storage.needsRepair &&
+        !this.#leaving.has(other.id) &&
+        isCompleteHistoryId(other.node?.machine.members.historyId) &&
+        other.node!.machine.durableIndex >= Math.max(replica.logFirstIndex, this.#neededIndex),
+    );
+    if (sources.length === 0) return;
+    this.#neededIndex = Math.max(replica.logFirstIndex, this.#neededIndex);
+    this.#world.trace(`the database of ${String(machine.id)} is damaged`);
+    if (this.random.chance(0.5)) machine.cutPower();
+    else machine.kill();
+    machine.storage.damage();
+    this.restartLater(machine);
+  }
+
   transfer(to: Machine): void {
     const { leader } = this.cluster;
     leader?.transferLeader(to.id).catch((error: unknown) => {
@@ -259,6 +294,7 @@ export class Faults {
       voters.length > minVoters ? [...voters, ...learners] : learners,
     );
     if (member === undefined) return;
+    this.#leaving.add(member);
     void this.cluster.change(changeOf('remove', member));
   }
 

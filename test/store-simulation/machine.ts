@@ -8,6 +8,7 @@ import type {
   ReplicaStart,
 } from '../../store/consensus/replica-deps.js';
 import type { Transport } from '../../store/consensus/transport.js';
+import { BackendUnusableError } from '../../store/recovery-advice.js';
 import { SimulatedDisk } from './disk.js';
 import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';
@@ -53,6 +54,8 @@ export class Machine {
   life: Incarnation | undefined;
   /** Whether the member has learned, from a peer or its own log, that it was removed. */
   isRemoved = false;
+  /** The error of the last start that could not repair the damaged backend. */
+  refusal: Error | undefined;
   /** Receives a fatal error that no disk fault explains. By default, it fails the run. */
   onUnexpectedExit = (error: unknown): void => {
     this.#world.fail(error);
@@ -204,7 +207,8 @@ export class Machine {
     }
     const code = diskErrorOf(error);
     this.#end(`fatal error: ${asError(error).message}`);
-    if (code === '') this.onUnexpectedExit(error);
+    if (error instanceof BackendUnusableError && this.storage.needsRepair) this.refusal = error;
+    else if (code === '') this.onUnexpectedExit(error);
     // After a failed fsync even the kernel does not know the disk's contents, so reboot the
     // machine.
     else if (code === 'EIO') this.disk.losePower();

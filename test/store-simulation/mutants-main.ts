@@ -4,7 +4,7 @@
 import { parseArgs } from 'node:util';
 import { mutants } from './mutants.js';
 import type { Mutant } from './mutants/patch.js';
-import { runSimulation, shortRun, type Focus } from './run.js';
+import { runSimulation, shortRun } from './run.js';
 
 const { values } = parseArgs({
   options: {
@@ -20,12 +20,14 @@ interface Detection {
   readonly failure: Error;
 }
 
-async function findFailure(seed: number, focus?: Focus): Promise<Error | undefined> {
+async function findFailure(seed: number, mutant?: Mutant): Promise<Error | undefined> {
+  const { focus, scenario } = mutant ?? {};
+  if (scenario) return scenario().catch((error) => error);
   return (await runSimulation(seed, { ...shortRun, ...(focus && { focus }) })).failure;
 }
 
-async function requireUnmutatedPass(seed: number, focus?: Focus): Promise<void> {
-  const cause = await findFailure(seed, focus);
+async function requireUnmutatedPass(seed: number, mutant?: Mutant): Promise<void> {
+  const cause = await findFailure(seed, mutant);
   if (cause) throw new Error(`the unmutated store fails with seed ${seed}`, { cause });
 }
 
@@ -33,7 +35,7 @@ async function runUntilCaught(mutant: Mutant, maxRuns: number): Promise<Detectio
   const restore = mutant.install();
   try {
     for (let seed = 1; seed <= maxRuns; seed++) {
-      const failure = await findFailure(seed, mutant.focus);
+      const failure = await findFailure(seed, mutant);
       // A mutant throws this if the code that it patches has changed. No checker does.
       if (failure instanceof TypeError)
         throw new Error(`the mutant "${mutant.name}" is broken`, { cause: failure });
@@ -58,7 +60,7 @@ async function main(): Promise<void> {
       continue;
     }
     const caught = await runUntilCaught(mutant, Number(values.runs));
-    if (caught) await requireUnmutatedPass(caught.seed, mutant.focus);
+    if (caught) await requireUnmutatedPass(caught.seed, mutant);
     else survivors.push(mutant.name);
     const outcome = caught
       ? `caught in run ${caught.seed}: ${caught.failure.message.split('\n')[0]?.slice(0, 120)}`

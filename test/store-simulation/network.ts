@@ -20,7 +20,7 @@ import { asError, type World } from './world.js';
 
 interface Endpoint {
   readonly process: Process;
-  readonly handlers: TransportHandlers;
+  handlers: TransportHandlers;
   /** The members that this member knows to be removed. */
   removed: readonly MemberId[];
   peers: readonly Peer[];
@@ -103,6 +103,11 @@ export class Network {
     let known: readonly Peer[] = [];
     return {
       start: (_self, handlers) => {
+        const listening = this.#endpoints.get(id);
+        if (listening?.process === process) {
+          listening.handlers = handlers;
+          return Promise.resolve();
+        }
         this.#endpoints.set(id, { process, handlers, removed: [], peers: [] });
         this.#dial(id, () => known, firstDialMs);
         return Promise.resolve();

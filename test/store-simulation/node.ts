@@ -66,11 +66,12 @@ export async function openNode(
   simulatedMachines.add(replica.machine);
   const { electionMs, machine } = options;
   const leases = new LeaseExpiry(replica, deps.clock, electionMs, machine.leaseCheckpointMs);
-  await replica.start((request) =>
-    request.type === 'hash-kv'
-      ? readHashKv(replica, request.revision)
-      : handlePeerRequest(leases, request),
-  );
+  await replica.start(async (request) => {
+    if (request.type === 'hash-kv') return readHashKv(replica, request.revision);
+    if (request.type !== 'send-snapshot') return handlePeerRequest(leases, request);
+    replica.sendSnapshot(request.to);
+    return { type: 'none' };
+  });
   leases.start();
   publish(replica, deps).catch((error: unknown) => {
     if (!(error instanceof StoreError)) deps.fatal(error);

@@ -6,13 +6,13 @@ import type { Machine } from './machine.js';
 import { World } from './world.js';
 
 /** Creates three members, and starts none. */
-export function createCluster(seed = 1) {
+export function openCluster(seed = 1) {
   const world = new World(seed);
   const replica = { heartbeatMs: 100, electionMs: 1_000, machine: { quotaBytes: 0 } };
   const cluster = new Cluster(world, { initialMembers: 3, maxDrift: 0, syncMs: 1, replica });
-  onTestFinished(() => {
+  const close = (): void => {
     for (const machine of cluster.running) machine.kill();
-  });
+  };
   const runFor = async (ms: number, isOver?: () => boolean): Promise<void> => {
     await world.run(world.nowMs + ms, isOver);
     if (world.failure) throw world.failure;
@@ -38,7 +38,14 @@ export function createCluster(seed = 1) {
     const txn = { compare: [], success: [{ type: 'put', key, value: key }], failure: [] } as const;
     return cluster.call(id, (store) => store.txn(txn));
   };
-  return { world, cluster, runFor, settle, start, put };
+  return { world, cluster, runFor, settle, start, put, close };
+}
+
+/** Like `openCluster`, and closes the cluster when the test ends. */
+export function createCluster(seed = 1) {
+  const fixture = openCluster(seed);
+  onTestFinished(fixture.close);
+  return fixture;
 }
 
 export async function startedCluster(seed = 1) {

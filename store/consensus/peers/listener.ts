@@ -46,7 +46,7 @@ import { packr } from '../msgpack.js';
 
 export interface PeerListenerDeps extends KnownMembers {
   readonly self: LogIdentity;
-  readonly handlers: TransportHandlers;
+  readonly handlers: () => TransportHandlers;
   readonly electionMs: number;
   /** Called when a member connects and advertises its peer URLs. */
   readonly onPeerConnected: (member: MemberId, urls: readonly string[]) => void;
@@ -115,12 +115,12 @@ function checkCaller(deps: PeerListenerDeps, metadata: Metadata): MemberId | und
     // A member of another history may have the ID of one that this history has removed.
     const isOfOtherHistory =
       caller.rejection === removedStatus &&
-      historiesConflict(parseHistoryHeader(metadata), deps.handlers.historyId());
+      historiesConflict(parseHistoryHeader(metadata), deps.handlers().historyId());
     throw new RejectedCallError(isOfOtherHistory ? historyConflictStatus : caller.rejection);
   }
   if (caller.from === undefined) return undefined;
-  if (hasStartedHeader(metadata) && deps.handlers.isEmpty()) {
-    deps.handlers.lostData();
+  if (hasStartedHeader(metadata) && deps.handlers().isEmpty()) {
+    deps.handlers().lostData();
     throw new RejectedCallError(rejectedStatus('it has lost its data'));
   }
   checkHistory(deps, caller.from, parseHistoryHeader(metadata));
@@ -132,8 +132,8 @@ function checkHistory(
   from: MemberId,
   historyId: string | undefined,
 ): void {
-  if (!historiesConflict(historyId, handlers.historyId())) return;
-  handlers.historyConflict(from);
+  if (!historiesConflict(historyId, handlers().historyId())) return;
+  handlers().historyConflict(from);
   throw new RejectedCallError(historyConflictStatus);
 }
 
@@ -175,9 +175,9 @@ function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): vo
       // so that the others learn that the removal is committed.
       if (deps.isRemoved(from) && messages.some(isCampaign))
         throw new RejectedCallError(removedStatus);
-      deps.handlers.messages(
-        messages.filter((message) => message.from === from && message.to === memberId),
-      );
+      deps
+        .handlers()
+        .messages(messages.filter((message) => message.from === from && message.to === memberId));
     } catch (error) {
       end(error);
     }
@@ -204,13 +204,15 @@ async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<
   const [message] = first.done === true ? [] : decodeMessages(first.value);
   if (message?.type !== 'snapshot')
     throw new RejectedCallError(rejectedStatus('a snapshot starts with its message'));
-  await deps.handlers.snapshot(message, frames);
+  await deps.handlers().snapshot(message, frames);
   return Buffer.alloc(0);
 }
 
 function handleForward(deps: PeerListenerDeps, call: ServerUnaryCall<Buffer, Buffer>): Buffer {
   const from = checkMember(deps, call.metadata);
-  return encodeOutcome(deps.handlers.forwarded(call.request, parseTermHeader(call.metadata), from));
+  return encodeOutcome(
+    deps.handlers().forwarded(call.request, parseTermHeader(call.metadata), from),
+  );
 }
 
 function receiveForwards(deps: PeerListenerDeps, call: ServerDuplexStream<Buffer, Buffer>): void {
@@ -220,7 +222,7 @@ function receiveForwards(deps: PeerListenerDeps, call: ServerDuplexStream<Buffer
       from ??= checkMember(deps, call.metadata);
       if (deps.isRemoved(from)) throw new RejectedCallError(removedStatus);
       const { payload, term } = decodeForwardRequest(request);
-      call.write(encodeOutcome(deps.handlers.forwarded(payload, term, from)));
+      call.write(encodeOutcome(deps.handlers().forwarded(payload, term, from)));
     } catch (error) {
       // Outcomes are matched by their order, so no later request may get one.
       call.off('data', onRequest);
@@ -245,7 +247,7 @@ async function handleRequest(
   }
   let reply: PeerResponse;
   try {
-    reply = { reply: await deps.handlers.handleRequest(request, from) };
+    reply = { reply: await deps.handlers().handleRequest(request, from) };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     reply = { error: error.code };

@@ -80,10 +80,11 @@ export class Peers implements Transport {
   async start(self: LogIdentity, handlers: TransportHandlers): Promise<void> {
     this.#self = self;
     this.#handlers = handlers;
+    if (this.#server) return;
     const { listenUrls, listenTls: tls, rejected } = this.#options;
     const server = buildServer({
       self,
-      handlers,
+      handlers: () => this.#handlers ?? handlers,
       electionMs: this.#electionMs,
       isRemoved: (member) => this.#removed.has(member),
       isStarted: (member) => this.#started.has(member),

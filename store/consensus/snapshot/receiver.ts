@@ -140,30 +140,41 @@ export class SnapshotReceiver {
     metadata: SnapshotMetadata,
     chunks: AsyncIterable<Uint8Array>,
   ): Promise<RestoredIndex> {
-    const staged = await this.#storage.stage();
-    const commit = (writes: readonly BackendWrite[]): Promise<void> =>
-      staged.commit(writes).catch((error: unknown) => {
-        throw commitFailure(error);
-      });
-    let waiting: BackendWrite[] = [];
-    let bytes = 0;
-    for await (const writes of decodeSnapshotChunks(chunks)) {
-      if (this.#isClosed) throw new SnapshotRejectedError('the member is stopping');
-      waiting.push(...writes);
-      for (const { key, value } of writes) bytes += key.length + (value?.length ?? 0);
-      if (bytes < commitBytes) continue;
-      await commit(waiting);
-      waiting = [];
-      bytes = 0;
-    }
-    await commit(waiting);
-    const { index, term } = readApplied(staged);
-    if (index !== metadata.index || term !== metadata.term)
-      throw new Error('the snapshot data does not match its index and term');
+    const staged = await stageSnapshot(this.#storage, metadata, chunks, () => this.#isClosed);
     const stored = await this.#machine.preloadIndex(staged);
-    await this.#storage.seal(index);
+    await this.#storage.seal(metadata.index);
     return stored;
   }
+}
+
+/** Writes a snapshot to a new staging backend. Rejects if it is incomplete or corrupt. */
+export async function stageSnapshot(
+  storage: BackendStorage,
+  metadata: SnapshotMetadata,
+  chunks: AsyncIterable<Uint8Array>,
+  isStopped: () => boolean,
+): Promise<Backend> {
+  const staged = await storage.stage();
+  const commit = (writes: readonly BackendWrite[]): Promise<void> =>
+    staged.commit(writes).catch((error: unknown) => {
+      throw commitFailure(error);
+    });
+  let waiting: BackendWrite[] = [];
+  let bytes = 0;
+  for await (const writes of decodeSnapshotChunks(chunks)) {
+    if (isStopped()) throw new SnapshotRejectedError('the member is stopping');
+    waiting.push(...writes);
+    for (const { key, value } of writes) bytes += key.length + (value?.length ?? 0);
+    if (bytes < commitBytes) continue;
+    await commit(waiting);
+    waiting = [];
+    bytes = 0;
+  }
+  await commit(waiting);
+  const { index, term } = readApplied(staged);
+  if (index !== metadata.index || term !== metadata.term)
+    throw new Error('the snapshot data does not match its index and term');
+  return staged;
 }
 
 /** Opens the backend at startup, completing or discarding an interrupted snapshot install. */

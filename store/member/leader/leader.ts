@@ -68,9 +68,19 @@ export class Leader {
       case 'hash-verdict':
         this.#deps.health.hasDifferentData = request.isDifferent;
         return Promise.resolve({ type: 'none' });
+      case 'send-snapshot':
+        return this.#sendSnapshot(request.to);
       default:
         return this.#changes.handleRequest(request);
     }
+  }
+
+  async #sendSnapshot(to: bigint): Promise<PeerReply> {
+    const { health, machine, replica } = this.#deps;
+    if (health.problem?.cause === 'corruption') throw new StoreError('corrupt');
+    await machine.flush();
+    replica.sendSnapshot(to);
+    return { type: 'none' };
   }
 
   async #handleLeaseRequest(

@@ -10,6 +10,8 @@ export interface Mutant {
   readonly install: () => () => void;
   /** The faults that expose the mutant soonest. */
   readonly focus?: Focus;
+  /** Exposes the mutant in place of the random runs. */
+  readonly scenario?: () => Promise<void>;
   /** The default number of runs does not trigger the mutant, so it runs only on request. */
   readonly isRare?: boolean;
 }

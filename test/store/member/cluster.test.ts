@@ -301,13 +301,6 @@ describe('a member without its data', () => {
     }
   }, 30_000);
 
-  it('a member fails to start without its backend, which holds the member list', async () => {
-    const options = await startThree();
-    await nodes.stop('c');
-    fs.rmSync(join(nodes.root, 'c', 'member', 'snap'), { recursive: true });
-    await expect(nodes.start('c', options)).rejects.toThrow(/snap\/db is missing/);
-  }, 30_000);
-
   it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
     const options = await startThree();
     const { memberId } = nodes.member('c').header();

@@ -1,0 +1,15 @@
+import { expect, it } from '@jest/globals';
+import { onTestFinished } from '../support/cleanup.js';
+import { repairMutants } from './mutants/repair-mutants.js';
+import { repairScenarios } from './repair-scenarios.js';
+
+it.each(Object.entries(repairScenarios))('a member that repairs itself %s', async (_, scenario) => {
+  await expect(scenario()).resolves.toBeUndefined();
+});
+
+it.each(repairMutants)('a scenario fails if $name', async ({ install, scenario }) => {
+  onTestFinished(install());
+  const failure = await scenario().catch((error) => error);
+  // A TypeError would mean that the mutant no longer fits the code.
+  expect(['Error', 'AssertionError']).toContain(failure?.name);
+});

@@ -1,0 +1,81 @@
+// The repair of real files over real connections. store-simulation/repair.test.ts has its conditions.
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { changeText } from '../backend/change-file.js';
+import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
+
+let nodes;
+const pathOf = (name, file = 'snap/db') => join(nodes.root, name, 'member', file);
+const flipBit = (path) => changeText(path, 'amount-1000', 'amount-9000');
+
+beforeEach(async () => {
+  nodes = new TestNodes();
+  const members = await nodes.bootstrap('a', 'b', 'c');
+  await put(members[0], 'limit', 'amount-1000');
+  for (const member of members) {
+    await valueOf(member, 'limit');
+    await member.maintenance.flush();
+  }
+  await nodes.stop('c');
+});
+afterEach(() => nodes.close());
+
+it.each([
+  ['a flipped bit', flipBit],
+  ['a missing end', (path) => fs.truncateSync(path, 20_000)],
+  ['no content', (path) => fs.truncateSync(path)],
+  ['only zeros', (path) => fs.writeFileSync(path, Buffer.alloc(100_000))],
+])('a database with %s is repaired and kept', async (_, damage) => {
+  damage(pathOf('c'));
+  const damaged = fs.readFileSync(pathOf('c'));
+  const notices = [];
+  const c = await nodes.start('c', { onNotice: (...notice) => notices.push(notice) });
+  expect(await valueOf(c, 'limit')).toBe('amount-1000');
+  expect(await c.maintenance.hashKv(0)).toEqual(await nodes.member('a').maintenance.hashKv(0));
+  const damagedFile = pathOf('c', 'snap/db.damaged-1');
+  expect(fs.readFileSync(damagedFile).equals(damaged)).toBe(true);
+  expect(notices).toContainEqual(['repaired the database: check the disk', { damagedFile }]);
+  expect(metricValues(c, 'frontdesk_store_repairs_total')).toEqual([1]);
+  expect(nodes.failures).toEqual([]);
+});
+
+it('two members without a database are repaired by the third, which has no quorum', async () => {
+  await nodes.stop('b');
+  for (const name of ['b', 'c']) fs.rmSync(pathOf(name, 'snap'), { recursive: true });
+  for (const member of await Promise.all([nodes.start('b'), nodes.start('c')]))
+    expect(await valueOf(member, 'limit')).toBe('amount-1000');
+});
+
+it.each(['a', 'b'])('a repair passes over %s if that is damaged too', async (name) => {
+  flipBit(pathOf(name));
+  flipBit(pathOf('c'));
+  expect(await valueOf(await nodes.start('c'), 'limit')).toBe('amount-1000');
+});
+
+it('a repair without an intact peer gives the reasons, and changes nothing', async () => {
+  await nodes.stop('b');
+  flipBit(pathOf('a'));
+  flipBit(pathOf('c'));
+  const damaged = fs.readFileSync(pathOf('c'));
+  const { message } = await nodes.start('c').catch((error) => error);
+  expect(message).toContain(`${pathOf('c')} is damaged`);
+  expect(message).toContain('its database is damaged too');
+  expect(message).toContain('it is unreachable');
+  expect(fs.readdirSync(pathOf('c', 'snap'))).toEqual(['db', 'db-lock']);
+  expect(fs.readFileSync(pathOf('c')).equals(damaged)).toBe(true);
+});
+
+it('a member that does not know its history, as after 0.9.0, attempts no repair', async () => {
+  flipBit(pathOf('c'));
+  fs.rmSync(pathOf('c', 'wal/history'));
+  await expect(nodes.start('c')).rejects.toMatchObject({ name: 'BackendDamagedError' });
+});
+
+it('a signal ends a repair, and the next start finishes it', async () => {
+  flipBit(pathOf('c'));
+  const stopping = new AbortController();
+  const options = { signal: stopping.signal, onNotice: () => stopping.abort() };
+  await expect(nodes.start('c', options)).rejects.toMatchObject({ code: 'stopped' });
+  expect(await valueOf(await nodes.start('c'), 'limit')).toBe('amount-1000');
+});
