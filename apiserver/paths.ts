@@ -34,6 +34,11 @@ export function bundlePath(path: string): string {
   return packagePath(join('dist', 'bundle', path));
 }
 
+export function packageVersion(): string {
+  // Safe because this is frontdesk's own package.json.
+  return (JSON.parse(readPackageFile('package.json')) as { version: string }).version;
+}
+
 function findRoot(): string {
   const start = dirname(fileURLToPath(import.meta.url));
   // A package.json does not identify the root, because the CommonJS bundle has its own.

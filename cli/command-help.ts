@@ -219,13 +219,26 @@ are hidden.`,
   blame: { examples: [['Find out who set the replicas.', 'frontdesk blame deployment/web']] },
   snapshot: {
     examples: [
-      ['Save a snapshot.', 'frontdesk snapshot save backup.db --endpoints 127.0.0.1:2379'],
+      [
+        'Save a snapshot.',
+        'frontdesk snapshot save backup.db --kubeconfig frontdesk-data/kubeconfig',
+      ],
+      [
+        'Save one through the etcd API.',
+        'frontdesk snapshot save backup.db --endpoints 127.0.0.1:2379',
+      ],
       ['Verify it, and print its revision.', 'frontdesk snapshot status backup.db -w table'],
       [
         'Create a data directory from it.',
         'frontdesk snapshot restore backup.db --data-dir restored',
       ],
     ],
+  },
+  member: {
+    details:
+      "It needs an administrator's kubeconfig. `member remove NAME` refuses to end the quorum.\n" +
+      'To add or replace a member, start it with `frontdesk serve --join`.',
+    examples: [['Show each member, and how many more may fail.', 'frontdesk member list']],
   },
   open: { examples: [['Browse a snapshot with kubectl.', 'frontdesk open backup.db']] },
   etcd: {

@@ -87,6 +87,15 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: async () => (await import('./commands/snapshot-flags.js')).snapshotFlags,
     subcommands: async () => (await import('./commands/snapshot-flags.js')).flagsBySubcommand,
   },
+  member: {
+    group: 'Run a server',
+    usage: 'list | remove NAME [FLAGS]',
+    summary: "List the members of a cluster's store, or remove one.",
+    help: helpOf('member'),
+    load: async () => (await import('./commands/member.js')).member,
+    flags: async () => (await import('./commands/member.js')).flagsBySubcommand.list,
+    subcommands: async () => (await import('./commands/member.js')).flagsBySubcommand,
+  },
   etcd: {
     group: 'Run a server',
     usage: '[FLAGS]',

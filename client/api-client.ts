@@ -104,9 +104,14 @@ export class ApiClient {
     }));
   }
 
+  /** Resolves to the body of a streaming response, once its head has arrived. */
+  bytes(apiRequest: ApiRequest): Promise<AsyncIterable<Uint8Array>> {
+    return this.#request(apiRequest, (response) => response.body);
+  }
+
   /** Yields the text of a streaming response as it arrives. */
   async *stream(apiRequest: ApiRequest): AsyncGenerator<string> {
-    const body = await this.#request(apiRequest, (response) => response.body);
+    const body = await this.bytes(apiRequest);
     const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
     for await (const chunk of body) yield decoder.decode(chunk, { stream: true });
     yield decoder.decode();
@@ -114,7 +119,7 @@ export class ApiClient {
 
   /** Yields the lines of a streaming response as they arrive. */
   async *lines(apiRequest: ApiRequest): AsyncGenerator<string> {
-    const body = await this.#request(apiRequest, (response) => response.body);
+    const body = await this.bytes(apiRequest);
     // Only whole lines are decoded, which takes much less time than a streaming decoder.
     let partialLine: Uint8Array[] = [];
     for await (const chunk of body) {

@@ -12,6 +12,7 @@ const output = 'dist/site/index.html';
 
 /** The data files that the server and the client read. */
 const packageFiles = [
+  'package.json',
   'schemas/kubernetes-types.json',
   'schemas/protobuf.json',
   'schemas/resources.json',

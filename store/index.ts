@@ -2,6 +2,7 @@
 export * from './errors.js';
 export * from './kv.js';
 export type * from './member-api.js';
+export type * from './cluster-operations.js';
 export * from './fault-injection.js';
 export type { RaftReport } from './raft-observer.js';
 export * from './trace.js';
@@ -23,6 +24,7 @@ export type { ClusterEvent, ClusterIdentity } from './member/cluster-events.js';
 export type { Member } from './member/member.js';
 export type { MemberOptions } from './member/options.js';
 export type { MemberStorage } from './member/member-storage.js';
+export { isPeerUrl } from './member/peer-urls.js';
 export * from './lazy-imports.js';
 export type { PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';

@@ -1,5 +1,6 @@
 // The interfaces that a member offers beyond KeyValueStore, for the etcd gRPC services, the CLI and
 // cluster operation. They follow the semantics of etcd 3.6.
+import type { ClusterOperations } from './cluster-operations.js';
 import type {
   KeyValue,
   KeyValueStore,
@@ -278,6 +279,7 @@ export interface MemberApi {
   /** Returns the store with `caller`'s permissions. It is cheap enough to call per request. */
   storeFor(caller?: Caller): MemberKeyValueStore;
   readonly cluster: ClusterAdmin;
+  readonly operations: ClusterOperations;
   readonly maintenance: NodeMaintenance;
   readonly auth: AuthAdmin;
   readonly hasLeader: boolean;

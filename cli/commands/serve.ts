@@ -15,7 +15,7 @@ import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import type { SpanExport } from '../../cluster/tracing/exporter.js';
 import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.js';
-import { FaultInjector, resolveQuotaBytes } from '../../store/index.js';
+import { FaultInjector, resolveQuotaBytes, type JoinTarget } from '../../store/index.js';
 import { sleep, systemClock } from '../../runtime/clock.js';
 import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
 import { connectToParent } from '../process/ipc.js';
@@ -43,8 +43,7 @@ export async function run(
     tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
   const shutdown = new AbortController();
   const shutdownRequested = waitForShutdownSignal(config.exitWith).then((cause) => {
-    if (cause === 'parent exited') logLine('stopping because the parent process has exited');
-    if (cause === 'stdin closed') logLine('stopping because standard input was closed');
+    logShutdownCause(cause);
     shutdown.abort();
   });
   // Fault injection is available to a parent with an IPC channel and to a console with control.
@@ -54,6 +53,7 @@ export async function run(
   void monitorHeap(systemClock, logLine);
   const starting = startServer(config, shutdown.signal, {
     heap,
+    join: await loadJoinTarget(config, shutdown.signal),
     log: logLine,
     onClusterEvent: logClusterEvent,
     faultInjector,
@@ -97,6 +97,20 @@ export async function run(
     await Promise.race([spans?.close(), sleep(systemClock, spanFlushTimeoutMs)]);
   }, config.store.electionMs);
   return 0;
+}
+
+async function loadJoinTarget(
+  config: Config & ProcessConfig,
+  signal: AbortSignal,
+): Promise<JoinTarget | undefined> {
+  if (config.joinKubeconfig === undefined) return undefined;
+  const { createJoinTarget } = await import('./serve-join.js');
+  return createJoinTarget(config, config.joinKubeconfig, signal);
+}
+
+function logShutdownCause(cause: Awaited<ReturnType<typeof waitForShutdownSignal>>): void {
+  if (cause === 'parent exited') logLine('stopping because the parent process has exited');
+  if (cause === 'stdin closed') logLine('stopping because standard input was closed');
 }
 
 /** The watch caches hold every object, so the process may be killed before its store is full. */

@@ -6,6 +6,9 @@ import { initialCluster, nonEmptyUrls } from '../../cluster/flags/parser/url-par
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 const saveFlags = {
+  kubeconfig: fileFlag(
+    "Administrator's kubeconfig, to take the snapshot through the API port instead of the etcd API.",
+  ),
   endpoints: {
     value: 'URL',
     isRepeated: true,

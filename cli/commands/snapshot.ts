@@ -12,6 +12,8 @@ import {
   statusOfBackup,
   EtcdUnreachableError,
 } from '../../store/index.js';
+import { formatBytes } from '../../runtime/format-bytes.js';
+import { ProgressLine } from '../output/progress-line.js';
 import { flagsBySubcommand, type RestoreFlags, type SaveFlags } from './snapshot-flags.js';
 import { describeBackup } from './snapshot-table.js';
 
@@ -34,21 +36,62 @@ async function save(argv: readonly string[]): Promise<void> {
     'ETCDCTL_',
   );
   const path = fileArgument(positionals, 'save');
+  if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
+  const progress = new ProgressLine(process.stderr);
+  progress.update('waiting for the snapshot');
+  const write: WriteSnapshot = (chunks) => saveStream(path, showProgress(chunks, progress));
+  try {
+    if (flags.kubeconfig === undefined) await fetchFromEtcdApi(flags, write);
+    else await fetchFromApiServer(flags.kubeconfig, argv, write);
+  } finally {
+    progress.stop();
+  }
+  process.stdout.write(`Snapshot saved at ${path}\n`);
+}
+
+type WriteSnapshot = (chunks: AsyncIterable<Uint8Array>) => Promise<unknown>;
+
+async function* showProgress(
+  chunks: AsyncIterable<Uint8Array>,
+  progress: ProgressLine,
+): AsyncIterable<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    bytes += chunk.length;
+    progress.update(`received ${formatBytes(bytes)}`);
+    yield chunk;
+  }
+}
+
+async function fetchFromApiServer(
+  kubeconfig: string,
+  argv: readonly string[],
+  write: WriteSnapshot,
+): Promise<void> {
+  // Only the arguments count, because a shell may export ETCDCTL_* variables for etcdctl.
+  const etcdFlag = Object.keys(flagsBySubcommand.save).find(
+    (name) => name !== 'kubeconfig' && argv.some((word) => word.split('=')[0] === `--${name}`),
+  );
+  if (etcdFlag) throw new UsageError(`--kubeconfig cannot be used with --${etcdFlag}`);
+  const { StoreClient } = await import('../client/store-client.js');
+  await new StoreClient(kubeconfig).snapshot(write);
+}
+
+async function fetchFromEtcdApi(flags: SaveFlags, write: WriteSnapshot): Promise<void> {
   const [endpoint, ...others] = flags.endpoints ?? [];
   if (endpoint === undefined || others.length > 0)
     throw new UsageError(
       'a snapshot is taken from one server: specify exactly one URL in --endpoints',
     );
-  if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
   const tls = readTlsFiles(flags);
   const user = parseCredentials(flags);
   const options = { endpoints: [endpoint], ...(tls && { tls }), ...(user && { user }) };
-  await saveStream(path, fetchSnapshot(options)).catch((error: unknown) => {
+  await write(fetchSnapshot(options)).catch((error: unknown) => {
     if (!(error instanceof EtcdUnreachableError)) throw error;
-    const advice = "frontdesk serve opens etcd's API with --listen-client-urls";
+    const advice =
+      "frontdesk serve opens etcd's API with --listen-client-urls, or use --kubeconfig";
     throw new Error(`${error.message}; ${advice}`, { cause: error });
   });
-  process.stdout.write(`Snapshot saved at ${path}\n`);
 }
 
 async function status(argv: readonly string[]): Promise<void> {

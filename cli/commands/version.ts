@@ -1,7 +1,7 @@
 // `frontdesk version` prints the package version, the Kubernetes API version and the commit.
 import { readFileSync } from 'node:fs';
 import { defaultRelease } from '../../apiserver/releases/release.js';
-import { bundlePath, packagePath } from '../../apiserver/paths.js';
+import { bundlePath, packageVersion } from '../../apiserver/paths.js';
 
 export function version(): Promise<number> {
   const commit = readFileSync(bundlePath('commit.txt'), 'utf8');
@@ -9,12 +9,4 @@ export function version(): Promise<number> {
     `frontdesk ${packageVersion()}\nKubernetes API v${defaultRelease.name}.0\nCommit ${commit}\n`,
   );
   return Promise.resolve(0);
-}
-
-export function packageVersion(): string {
-  // Safe because this is frontdesk's own package.json.
-  const manifest = JSON.parse(readFileSync(packagePath('package.json'), 'utf8')) as {
-    version: string;
-  };
-  return manifest.version;
 }

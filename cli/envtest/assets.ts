@@ -14,7 +14,7 @@ import {
 import { ensureDirectory } from '../../store/index.js';
 import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
-import { packageVersion } from '../commands/version.js';
+import { packageVersion } from '../../apiserver/paths.js';
 import { frontdeskCommand } from '../process/own-command.js';
 import { userCacheDir } from '../../runtime/user-cache-dir.js';
 import { findKubectl } from './kubectl.js';

@@ -34,6 +34,7 @@ export function clusterLogLine(
     case 'member-unreachable':
     case 'peer-urls-outdated':
       return line(formatClusterEvent(event), clusterFields, 'warn');
+    case 'receiving-snapshot':
     case 'member-reachable':
     case 'peer-urls-updated':
       return line(formatClusterEvent(event), clusterFields);

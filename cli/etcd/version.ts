@@ -1,6 +1,6 @@
 // The output of `frontdesk etcd --version`. Harnesses and installers match `etcd Version: N.N.N`.
 import { etcdVersion } from '../../store/index.js';
-import { packageVersion } from '../commands/version.js';
+import { packageVersion } from '../../apiserver/paths.js';
 
 export const versionText = (): string =>
   [

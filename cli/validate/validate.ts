@@ -11,7 +11,7 @@ import { defuseCommands } from '../output/github.js';
 import { stdoutScreen } from '../output/screen.js';
 import { validateFlags } from './flags.js';
 import { summarizeNotRendered } from './not-rendered.js';
-import { ProgressLine } from './progress-line.js';
+import { ProgressLine } from '../output/progress-line.js';
 import {
   formatText,
   summarizeBaseline,

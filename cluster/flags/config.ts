@@ -135,6 +135,8 @@ export interface ProcessConfig {
   /** If undefined, the web console is disabled. */
   readonly console: { readonly mayControl: boolean; readonly port: number } | undefined;
   readonly tracingConfigFile: string | undefined;
+  /** The value of --join. */
+  readonly joinKubeconfig: string | undefined;
 }
 
 /** Whether the server stops when its parent process exits or its stdin closes. */
@@ -184,6 +186,7 @@ export function buildProcessConfig(values: FlagValues<typeof flags>): Config & P
       port: requireFlag(values, 'console-port'),
     },
     tracingConfigFile: values['tracing-config-file'],
+    joinKubeconfig: joinKubeconfig(values),
     exitWith: {
       parent: requireFlag(values, 'exit-with-parent'),
       stdin: requireFlag(values, 'exit-with-stdin'),
@@ -264,6 +267,16 @@ function releaseConfig(
 }
 
 type Values = FlagValues<typeof flags>;
+
+function joinKubeconfig(values: Values): string | undefined {
+  if (values.join === undefined) return undefined;
+  if (values['etcd-servers'])
+    throw new UsageError(
+      "--join cannot be used with --etcd-servers: use etcdctl for etcd's members",
+    );
+  if (!values['listen-peer-urls']?.length) throw new UsageError('--join needs --listen-peer-urls');
+  return values.join;
+}
 
 /** As in kube-apiserver, a wildcard address means the default. */
 function advertiseAddress({ 'advertise-address': address }: Values): string | undefined {

@@ -1,5 +1,6 @@
 // Converts the flag-derived MemberConfig to the options that open a store member.
 import { join } from 'node:path';
+import { packageVersion } from '../../apiserver/paths.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import type { MemberConfig } from './member-config.js';
 import type { MemberOptions } from '../../store/index.js';
@@ -16,6 +17,7 @@ export function memberOptions(
     initialCluster: new Map(peers.initialCluster.map((peer) => [peer.name, peer.peerUrls])),
     initialClusterState: peers.clusterState,
     clusterToken: peers.clusterToken,
+    readVersion: packageVersion,
     ...snapshotOptions(snapshots, dataDir),
   };
 }

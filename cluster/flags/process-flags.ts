@@ -1,9 +1,13 @@
 // Flags that apply only when the server runs as its own process. They are not startCluster options.
 import type { FlagTable } from '../../runtime/flag-parser.js';
 import { consoleMode, integerIn, list, oneOf } from './parser/value-parsers.js';
-import { fileFlag, switchFlag, listFlag } from './parser/flag-builders.js';
+import { fileFlag, switchFlag, listFlag, textFlag } from './parser/flag-builders.js';
 
 export const processFlags = {
+  join: textFlag(
+    'KUBECONFIG',
+    "Join the cluster of this administrator's kubeconfig, in place of an unreachable member with the same --name. It has no effect once this member has joined.",
+  ),
   'ready-format': {
     value: 'FORMAT',
     default: 'text',

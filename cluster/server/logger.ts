@@ -27,6 +27,7 @@ export const logMessages = {
   'file reloaded': 'info',
   'failed to reload file': 'error',
   'replaced key withdrawn from the store': 'warn',
+  'this member has a new CA': 'warn',
   'CA certificate expires soon': 'warn',
   'CA certificate is not valid yet': 'warn',
   'failed to renew certificates': 'error',

@@ -29,6 +29,8 @@ export function formatClusterEvent(event: ClusterEvent): string {
       return event.members.length === 0
         ? `hash mismatch at revision ${event.revision}: no majority of members has the same data`
         : `hash mismatch at revision ${event.revision}: the data of ${formatMembers(event.members)} differs from the majority's`;
+    case 'receiving-snapshot':
+      return `receiving a snapshot: ${megabytes(event.bytes)} so far`;
     case 'snapshot-sent':
       return `snapshot of ${megabytes(event.bytes)} sent to ${nameOf(event.other)}`;
     case 'snapshot-received':

@@ -1,6 +1,6 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
 import type { Clock } from '../../runtime/clock.js';
-import type { ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
+import type { ClusterEvent, FaultInjector, JoinTarget, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
 import type { Simulation } from '../../simulation/simulation.js';
 import type { Release } from '../../apiserver/releases/release.js';
@@ -31,6 +31,8 @@ export interface ServerDeps {
   readonly onWarning: (text: string) => void;
   /** The console's fault injector, if fault injection is enabled. */
   readonly faultInjector?: FaultInjector | undefined;
+  /** The cluster that --join names. */
+  readonly join?: JoinTarget | undefined;
   /** The content of --encryption-provider-config, for a host that has no files. */
   readonly encryptionConfig?: string | undefined;
   readonly podBehavior?: PodBehaviorFunction | undefined;

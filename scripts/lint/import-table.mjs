@@ -5,6 +5,7 @@ import { fromRoot, layers } from '../project.mjs';
 /* oxlint-disable max-lines -- This is one table, with a row for each directory and package. */
 
 const storeBase = [
+  'store/cluster-operations',
   'runtime',
   'store/kv',
   'store/errors',
@@ -115,6 +116,7 @@ export const mayImport = {
   'store/trace': ['runtime', 'store/kv'],
   'store/fault-injection': ['runtime', 'store/errors', 'store/raft-observer'],
   'store/raft-observer': ['runtime', 'store/consensus/raft'],
+  'store/cluster-operations': [],
   'store/member-api': storeBase,
   'store/consensus/raft': [],
   'store/consensus/wal': [...storeBase, 'store/consensus/raft'],

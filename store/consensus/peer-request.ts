@@ -1,5 +1,6 @@
 // Requests between members outside of Raft, nearly always to the leader. An error is sent as its
 // StoreError code, so the sender throws the same error as the handler.
+import type { ChangeOutcome, JoinRequest, MemberReport } from '../cluster-operations.js';
 import type { MemberInfo } from '../member-api.js';
 
 export type PeerRequest =
@@ -27,6 +28,8 @@ export type PeerRequest =
    * uses it to discover its own.
    */
   | { readonly type: 'members' }
+  /** Replies with 'outcome'. Versions up to 0.9.0 fail. */
+  | ({ readonly type: 'member-join' } & JoinRequest)
   /**
    * Membership changes, which the leader validates and proposes. The reply is 'members', with the
    * resulting list.
@@ -41,6 +44,8 @@ export type PeerRequest =
 
 export type PeerReply =
   | { readonly type: 'none' }
+  | { readonly type: 'status'; readonly report: MemberReport }
+  | { readonly type: 'outcome'; readonly outcome: ChangeOutcome }
   | { readonly type: 'history-id'; readonly historyId: string }
   | { readonly type: 'hash-kv'; readonly hash: number; readonly compactRevision: number }
   | {
@@ -57,4 +62,6 @@ export type PeerReply =
       readonly members: readonly MemberInfo[];
       /** The ID of the new member, in a reply to 'member-add'. */
       readonly added?: bigint;
+      /** The ID that the sender has chosen, while it asks to join. */
+      readonly joiningId?: bigint;
     };

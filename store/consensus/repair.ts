@@ -35,6 +35,7 @@ const maxFailedTransfers = 5;
 
 const refusals = {
   silent: 'it is unreachable, or has removed this member',
+  outdated: 'it runs 0.9.0 or earlier, so upgrade it first',
   damaged: 'its database is damaged too',
   history: 'its data has a different history',
   behind: "it is behind the start of this member's log",
@@ -136,6 +137,7 @@ export class Repair {
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       if (error.code === 'corrupt') this.#peers.set(peer, refusals.damaged);
+      if (this.#deps.transport.isOutdated?.(peer)) this.#peers.set(peer, refusals.outdated);
       return false;
     }
   }

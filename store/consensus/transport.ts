@@ -45,6 +45,8 @@ export interface Transport {
   supportsTermCheck(member: MemberId): boolean;
   /** False if the member last ran an older build, or has not connected since this member started. */
   supportsExemptTxn?(member: MemberId): boolean;
+  /** True if the member is connected, and runs 0.9.0 or earlier. */
+  isOutdated?(member: MemberId): boolean;
   /**
    * Resolves when the peer has installed the snapshot. Rejects on any failure, including an error
    * from `chunks`. Reads chunks with backpressure, and ends the iteration early on failure.

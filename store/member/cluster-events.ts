@@ -30,6 +30,8 @@ export type ClusterEvent =
       readonly revision: number;
       readonly members: readonly MemberInfo[];
     }
+  /** A large snapshot is arriving, of which this member has `bytes`. */
+  | { readonly type: 'receiving-snapshot'; readonly bytes: number }
   /** `other` is the recipient or the sender, and `index` is the snapshot's log index. */
   | {
       readonly type: 'snapshot-sent' | 'snapshot-received';

@@ -46,6 +46,7 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
       return transport.forward(leader, payload, term);
     },
     supportsTermCheck: (member) => transport.supportsTermCheck(member),
+    isOutdated: (member) => transport.isOutdated?.(member) === true,
     supportsExemptTxn: (member) => transport.supportsExemptTxn?.(member) === true,
     sendSnapshot(message, chunks) {
       reportSent(message);

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
 import { sleep } from '../../runtime/clock.js';
+import type { ClusterOperations } from '../cluster-operations.js';
 import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.js';
 import { StoreError } from '../errors.js';
 import type { Revision } from '../kv.js';
@@ -25,6 +26,7 @@ import type { ResetKeyValue } from '../state/command.js';
 import { Cluster } from './cluster.js';
 import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
 import { syncHeapAlarm } from './heap-alarm.js';
+import { requestPromotion } from './join.js';
 import { forwardToLeader } from './leader/forward-to-leader.js';
 import { HashCheck } from './leader/hash-check.js';
 import { Leader } from './leader/leader.js';
@@ -33,6 +35,7 @@ import { openAuth } from './member-auth.js';
 import { MemberStore } from './member-store.js';
 import { memberMetrics, peerMetrics } from './metrics.js';
 import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
+import { Operations } from './operations.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
 import { reportTaskFailure } from './task-failure.js';
 import { reportMissingTransport, reportNoSpaceAlarm } from './notices.js';
@@ -45,6 +48,7 @@ export class Member implements MemberApi {
   /** Access to all data without permission checks. Closing it closes the member. */
   readonly store: MemberKeyValueStore;
   readonly cluster: ClusterAdmin;
+  readonly operations: ClusterOperations;
   readonly maintenance: NodeMaintenance;
   readonly auth: AuthAdmin;
   readonly removed: Promise<void>;
@@ -77,6 +81,7 @@ export class Member implements MemberApi {
     this.removed = deps.replica.removed;
     this.store = new MemberStore(deps, undefined, () => this.close());
     this.cluster = new Cluster(deps);
+    this.operations = new Operations(deps);
     this.maintenance = new Maintenance(deps);
     this.auth = openAuth(deps);
     this.onLeaderChange((id) => {
@@ -126,12 +131,13 @@ export class Member implements MemberApi {
   }
 
   async #waitForPromotion(): Promise<void> {
-    const { replica, clock, onEvent } = this.#deps;
+    const { replica, clock, options, onEvent } = this.#deps;
     const { signal } = this.#stopping;
     const id = replica.identity.memberId.toString(16);
     const reason = `this member is a learner and has caught up: run etcdctl member promote ${id}`;
-    onEvent({ type: 'not-ready', reason });
+    if (!options.join) onEvent({ type: 'not-ready', reason });
     while (replica.isLearner) {
+      if (options.join) await requestPromotion(this.#deps);
       await sleep(clock, promotionPollMs, signal);
       if (signal.aborted) throw new StoreError('stopped');
     }

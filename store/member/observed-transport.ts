@@ -4,6 +4,7 @@ import { errorMessage } from '../../runtime/error-message.js';
 import type { MemberId } from '../consensus/raft/message.js';
 import { SnapshotRejectedError } from '../consensus/snapshot/receiver.js';
 import type { Transport } from '../consensus/transport.js';
+import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 
 export interface SnapshotTransfer {
   readonly type: 'snapshot-sent' | 'snapshot-received';
@@ -29,10 +30,17 @@ export interface TransportObserver {
   onSnapshot(snapshot: SnapshotTransfer | FailedSnapshotTransfer): void;
 }
 
-/** @param observer a getter, because the transport is created before its observer. */
+/** A snapshot's progress is reported each time that this much more has arrived. */
+const progressStepBytes = 50e6;
+
+/**
+ * @param observer a getter, because the transport is created before its observer.
+ * @param onProgress is also called during a repair, when there is no observer yet.
+ */
 export function observedTransport(
   transport: Transport,
   observer: () => TransportObserver | undefined,
+  onProgress?: (event: ClusterEvent, self: ClusterIdentity) => void,
 ): Transport {
   return {
     checksHistory: transport.checksHistory === true,
@@ -44,7 +52,9 @@ export function observedTransport(
           handlers.unreachable(member);
         },
         async snapshot(message, chunks) {
-          const counted = new CountedChunks(chunks);
+          const counted = new CountedChunks(chunks, (bytes) =>
+            onProgress?.({ type: 'receiving-snapshot', bytes }, self),
+          );
           observer()?.onReceiving(true);
           try {
             await handlers.snapshot(message, counted);
@@ -79,6 +89,7 @@ export function observedTransport(
     },
     forward: (leader, payload, term) => transport.forward(leader, payload, term),
     supportsTermCheck: (member) => transport.supportsTermCheck(member),
+    isOutdated: (member) => transport.isOutdated?.(member) === true,
     supportsExemptTxn: (member) => transport.supportsExemptTxn?.(member) === true,
     request: (member, request, timeoutMs) => transport.request(member, request, timeoutMs),
     requestUrl: (url, request, timeoutMs) => transport.requestUrl(url, request, timeoutMs),
@@ -89,15 +100,19 @@ export function observedTransport(
 
 class CountedChunks implements AsyncIterable<Uint8Array> {
   readonly #chunks: AsyncIterable<Uint8Array>;
+  readonly #onProgress: ((bytes: number) => void) | undefined;
   bytes = 0;
 
-  constructor(chunks: AsyncIterable<Uint8Array>) {
+  constructor(chunks: AsyncIterable<Uint8Array>, onProgress?: (bytes: number) => void) {
+    this.#onProgress = onProgress;
     this.#chunks = chunks;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
     for await (const chunk of this.#chunks) {
       this.bytes += chunk.length;
+      const hasPassedStep = this.bytes % progressStepBytes < chunk.length;
+      if (hasPassedStep) this.#onProgress?.(this.bytes);
       yield chunk;
     }
   }

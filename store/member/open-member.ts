@@ -11,7 +11,9 @@ import { noTransport, type Transport } from '../consensus/transport.js';
 import { lockDataDir, rejectUnfinishedRestore, syncDataSubdirectory } from '../data-dir.js';
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
+import { readApplied } from '../state/state.js';
 import {
+  BootstrapError,
   bootstrapNewCluster,
   checkDataDirOwner,
   joinCluster,
@@ -23,6 +25,7 @@ import { ClusterMonitor } from './cluster-monitor.js';
 import type { ClusterEvent } from './cluster-events.js';
 import { MemberCounters } from './counters.js';
 import { MemberHealth } from './health.js';
+import { addSelfAsLearner, listPeers, type JoinDeps } from './join.js';
 import { Member } from './member.js';
 import { dataDirStorage, type MemberStorage } from './member-storage.js';
 import { SlowSyncReporter } from './notices.js';
@@ -83,18 +86,18 @@ function freeSnapshotSpace({ snapshots, onSnapshotFailed }: MemberOptions): void
 
 async function buildMember(options: MemberSettings, release: () => void): Promise<Member> {
   const { clock = systemClock, onClusterEvent, faultInjector } = options;
-  const { transport: network = noTransport } = options;
-  const baseTransport = faultInjector ? faultInjectingTransport(network, faultInjector) : network;
   // This is the only place that defaults the clock and randomness. Tests inject their own.
   // oxlint-disable-next-line frontdesk/deterministic -- composition of the store
   const { random = Math.random } = options;
   let monitor: ClusterMonitor | undefined;
-  const transport = onClusterEvent
-    ? observedTransport(baseTransport, () => monitor)
-    : baseTransport;
+  const transport = decorateTransport(options, () => monitor);
   const plan = toBootstrapPlan(options);
   const storage = selectStorage(options);
-  const { start, members } = await determineStart(options, storage, plan, transport);
+  const { start, members } = await determineStart(
+    { options, transport, clock, random },
+    storage,
+    plan,
+  );
   const counters = new MemberCounters(clock);
   const replica = await openReplica(
     {
@@ -117,7 +120,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
     // The member joined, but stopped before it received its first snapshot.
     const needsMemberList = replica.membership.voters.length === 0 && members.length === 0;
     replica.setSeedMembers(
-      needsMemberList ? (await fetchMembersFromPeers(plan, transport)).members : members,
+      needsMemberList ? await fetchSeedMembers(options, plan, transport) : members,
     );
     const onEvent = (event: ClusterEvent): void => {
       onClusterEvent?.(event, replica.identity);
@@ -142,6 +145,14 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
     await replica.halt();
     throw error;
   }
+}
+
+function decorateTransport(
+  { transport = noTransport, faultInjector, onClusterEvent }: MemberSettings,
+  monitor: () => ClusterMonitor | undefined,
+): Transport {
+  const inner = faultInjector ? faultInjectingTransport(transport, faultInjector) : transport;
+  return onClusterEvent ? observedTransport(inner, monitor, onClusterEvent) : inner;
 }
 
 function toBootstrapPlan({
@@ -172,18 +183,44 @@ function selectStorage(settings: MemberSettings): MemberStorage | undefined {
 }
 
 async function determineStart(
-  { initialClusterState, forceNewCluster, dataDir = '', onNotice }: MemberSettings,
+  deps: Omit<JoinDeps, 'cluster'>,
   storage: MemberStorage | undefined,
   plan: BootstrapPlan,
-  transport: Transport,
 ): Promise<{ readonly start: ReplicaStart; readonly members: readonly MemberInfo[] }> {
+  const { options, transport } = deps;
+  const { initialClusterState, forceNewCluster, join, dataDir = '', onNotice } = options;
   if (storage?.listWalFiles().some((name) => name.endsWith('.wal')) === true)
     return { start: resumeFromWal(plan), members: [] };
+  if (join) {
+    if (storage) await requireEmptyBackend(storage);
+    return addSelfAsLearner({ ...deps, cluster: join });
+  }
   if (forceNewCluster)
     onNotice?.('--force-new-cluster found no data, so the store starts empty', { dataDir });
   return initialClusterState === 'existing'
     ? joinCluster(plan, transport)
     : { start: await bootstrapNewCluster(plan, transport), members: [] };
+}
+
+/** A database without a WAL may be the only copy of its data. */
+async function requireEmptyBackend({ backendStorage }: MemberStorage): Promise<void> {
+  const backend = await backendStorage.open();
+  const { index } = readApplied(backend);
+  await backend.close();
+  if (index === 0) return;
+  throw new BootstrapError(
+    'cannot join: the data directory has a database but no write-ahead log. Move member/ aside',
+  );
+}
+
+async function fetchSeedMembers(
+  { join }: MemberSettings,
+  plan: BootstrapPlan,
+  transport: Transport,
+): Promise<readonly MemberInfo[]> {
+  if (!join) return (await fetchMembersFromPeers(plan, transport)).members;
+  // The kubeconfig's server may be down. The leader dials this member in any case.
+  return join.status().then(listPeers, () => []);
 }
 
 type StorageCallback = 'onTornFrame' | 'onRebuild' | 'onRepairStarted' | 'onRepaired';

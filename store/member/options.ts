@@ -3,6 +3,7 @@ import type { SnapshotSchedule } from '../backup/schedule.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { HeapState } from '../../runtime/heap.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
+import type { JoinTarget } from '../cluster-operations.js';
 import { defaultElectionMs } from '../consensus/limits.js';
 import type { Transport } from '../consensus/transport.js';
 import type { FaultInjector } from '../fault-injection.js';
@@ -48,6 +49,13 @@ export interface MemberOptions {
   readonly initialCluster?: ReadonlyMap<string, readonly string[]>;
   /** etcd's --initial-cluster-state. 'existing' joins a running cluster. Defaults to 'new'. */
   readonly initialClusterState?: 'new' | 'existing';
+  /**
+   * The cluster that a member without data joins, in place of `initialCluster`. With
+   * `waitsForPromotion`, a learner also asks for its promotion.
+   */
+  readonly join?: JoinTarget | undefined;
+  /** Returns the program's version, for the member list. */
+  readonly readVersion?: () => string;
   /** etcd's --initial-cluster-token. */
   readonly clusterToken?: string;
   /**

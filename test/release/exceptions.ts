@@ -213,7 +213,14 @@ const startsWithDamagedData: Exception = {
 
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
-  f4a24f27: [],
+  f4a24f27: [
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /lists every command under a heading/,
+      message: /Expected: <= 40\nReceived: +41/,
+      reason: 'the list of commands has another line, for member',
+    },
+  ],
   '2d926e4a': [refusesPathPattern, startsWithDamagedData],
   '8d5ad49d': [
     startsWithDamagedData,

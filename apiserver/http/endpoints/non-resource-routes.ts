@@ -1,5 +1,6 @@
 // The Express router for the non-resource endpoints that clients do not need at startup: the path
-// index, metrics, OpenAPI, OIDC discovery, debugging and store inspection. It loads on first use.
+// index, metrics, OpenAPI, OIDC discovery, debugging, and the store's inspection and operation. It
+// loads on first use.
 import express, { type Request, type Response } from 'express';
 import type { RequestContext, Reply } from '../request-context.js';
 import { authorizationError } from '../../auth/authorization/authorizer.js';
@@ -12,6 +13,7 @@ import {
 import { dumpReply } from '../flow-control/debug-dump.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { inspectReply } from './inspect.js';
+import { storeRoutes, type StoreRoute } from './store-routes.js';
 import type { MetricsDeps } from '../metrics/endpoint.js';
 import { jsonReply } from '../response/json-body.js';
 import { notFoundReply } from '../response/util.js';
@@ -21,9 +23,9 @@ import {
   jwksReply,
   type OidcDiscoveryDeps,
 } from './oidc-discovery.js';
-import { ApiError } from '../../apimachinery/api-error.js';
+import { ApiError, badRequest } from '../../apimachinery/api-error.js';
 import { methodNotAllowedError } from './resource-routes.js';
-import type { KeyValueStore } from '../../../store/index.js';
+import type { KeyValueStore, MemberApi } from '../../../store/index.js';
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
 export type NonResourceHandler = (context: RequestContext) => Promise<Reply>;
@@ -41,6 +43,8 @@ export interface NonResourceDeps {
   readonly changes: ObjectHistoryDeps;
   readonly flowControl: FlowController;
   readonly store: KeyValueStore;
+  /** Undefined unless the store is embedded. */
+  readonly member: MemberApi | undefined;
   /** The storage prefix of the API's keys. */
   readonly keyRoot: string;
   /** Returns the paths of all groups and group versions, for the index at `/`. */
@@ -55,6 +59,9 @@ export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandl
   const router = express.Router({ caseSensitive: true });
   for (const [path, route] of Object.entries(createRouteTable(deps)))
     router.route(path).get(toExpressHandler(route)).all(toExpressHandler(rejectMethod));
+  for (const [method, path, route] of storeRoutes)
+    router[method](path, toExpressHandler(guardStoreRoute(route, deps)));
+  for (const [, path] of storeRoutes) router.all(path, toExpressHandler(rejectMethod));
   router.use(toExpressHandler(notFoundReply));
   return async (context) => {
     // The router must match exactly the path that was authorized, which is already decoded.
@@ -96,6 +103,14 @@ async function requireAdministrator(
   const attributes = { user, verb: info.verb, resource: undefined, path: info.path };
   throw authorizationError(attributes, { reason: `only administrators can ${action}` });
 }
+
+const guardStoreRoute =
+  (route: StoreRoute, { changes, member }: NonResourceDeps): RouteHandler =>
+  async (context) => {
+    await requireAdministrator(context, changes, 'operate the store');
+    if (member) return route(context, member);
+    throw badRequest('this server has no embedded store. With --etcd-servers, use etcdctl');
+  };
 
 /** The route table also feeds the path index. */
 function createRouteTable(deps: NonResourceDeps): Readonly<Record<string, RouteHandler>> {

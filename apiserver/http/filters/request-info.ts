@@ -114,7 +114,8 @@ export const testControlsPrefix = '/test-controls/';
 export function isLongRunning(info: RequestInfo): boolean {
   if (info.type === 'path') {
     const { path, verb } = info;
-    return (path.startsWith('/inspect/') && verb === 'get') || path.startsWith(testControlsPrefix);
+    const readsStore = path.startsWith('/inspect/') || path === '/store/v1/snapshot';
+    return (readsStore && verb === 'get') || path.startsWith(testControlsPrefix);
   }
   if (info.verb === 'watch' || info.verb === 'proxy') return true;
   return longRunningSubresources.has(info.subresource);

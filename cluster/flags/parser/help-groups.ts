@@ -83,6 +83,7 @@ export const flagGroups: readonly FlagGroup[] = [
     title: 'Clustering (etcd flags)',
     names: [
       'name',
+      'join',
       'initial-cluster',
       'listen-peer-urls',
       'initial-advertise-peer-urls',

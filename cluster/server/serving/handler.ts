@@ -174,6 +174,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       changes: { deps: apiDeps, authorizer, timeline },
       flowControl: handlerDeps.flowControl,
       store: handlerDeps.store,
+      member: handlerDeps.node,
       keyRoot: apiDeps.layout.root,
       apiPaths: () => apiPathsOf(servedGroups(resources, aggregated())),
     },

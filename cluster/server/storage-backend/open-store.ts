@@ -33,6 +33,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     updatesPeerUrls: true,
     waitsForPromotion: true,
     heap: deps.heap,
+    join: deps.join,
     ...(storage && { storage }),
     ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
     ...(faultInjector && { faultInjector }),

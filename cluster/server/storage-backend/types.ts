@@ -5,6 +5,7 @@ import type { ServerHost } from '../server-host.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type {
   ClusterEvent,
+  JoinTarget,
   KeyValueStore,
   Member,
   FaultInjector,
@@ -59,6 +60,7 @@ export interface OpenStoreDeps {
   readonly trace: Tracer;
   readonly faultInjector?: FaultInjector | undefined;
   readonly heap?: Readonly<HeapState>;
+  readonly join?: JoinTarget | undefined;
   readonly initialRevision?: number | undefined;
   /** Receives Raft and membership events. */
   readonly onClusterEvent: (event: ClusterEvent) => void;

@@ -142,6 +142,11 @@ export class Peers implements Transport {
     return (this.#links.get(member)?.lastVersion ?? 0) >= 2;
   }
 
+  isOutdated(member: MemberId): boolean {
+    const link = this.#links.get(member);
+    return link?.activeSinceMs !== undefined && link.version < 4;
+  }
+
   async sendSnapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const link = this.#links.get(message.to);
     if (!link) throw new Error('no such peer');

@@ -74,9 +74,9 @@ const key = {
  * The peer protocol version, which both ends of the message stream announce. Builds that announce
  * none count as 0. From version 1, a forwarded batch is accepted only in the term that it names.
  * From version 2, a member can apply the command 'exempt-txn'. From version 3, it serves
- * ForwardStream.
+ * ForwardStream. From version 4, it answers 'status', 'send-snapshot' and 'member-join'.
  */
-const version = 3;
+const version = 4;
 
 export const versionMetadata = (): Metadata => {
   const metadata = new Metadata();

@@ -8,6 +8,7 @@ import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';
 import { stringToKey } from '../../backend/sorted-map.js';
 import type { BaseMemberDeps } from '../member-deps.js';
+import { createReport } from '../operations.js';
 import { startAutoCompaction } from './auto-compaction.js';
 import { readHashKv } from './hash-check.js';
 import { LeaseExpiry } from './lease-expiry.js';
@@ -68,6 +69,8 @@ export class Leader {
       case 'hash-verdict':
         this.#deps.health.hasDifferentData = request.isDifferent;
         return Promise.resolve({ type: 'none' });
+      case 'status':
+        return Promise.resolve({ type: 'status', report: createReport(this.#deps) });
       case 'send-snapshot':
         return this.#sendSnapshot(request.to);
       default:

@@ -1,11 +1,13 @@
 // Performs membership changes on the leader, one at a time. Only the leader knows which members are
 // reachable and how far a learner has caught up. Each response lists the resulting members.
+import { refuse, type ChangeOutcome, type JoinRequest } from '../../cluster-operations.js';
 import { computeMemberId } from '../../consensus/identity.js';
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import type { ConfChange } from '../../consensus/raft/message.js';
 import { StoreError } from '../../errors.js';
 import { encodeMember } from '../../state/members.js';
 import type { BaseMemberDeps } from '../member-deps.js';
+import { checkJoin, findReplaced } from './check-join.js';
 import { checkAdd, checkPromote, checkRemove, type Health } from './reconfiguration.js';
 
 const noContext = new Uint8Array(0);
@@ -34,6 +36,8 @@ export class MembershipChanges {
     switch (request.type) {
       case 'member-add':
         return this.#add(request.peerUrls, request.isLearner);
+      case 'member-join':
+        return { type: 'outcome', outcome: await this.#join(request) };
       case 'member-remove':
         return this.#remove(request.id);
       case 'member-promote':
@@ -64,6 +68,25 @@ export class MembershipChanges {
       context,
     });
     return { ...this.#list(), added: id };
+  }
+
+  /**
+   * Unlike etcd's MemberAdd, this allows several learners, so that one whose join was interrupted
+   * blocks no other. A learner is promoted only while it runs, so the quorum stays reachable.
+   */
+  async #join(request: JoinRequest): Promise<ChangeOutcome> {
+    const { machine, replica } = this.#deps;
+    const { id, peerUrls } = request;
+    // Without a quorum, a change would stay in the log, and could be committed after its failure.
+    await replica.confirmRead();
+    if (machine.members.get(id)) return { result: 'done' };
+    if (machine.members.removed.includes(id)) return refuse('this member has just been removed');
+    const objection = await checkJoin(this.#deps, request);
+    if (objection) return objection;
+    for (const old of findReplaced(machine.members.list(), request)) await this.#remove(old.id);
+    const context = encodeMember({ id, name: '', peerUrls, clientUrls: [], isLearner: true });
+    await this.#propose({ type: 'add-learner', member: id, context });
+    return { result: 'done' };
   }
 
   async #remove(id: bigint): Promise<PeerReply> {

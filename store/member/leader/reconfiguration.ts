@@ -19,7 +19,7 @@ export interface LogMatch {
 type MemberPredicate = (member: MemberInfo) => boolean;
 
 /** A member counts as healthy once it has been connected for this long. */
-const healthySinceMs = 5_000;
+export const healthySinceMs = 5_000;
 
 /** A member publishes its name as soon as it starts. */
 const hasStarted: MemberPredicate = ({ name }) => name !== '';

@@ -10,7 +10,7 @@ describe('help', () => {
   it('lists every command under a heading', async () => {
     const { stdout, code } = await runCommand(['help']);
     expect(code).toBe(0);
-    const lines = stdout.split('\n');
+    const lines = stdout.trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => line.endsWith(':')).slice(0, 3)).toEqual([
       'Validate and apply manifests:',

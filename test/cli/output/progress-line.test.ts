@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { ProgressLine } from '../../../cli/validate/progress-line.js';
+import { ProgressLine } from '../../../cli/output/progress-line.js';
 
 function run(isTTY) {
   process.env.TERM = 'xterm';

@@ -1,0 +1,101 @@
+// The routes with which an administrator operates the embedded store. A change has its arguments
+// in the URL, so that every level of the audit log records them.
+//
+//   GET    /store/v1/members                                the state of each member
+//   POST   /store/v1/members?name=NAME&id=HEX&peerUrl=URL   adds a learner
+//   DELETE /store/v1/members?name=NAME                      removes a member
+//   GET    /store/v1/snapshot                               a snapshot, followed by its SHA-256
+import { createHash } from 'node:crypto';
+import { errorMessage } from '../../../runtime/error-message.js';
+import {
+  isPeerUrl,
+  type ChangeOutcome,
+  type JoinRequest,
+  type MemberApi,
+  type NodeSnapshot,
+} from '../../../store/index.js';
+import { ApiError, badRequest } from '../../apimachinery/api-error.js';
+import { mapStoreErrors } from '../../storage/store-errors.js';
+import type { Output, Reply, RequestContext } from '../request-context.js';
+import { jsonReply } from '../response/json-body.js';
+
+/** The caller must have checked that the user is an administrator. */
+export type StoreRoute = (context: RequestContext, member: MemberApi) => Promise<Reply>;
+
+export const storeRoutes: readonly (readonly ['get' | 'post' | 'delete', string, StoreRoute])[] = [
+  ['get', '/store/v1/members', listMembers],
+  ['post', '/store/v1/members', addMember],
+  ['delete', '/store/v1/members', removeMember],
+  ['get', '/store/v1/snapshot', sendSnapshot],
+];
+
+async function listMembers(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
+  return jsonReply(context, await operations.status());
+}
+
+async function addMember(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
+  return outcomeReply(context, await operations.join(parseJoinRequest(context)));
+}
+
+async function removeMember(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
+  return outcomeReply(context, await mapStoreErrors(operations.remove(parseName(context))));
+}
+
+function parseName({ query }: RequestContext): string {
+  const name = query.get('name');
+  if (!name) throw badRequest('name is required');
+  return name;
+}
+
+function parseJoinRequest(context: RequestContext): JoinRequest {
+  const id = context.query.get('id') ?? '';
+  if (!/^[1-9a-f][0-9a-f]{0,15}$/.test(id)) throw badRequest('id must be a hexadecimal member ID');
+  const peerUrls = context.query.getAll('peerUrl').sort();
+  if (peerUrls.length === 0 || !peerUrls.every(isPeerUrl))
+    throw badRequest('peerUrl must be a URL such as https://10.1.0.2:2380');
+  return { id: BigInt(`0x${id}`), name: parseName(context), peerUrls };
+}
+
+function outcomeReply(context: RequestContext, outcome: ChangeOutcome): Reply {
+  if (outcome.result === 'refused') throw new ApiError(409, 'Conflict', outcome.reason);
+  if (outcome.result === 'postponed') throw new ApiError(503, 'ServiceUnavailable', outcome.reason);
+  return jsonReply(context, { kind: 'Status', apiVersion: 'v1', status: 'Success' });
+}
+
+async function sendSnapshot(context: RequestContext, { maintenance }: MemberApi): Promise<Reply> {
+  const snapshot = await maintenance.snapshot().catch((cause: unknown) => {
+    throw new ApiError(500, 'InternalError', errorMessage(cause), { cause });
+  });
+  let isStreaming = false;
+  // A snapshot that is never read would keep its read transaction open.
+  context.onFinish(() => {
+    if (!isStreaming) void snapshot.chunks[Symbol.asyncIterator]().return?.();
+  });
+  return {
+    type: 'stream',
+    code: 200,
+    contentType: 'application/octet-stream',
+    writeBody: (output) => {
+      if (context.isFinished) return;
+      isStreaming = true;
+      writeSnapshot(context, snapshot, output).catch(() => {
+        context.disconnect();
+      });
+    },
+  };
+}
+
+async function writeSnapshot(
+  context: RequestContext,
+  { chunks }: NodeSnapshot,
+  output: Output,
+): Promise<void> {
+  const hash = createHash('sha256');
+  for await (const chunk of chunks) {
+    hash.update(chunk);
+    if (!output.write(chunk)) await output.drained();
+    if (context.isFinished) return;
+  }
+  output.write(hash.digest());
+  output.end();
+}

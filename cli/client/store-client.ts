@@ -1,0 +1,74 @@
+// Calls the routes of apiserver/http/endpoints/store-routes.ts with an administrator's kubeconfig.
+import { ApiClient, ServerError } from '../../client/api-client.js';
+import { HttpTransport } from '../../client/transport/http-transport.js';
+import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
+import type {
+  ChangeOutcome,
+  ClusterOperations,
+  ClusterStatus,
+  JoinRequest,
+} from '../../store/index.js';
+
+const membersPath = '/store/v1/members';
+
+/** Each call reads the kubeconfig and connects, so an unused client needs neither. */
+export class StoreClient implements ClusterOperations {
+  readonly #kubeconfig: string | undefined;
+  readonly #signal: AbortSignal | undefined;
+
+  /** Without a `kubeconfig`, it uses the same one as the other client commands. */
+  constructor(kubeconfig: string | undefined, signal?: AbortSignal) {
+    this.#kubeconfig = kubeconfig;
+    this.#signal = signal;
+  }
+
+  async status(): Promise<ClusterStatus> {
+    // Safe because only frontdesk serves this path.
+    return (await this.#call((client) => client.json({ path: membersPath }))) as ClusterStatus;
+  }
+
+  join({ id, name, peerUrls }: JoinRequest): Promise<ChangeOutcome> {
+    const query = new URLSearchParams({ name, id: id.toString(16) });
+    for (const url of peerUrls) query.append('peerUrl', url);
+    return this.#change('POST', query);
+  }
+
+  remove(name: string): Promise<ChangeOutcome> {
+    return this.#change('DELETE', new URLSearchParams({ name }));
+  }
+
+  /** Passes the database and its digest to `save` as they arrive. */
+  snapshot<T>(save: (chunks: AsyncIterable<Uint8Array>) => Promise<T>): Promise<T> {
+    return this.#call(async (client) => save(await client.bytes({ path: '/store/v1/snapshot' })));
+  }
+
+  async #change(method: string, query: URLSearchParams): Promise<ChangeOutcome> {
+    const path = `${membersPath}?${query.toString()}`;
+    try {
+      await this.#call((client) => client.send({ method, path }));
+      return { result: 'done' };
+    } catch (error) {
+      if (!(error instanceof ServerError) || ![409, 503].includes(error.code)) throw error;
+      const reason = error.status?.message ?? error.message;
+      return { result: error.code === 409 ? 'refused' : 'postponed', reason };
+    }
+  }
+
+  async #call<T>(send: (client: ApiClient) => Promise<T>): Promise<T> {
+    const config = await readClientConfig(this.#kubeconfig);
+    const transport = await HttpTransport.open(config);
+    const client = new ApiClient(transport, { namespace: config.namespace, signal: this.#signal });
+    try {
+      return await send(client);
+    } catch (cause) {
+      if (!(cause instanceof ServerError) || cause.code !== 404) throw cause;
+      throw new Error(
+        `the server at ${config.cluster.server} does not offer this. If it is frontdesk 0.9.0 or earlier, ` +
+          'upgrade it first. For any other Kubernetes cluster, use etcdctl',
+        { cause },
+      );
+    } finally {
+      client.close();
+    }
+  }
+}

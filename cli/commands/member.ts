@@ -1,0 +1,71 @@
+// `frontdesk member list|remove` shows and changes the members of the embedded store's cluster.
+import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
+import { formatBytes } from '../../runtime/format-bytes.js';
+import { printable } from '../../runtime/sanitize.js';
+import type { ClusterStatus, MemberStatus } from '../../store/index.js';
+import { clientFlags } from '../client/flags.js';
+import { StoreClient } from '../client/store-client.js';
+import { chooseSubcommand } from '../client/subcommand.js';
+import { formatColumns } from '../output/table.js';
+
+const { kubeconfig } = clientFlags;
+const output = {
+  ...textFlag('FORMAT', 'Output format of list: table or json.'),
+  shorthand: 'o',
+  parse: oneOf('table', 'json'),
+};
+
+export const flagsBySubcommand = { list: { kubeconfig, output }, remove: { kubeconfig } };
+
+export async function member(argv: readonly string[]): Promise<number> {
+  const [subcommand, args] = chooseSubcommand('member', flagsBySubcommand, argv);
+  await (subcommand === 'list' ? list(args) : remove(args));
+  return 0;
+}
+
+async function list(argv: readonly string[]): Promise<void> {
+  const { flags, positionals } = parseArguments(flagsBySubcommand.list, argv);
+  if (positionals.length > 0) throw new UsageError('member list takes no arguments');
+  const status = await new StoreClient(flags.kubeconfig).status();
+  const text =
+    flags.output === 'json' ? JSON.stringify(status, undefined, 2) : formatStatus(status);
+  process.stdout.write(`${text}\n`);
+}
+
+async function remove(argv: readonly string[]): Promise<void> {
+  const { flags, positionals } = parseArguments(flagsBySubcommand.remove, argv);
+  const [name, ...others] = positionals;
+  if (!name || others.length > 0) throw new UsageError('member remove takes one name');
+  const outcome = await new StoreClient(flags.kubeconfig).remove(name);
+  if (outcome.result !== 'done') throw new Error(`cannot remove ${name}: ${outcome.reason}`);
+  process.stdout.write(`Member ${printable(name)} removed\n`);
+}
+
+const heading = ['NAME', 'ROLE', 'STATE', 'PEER URL', 'VERSION', 'REVISION', 'DB SIZE', 'ALARMS'];
+
+function formatStatus(status: ClusterStatus): string {
+  const table = formatColumns([heading, ...status.members.map(formatRow)]);
+  const problems = status.members.flatMap(({ name, problem }) =>
+    problem ? [printable(`${name}: ${problem}`)] : [],
+  );
+  return table + [...problems, formatTolerance(status)].join('\n');
+}
+
+const formatRow = (it: MemberStatus): readonly string[] => [
+  it.name || it.id,
+  it.role,
+  it.state,
+  it.peerUrls.join() || '<none>',
+  it.version ?? (it.state === 'outdated' ? '<=0.9.0' : '-'),
+  String(it.revision ?? '-'),
+  it.dbSizeBytes === undefined ? '-' : formatBytes(it.dbSizeBytes),
+  it.alarms.join() || '<none>',
+];
+
+function formatTolerance({ hasQuorum, failureTolerance }: ClusterStatus): string {
+  if (!hasQuorum) return 'This member sees no quorum with a leader.';
+  if (failureTolerance === 0) return 'No more members may fail.';
+  return `${failureTolerance} more ${failureTolerance === 1 ? 'member' : 'members'} may fail.`;
+}

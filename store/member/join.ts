@@ -1,0 +1,128 @@
+// The steps by which a member without data adds itself to a running cluster:
+//
+// 1. It listens at its peer URL, and checks that it can reach the members.
+// 2. The leader checks that it can reach this member, and adds it as a learner.
+// 3. It creates its WAL, catches up, and asks for its promotion.
+//
+// After a crash before step 3, the next attempt replaces the learner. After a later one, the member
+// resumes. The quorum changes only with the promotion.
+import { sleep, type Clock } from '../../runtime/clock.js';
+import type { ClusterStatus, JoinRequest, JoinTarget } from '../cluster-operations.js';
+import { idleHandlers } from '../consensus/idle-handlers.js';
+import { scaleToElection } from '../consensus/limits.js';
+import type { ReplicaStart } from '../consensus/replica-deps.js';
+import type { Transport } from '../consensus/transport.js';
+import { StoreError } from '../errors.js';
+import type { MemberInfo } from '../member-api.js';
+import { randomId } from '../state/history-id.js';
+import { BootstrapError } from './bootstrap.js';
+import type { MemberDeps } from './member-deps.js';
+import type { MemberSettings } from './options.js';
+import { isDialable, normalizePeerUrls } from './peer-urls.js';
+import { probePeerUrl } from './probe-peer-url.js';
+
+export interface JoinDeps {
+  readonly cluster: JoinTarget;
+  readonly options: MemberSettings;
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly random: () => number;
+}
+
+const retryMs = 1_000;
+/** This covers an election, and then the silence after which a member may be replaced. */
+const maxWaitMs = 15_000;
+
+const cannotJoin = (reason: string): Error => new BootstrapError(`cannot join: ${reason}`);
+
+/**
+ * Takes steps 1 and 2, and leaves the transport listening unless it fails.
+ * @throws BootstrapError, or StoreError 'stopped'.
+ */
+export async function addSelfAsLearner(
+  deps: JoinDeps,
+): Promise<{ readonly start: ReplicaStart; readonly members: readonly MemberInfo[] }> {
+  const { cluster, options, transport, random } = deps;
+  const peerUrls = normalizePeerUrls(options.peerUrls);
+  if (!peerUrls.every(isDialable))
+    throw cannotJoin(`peers cannot dial ${peerUrls.join()}: set --initial-advertise-peer-urls`);
+  const status = await cluster.status();
+  const clusterId = BigInt(`0x${status.clusterId}`);
+  const id = BigInt(`0x${randomId(random)}`);
+  const identity = { clusterId, memberId: id };
+  try {
+    await transport.start(identity, {
+      ...idleHandlers,
+      handleRequest: (request, from) =>
+        request.type === 'members'
+          ? Promise.resolve({ type: 'members', clusterId, members: [], joiningId: id })
+          : idleHandlers.handleRequest(request, from),
+    });
+    await checkMembersAreReachable(deps, status, clusterId);
+    await requestJoin(deps, { id, name: options.name, peerUrls }, clusterId);
+  } catch (error) {
+    await transport.stop();
+    throw error;
+  }
+  return { start: { type: 'join', identity }, members: listPeers(status) };
+}
+
+/** Returns the members to dial until the first snapshot brings the member list. */
+export const listPeers = ({ members }: ClusterStatus): readonly MemberInfo[] =>
+  members
+    .filter(({ state }) => state !== 'unreachable')
+    .map(({ id, name, peerUrls, role }) => ({
+      id: BigInt(`0x${id}`),
+      name,
+      peerUrls,
+      clientUrls: [],
+      isLearner: role === 'learner',
+    }));
+
+async function checkMembersAreReachable(
+  { transport, options }: JoinDeps,
+  { members }: ClusterStatus,
+  clusterId: bigint,
+): Promise<void> {
+  for (const { name, peerUrls, role, state } of members) {
+    if (role === 'learner' || state !== 'healthy' || peerUrls.length === 0) continue;
+    const failures = await Promise.all(
+      peerUrls.map((url) => probePeerUrl(transport, url, options.electionMs, { clusterId })),
+    );
+    if (failures.includes(undefined)) continue;
+    throw cannotJoin(
+      `this member cannot reach member ${name} at ${peerUrls.join()}: ${failures.join('; ')}. ` +
+        "Check that member's peer URL, and the peer certificates",
+    );
+  }
+}
+
+async function requestJoin(
+  { cluster, options, clock }: JoinDeps,
+  request: JoinRequest,
+  clusterId: bigint,
+): Promise<void> {
+  const { electionMs, signal, onClusterEvent } = options;
+  const deadlineMs = clock.monotonic() + scaleToElection(maxWaitMs, electionMs);
+  let lastReason: string | undefined;
+  for (;;) {
+    if (signal?.aborted) throw new StoreError('stopped');
+    const outcome = await cluster.join(request);
+    if (outcome.result === 'done') return;
+    const { result, reason } = outcome;
+    if (result === 'refused' || clock.monotonic() > deadlineMs) throw cannotJoin(reason);
+    if (reason !== lastReason)
+      onClusterEvent?.({ type: 'not-ready', reason }, { clusterId, memberId: request.id });
+    lastReason = reason;
+    await sleep(clock, retryMs, signal);
+  }
+}
+
+/** The caller repeats this while it is a learner, because it may lag, or the leader may change. */
+export async function requestPromotion({ replica, forwardToLeader }: MemberDeps): Promise<void> {
+  try {
+    await forwardToLeader({ type: 'member-promote', id: replica.identity.memberId });
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+  }
+}

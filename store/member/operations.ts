@@ -1,0 +1,159 @@
+// Implements ClusterOperations on one member, which asks the others for their state.
+import { sleep } from '../../runtime/clock.js';
+import { compareAscending } from '../../runtime/compare.js';
+import {
+  refuse,
+  type ChangeOutcome,
+  type ClusterOperations,
+  type ClusterStatus,
+  type JoinRequest,
+  type MemberReport,
+  type MemberStatus,
+} from '../cluster-operations.js';
+import { scaleToElection } from '../consensus/limits.js';
+import { StoreError } from '../errors.js';
+import type { MemberInfo } from '../member-api.js';
+import { healthySinceMs } from './leader/reconfiguration.js';
+import type { BaseMemberDeps, MemberDeps } from './member-deps.js';
+
+const reportTimeoutMs = 2_000;
+
+export const createReport = ({ machine, options, health }: BaseMemberDeps): MemberReport => ({
+  version: options.readVersion?.(),
+  revision: machine.revision,
+  dbSizeBytes: machine.fileBytes,
+  problem: health.problem?.reason,
+});
+
+export class Operations implements ClusterOperations {
+  readonly #deps: MemberDeps;
+
+  constructor(deps: MemberDeps) {
+    this.#deps = deps;
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { machine, replica } = this.#deps;
+    const members = await Promise.all(machine.members.list().map((it) => this.#statusOf(it)));
+    return {
+      clusterId: replica.identity.clusterId.toString(16),
+      members: members.sort((a, b) => compareAscending(a.name, b.name)),
+      hasQuorum: replica.hasLeader && countSpareVoters(members, isRunning) >= 0,
+      failureTolerance: Math.max(0, countSpareVoters(members, isDependable)),
+    };
+  }
+
+  async join(request: JoinRequest): Promise<ChangeOutcome> {
+    const { members, hasQuorum } = await this.status();
+    const outdated = members.filter(({ state }) => state === 'outdated');
+    if (outdated.length > 0)
+      return refuse(`first upgrade the members that run 0.9.0 or earlier: ${namesOf(outdated)}`);
+    if (!this.#deps.options.transport)
+      return refuse('the server listens for no peers: restart it with --listen-peer-urls');
+    if (!hasQuorum) return noQuorum(members);
+    try {
+      const reply = await this.#deps.forwardToLeader({ type: 'member-join', ...request });
+      if (reply.type !== 'outcome') throw new Error(`expected an outcome, got ${reply.type}`);
+      return reply.outcome;
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return { result: 'postponed', reason: error.message };
+    }
+  }
+
+  async remove(nameOrId: string): Promise<ChangeOutcome> {
+    try {
+      return await this.#tryRemove(nameOrId);
+    } catch (error) {
+      if (!(error instanceof StoreError) || error.code !== 'unhealthy') throw error;
+      // The leader does not count a member that has just connected.
+      await sleep(this.#deps.clock, healthySinceMs);
+      return this.#tryRemove(nameOrId);
+    }
+  }
+
+  async #tryRemove(nameOrId: string): Promise<ChangeOutcome> {
+    const { members, hasQuorum } = await this.status();
+    const matches = members.filter(({ id, name }) => nameOrId === id || nameOrId === name);
+    const [member] = matches;
+    if (!member)
+      return refuse(`there is no member ${nameOrId}. The members are ${namesOf(members)}`);
+    if (matches.length > 1) {
+      const ids = matches.map(({ id }) => id).join(', ');
+      return refuse(`several members are named ${nameOrId}, so give one of their IDs: ${ids}`);
+    }
+    if (!hasQuorum) return noQuorum(members);
+    const rest = members.filter((other) => other !== member);
+    if (!rest.some(isVoter)) return refuse(`${nameOrId} is the only voter`);
+    if (isVoter(member) && isDependable(member) && countSpareVoters(rest, isDependable) < 0) {
+      const failed = namesOf(rest.filter((other) => isVoter(other) && !isDependable(other)));
+      return refuse(`that would end the quorum. First restart or remove ${failed}`);
+    }
+    await this.#deps.forwardToLeader({ type: 'member-remove', id: BigInt(`0x${member.id}`) });
+    return { result: 'done' };
+  }
+
+  async #statusOf({ id, name, peerUrls, isLearner }: MemberInfo): Promise<MemberStatus> {
+    const { machine, replica, options } = this.#deps;
+    const state = await this.#askForState(id);
+    const voterRole = id === replica.leader ? 'leader' : 'follower';
+    const alarms = machine.memberAlarms.filter(({ member }) => member === id || member === 0n);
+    return {
+      id: id.toString(16),
+      name,
+      role: isLearner ? 'learner' : voterRole,
+      peerUrls: options.transport ? peerUrls : [],
+      ...state,
+      alarms: alarms.map(({ alarm }) => alarm.toUpperCase()),
+    };
+  }
+
+  async #askForState(id: bigint): Promise<MemberState> {
+    const { replica, transport, options } = this.#deps;
+    if (id === replica.identity.memberId) return stateOf(createReport(this.#deps));
+    const timeoutMs = scaleToElection(reportTimeoutMs, options.electionMs);
+    try {
+      if (transport.isOutdated?.(id)) {
+        await transport.request(id, { type: 'members' }, timeoutMs);
+        return { state: 'outdated' };
+      }
+      const reply = await transport.request(id, { type: 'status' }, timeoutMs);
+      if (reply.type !== 'status') throw new Error(`expected a status, got ${reply.type}`);
+      return stateOf(reply.report);
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return { state: error.code === 'corrupt' ? 'repairing' : 'unreachable' };
+    }
+  }
+}
+
+type MemberState = Pick<MemberStatus, 'state' | keyof MemberReport>;
+type MemberPredicate = (member: MemberStatus) => boolean;
+
+const stateOf = (report: MemberReport): MemberState => ({
+  state: report.problem ? 'unhealthy' : 'healthy',
+  ...report,
+});
+
+const isVoter: MemberPredicate = ({ role }) => role !== 'learner';
+const isDependable: MemberPredicate = ({ state }) => state === 'healthy' || state === 'outdated';
+const isRunning: MemberPredicate = (member) => isDependable(member) || member.state === 'unhealthy';
+
+/** Returns how many more voters satisfy `counts` than a quorum needs, which can be negative. */
+function countSpareVoters(members: readonly MemberStatus[], counts: MemberPredicate): number {
+  const voters = members.filter(isVoter);
+  return voters.filter(counts).length - (Math.floor(voters.length / 2) + 1);
+}
+
+const namesOf = (members: readonly MemberStatus[]): string =>
+  members.map(({ id, name }) => name || id).join(', ');
+
+function noQuorum(members: readonly MemberStatus[]): ChangeOutcome {
+  const down = members.filter((member) => isVoter(member) && !isRunning(member));
+  const reason =
+    countSpareVoters(members, isRunning) >= 0
+      ? 'the cluster has no leader'
+      : `the cluster has no quorum without ${namesOf(down)}. If their data is lost, ` +
+        'see "Recover from the loss of quorum" in docs/guides/run-a-cluster.md';
+  return { result: 'postponed', reason };
+}

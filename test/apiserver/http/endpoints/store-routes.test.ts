@@ -1,0 +1,73 @@
+import fs from 'node:fs';
+import { expect, it } from '@jest/globals';
+import { onTestFinished } from '../../../support/cleanup.js';
+import { TestServer } from '../../../support/servers/running-server.js';
+import { until } from '../../../support/until.js';
+import { useFiles } from '../../../support/use-files.js';
+
+const rbac = '/apis/rbac.authorization.k8s.io/v1';
+const requests = [
+  ['GET', '/store/v1/snapshot'],
+  ['GET', '/store/v1/members'],
+  ['POST', '/store/v1/members?name=b&id=1&peerUrl=http://127.0.0.1:1'],
+  ['DELETE', '/store/v1/members?name=default'],
+];
+
+async function start(...flags) {
+  const server = await TestServer.start(flags);
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+const binding = (user, role) => ({
+  metadata: { name: user },
+  subjects: [{ kind: 'User', name: user }],
+  roleRef: { kind: 'ClusterRole', name: role },
+});
+
+it('only an administrator may operate the store, and each attempt is audited', async () => {
+  await useFiles({ 'tokens.csv': 'urls,urls,1\nlocal,local,2\nroot,root,3,system:masters\n' });
+  const server = await start('--token-auth-file=tokens.csv', '--audit-log-path=audit.log');
+  const rules = [{ verbs: ['*'], nonResourceURLs: ['*'] }];
+  await server.post(`${rbac}/clusterroles`, { metadata: { name: 'urls' }, rules });
+  await server.post(`${rbac}/namespaces/default/rolebindings`, binding('local', 'cluster-admin'));
+  await server.post(`${rbac}/clusterrolebindings`, binding('urls', 'urls'));
+  const send = async (user, method, path) => {
+    const headers = { Authorization: `Bearer ${user}` };
+    return (await server.request(path, { method, headers, asAdmin: false })).code;
+  };
+  await until(async () => (await send('urls', 'GET', '/')) === 200);
+
+  const codes = { urls: [], local: [], root: [] };
+  const attempts = [];
+  for (const user of Object.keys(codes))
+    for (const [method, path] of requests) {
+      codes[user].push(await send(user, method, path));
+      attempts.push([user, method.toLowerCase(), path, codes[user].at(-1)]);
+    }
+  const forbidden = [403, 403, 403, 403];
+  expect(codes).toEqual({ urls: forbidden, local: forbidden, root: [200, 200, 409, 409] });
+
+  const readEvents = () =>
+    fs
+      .readFileSync('audit.log', 'utf8')
+      .split('\n')
+      .filter((line) => line.includes('/store/v1/') && line.includes('"ResponseComplete"'))
+      .map((line) => JSON.parse(line))
+      .map((it) => [it.user.username, it.verb, it.requestURI, it.responseStatus.code]);
+  await until(() => readEvents().length === attempts.length);
+  expect(readEvents()).toEqual(attempts);
+});
+
+it('a malformed request is rejected', async () => {
+  const server = await start();
+  for (const [method, query, message] of [
+    ['DELETE', '', 'name is required'],
+    ['POST', 'name=b&id=0&peerUrl=http://127.0.0.1:1', 'id must be'],
+    ['POST', 'name=b&id=1&peerUrl=b', 'peerUrl must be'],
+    ['PUT', '', 'does not allow this method'],
+  ]) {
+    const { json } = await server.request(`/store/v1/members?${query}`, { method });
+    expect(json.message).toContain(message);
+  }
+});

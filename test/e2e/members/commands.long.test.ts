@@ -1,0 +1,153 @@
+// `member list`, `member remove`, `snapshot save --kubeconfig`, and the joins that must be refused.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { onTestFinished } from '../../support/cleanup.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
+import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
+import { until } from '../../support/until.js';
+import { JoinedCluster } from './joined-cluster.js';
+
+const failure = (text) => ({ code: 1, stdout: '', stderr: expect.stringContaining(text) });
+const idsOf = async (member) => (await member.listMembers()).members.map(({ id }) => id);
+
+describe('a cluster of three', () => {
+  const cluster = new JoinedCluster();
+  let a, b, c, d, ids, unusedPort;
+  beforeAll(async () => {
+    a = await cluster.start('a');
+    b = await cluster.start('b');
+    c = await cluster.start('c');
+    d = await cluster.define('d');
+    [unusedPort] = await freePorts(1);
+    ids = await idsOf(a);
+  });
+  afterAll(() => cluster.close());
+
+  it('member list shows each member, and how many may fail', async () => {
+    const { stdout } = await b.run('member', 'list');
+    const rowOf = ({ name, peerUrl }) =>
+      expect.stringMatching(
+        `^${name} +(leader|follower) +healthy +${peerUrl} +[\\d.]+ +\\d+ +[\\d.]+ [kM]B +<none>$`,
+      );
+    expect(stdout.trimEnd().split('\n')).toEqual([
+      expect.stringMatching(/^NAME +ROLE +STATE +PEER URL +VERSION +REVISION +DB SIZE +ALARMS$/),
+      ...[a, b, c].map(rowOf),
+      '1 more member may fail.',
+    ]);
+  });
+
+  it('snapshot save takes a valid snapshot, and rejects the flags of the etcd API', async () => {
+    const file = join(cluster.root, 'backup.db');
+    expect((await c.run('snapshot', 'save', file)).stdout).toBe(`Snapshot saved at ${file}\n`);
+    const { stdout } = await runCommand(['snapshot', 'status', file, '-w', 'json']);
+    expect(JSON.parse(stdout).totalKey).toBeGreaterThan(50);
+    const { stderr } = await c.run('snapshot', 'save', file, `--endpoints=${c.clientUrl}`);
+    expect(stderr).toContain('--kubeconfig cannot be used with --endpoints');
+  });
+
+  const advertise = (url) => `--initial-advertise-peer-urls=${url}`;
+  it.each([
+    ["the first member's name", () => '--name=a', 'member a is running at'],
+    ["another live member's name", () => '--name=b', 'member b is running at'],
+    ['an unreachable URL', () => advertise(`http://127.0.0.1:${unusedPort}`), 'ECONNREFUSED'],
+    ["another member's URL", () => advertise(b.peerUrl), 'another server listens there'],
+    ['an API port as its URL', () => advertise(`http://127.0.0.1:${b.apiPort}`), 'cannot reach'],
+    ['a wildcard URL', () => advertise(`http://0.0.0.0:${unusedPort}`), 'peers cannot dial'],
+    ['an API port that is in use', () => `--secure-port=${b.apiPort}`, '--secure-port'],
+    ['a missing kubeconfig', () => '--join=missing-file', 'missing-file'],
+  ])('a join with %s fails and changes nothing', async (_, flag, message) => {
+    await expect(d.start(flag())).rejects.toThrow(message);
+    expect(await idsOf(a)).toEqual(ids);
+  });
+
+  it('a join does not replace a database that has lost its WAL', async () => {
+    fs.cpSync(join(b.dataDir, 'member/snap/db'), join(d.dataDir, 'member/snap/db'));
+    await expect(d.start()).rejects.toThrow('has a database but no write-ahead log');
+    await d.loseDisk();
+  });
+
+  it('--join has no effect on a member with data, even without its kubeconfig', async () => {
+    await c.stop('SIGTERM');
+    await c.start('--join=missing-file');
+    expect(await idsOf(c)).toEqual(ids);
+  });
+
+  it('a learner that never started blocks no join, and a member can remove itself', async () => {
+    const learner = { peerURLs: [`http://127.0.0.1:${unusedPort}`], isLearner: true };
+    let added;
+    // etcd's API refuses this for five seconds after a member has connected.
+    await until(
+      async () => (added = await a.etcd('cluster/member/add', learner).catch(() => false)),
+    );
+    await d.start();
+    expect((await d.run('member', 'remove', 'd')).stdout).toBe('Member d removed\n');
+    await a.run('member', 'remove', BigInt(added.member.ID).toString(16));
+    expect(await idsOf(a)).toEqual(ids);
+    await d.loseDisk();
+  });
+
+  it('member remove refuses an unknown name, and a removal that would end the quorum', async () => {
+    await c.stop('SIGTERM');
+    expect(await a.run('member', 'remove', 'x')).toMatchObject(failure('The members are a, b, c'));
+    expect(await a.run('member', 'remove', 'b')).toMatchObject(
+      failure('that would end the quorum. First restart or remove c'),
+    );
+    expect((await a.run('member', 'list')).stdout).toMatch(/c +follower +unreachable .*\nNo more/);
+  });
+
+  it('after two lost disks, the members are listed, but none is replaced or removed', async () => {
+    await b.loseDisk();
+    await c.loseDisk();
+    await expect(b.start()).rejects.toThrow('cannot join: the cluster has no quorum without b, c');
+    expect(await a.run('member', 'remove', 'c')).toMatchObject(failure('no quorum'));
+    expect(await a.listMembers()).toMatchObject({ hasQuorum: false, failureTolerance: 0 });
+    expect(await idsOf(a)).toEqual(ids);
+  });
+});
+
+function createCluster() {
+  const cluster = new JoinedCluster();
+  onTestFinished(() => cluster.close());
+  return cluster;
+}
+
+it('with --etcd-servers, the commands say to use etcdctl', async () => {
+  const cluster = createCluster();
+  const { clientUrl } = await cluster.start('etcd');
+  const server = await ServerProcess.start([`--etcd-servers=${clientUrl}`]);
+  onTestFinished(() => server.kill());
+  for (const args of [
+    ['member', 'list'],
+    ['snapshot', 'save', join(cluster.root, 'backup.db')],
+  ]) {
+    const result = await runCommand([...args, `--kubeconfig=${server.kubeconfigPath}`]);
+    expect(result).toMatchObject(failure('use etcdctl'));
+  }
+});
+
+const release = 'f4a24f27';
+
+(hasHistory(release) ? it : it.skip)(
+  'a member returns to 0.9.0, and a join says to upgrade it',
+  async () => {
+    const cluster = createCluster();
+    const a = await cluster.start('a');
+    const b = await cluster.start('b');
+    const cwd = join(cluster.root, release);
+    Object.assign(b, { main: buildEarlier(release, cwd), flags: [] });
+    execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
+    await b.stop('SIGTERM');
+    await b.start();
+
+    expect((await a.run('member', 'list')).stdout).toMatch(/\nb +\w+ +outdated .* <=0\.9\.0 /);
+    const c = await cluster.define('c');
+    await expect(c.start()).rejects.toThrow(
+      'first upgrade the members that run 0.9.0 or earlier: b',
+    );
+    await expect(c.start(`--join=${b.kubeconfig}`)).rejects.toThrow('upgrade it first');
+    expect(await idsOf(a)).toHaveLength(2);
+  },
+);
