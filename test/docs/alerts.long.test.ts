@@ -10,8 +10,8 @@ const configuration = blocksOf('docs/guides/monitor-a-server.md').find(({ code }
 )!.code;
 const [deleteObjects = ''] = sectionCommands('docs/guides/troubleshoot.md', 'The store is full');
 const [setCluster = '', startMembers = ''] = sectionCommands(
-  'docs/guides/run-a-cluster.md',
-  'Try three members on one machine',
+  'docs/guides/work-with-etcd.md',
+  'Start a cluster as in etcd',
 );
 
 const script = `

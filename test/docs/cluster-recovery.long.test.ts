@@ -1,16 +1,19 @@
-// The procedures of run-a-cluster.md and back-up-and-restore.md, each after the failure that it is
-// for. See run-procedure.ts.
+// The procedures of run-a-cluster.md, back-up-and-restore.md and work-with-etcd.md, each after the
+// failure that it is for. See run-procedure.ts.
 import { it } from '@jest/globals';
 import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import { pageTimeoutMs } from './run-page.js';
 import { runProcedure, sectionCommands } from './run-procedure.js';
 
 const clusterGuide = (heading) => sectionCommands('docs/guides/run-a-cluster.md', heading);
+const etcdGuide = (heading) => sectionCommands('docs/guides/work-with-etcd.md', heading);
 const backupGuide = (heading) => sectionCommands('docs/guides/back-up-and-restore.md', heading);
 
-const [setCluster, serveAll] = clusterGuide('Try three members on one machine');
+const [joinAll] = clusterGuide('Try three members on one machine');
+const [startA, joinB, joinC] = joinAll.split('\n');
+const [setCluster, serveAll] = etcdGuide('Start a cluster as in etcd');
 const [serveA, serveB, serveC] = serveAll.split(/^(?=frontdesk)/m).map((line) => line.trim());
-const [removeC, addC, promoteC] = clusterGuide('Add or replace a member');
+const [removeC, addC, promoteC] = etcdGuide('Replace a member with etcdctl');
 const [takeSnapshot] = backupGuide('Take a snapshot');
 const [restoreCluster] = backupGuide('Restore a cluster');
 const [saveSurvivor] = clusterGuide('Recover from the loss of quorum');
@@ -32,9 +35,7 @@ const continueFromA = `stop_servers
   ${saveSurvivor}
   stop_servers
   ${restoreCluster.replaceAll('backup.db', 'survivor.db')}
-  ${setCluster}
-  ${serveAll}
-  wait_for_servers`;
+  ${joinAll}`;
 
 /** A false hash mismatch would raise the CORRUPT alarm, and the client could no longer write. */
 function itRecovers(title: string, script: string): void {
@@ -46,6 +47,29 @@ function itRecovers(title: string, script: string): void {
 describeWithEtcd(
   'cluster procedures',
   () => {
+    itRecovers(
+      'without etcdctl, a server grows to three, whose members return from a lost disk and a flipped bit',
+      `frontdesk serve --data-dir=a
+    start_client {a,b,c}/kubeconfig
+    kubectl --kubeconfig=a/kubeconfig create configmap limits --from-literal=max=amount-1000
+    fails_with 'restart it with --listen-peer-urls' ${joinB.replace('frontdesk', 'node "$PROGRAM"')}
+    stop_servers
+    ${joinAll}
+    has_logged 'this member has a new CA'
+    kill_server name=c
+    rm -r c
+    ${joinC}
+    stop_server name=a
+    LC_ALL=C sed -i s/amount-1000/amount-9000/g a/member/snap/db
+    ${startA}
+    has_logged 'repaired the database'
+    kubectl --kubeconfig=a/kubeconfig get configmap limits -o yaml | grep amount-1000
+    fails_with '' has_logged 'no majority'
+    ${clusterGuide('Add or replace a member')[0]}
+    eventually has_logged 'this member was removed'
+    check_client`,
+    );
+
     itRecovers(
       'a member that has lost its disk is refused, also on a clone, and is replaced',
       `${startThree}
@@ -80,7 +104,7 @@ describeWithEtcd(
     stop_servers
     start_server --listen-peer-urls=http://127.0.0.1:2380
     stop_servers
-    ${clusterGuide('Grow a single server')[0]}
+    frontdesk serve --name=a --listen-peer-urls=http://127.0.0.1:2381 --listen-client-urls=http://127.0.0.1:2379
     has_logged 'peer URL changed from http://127.0.0.1:2380 to http://127.0.0.1:2381'
     ln -s frontdesk-data a
     ${forB(addC)}
@@ -99,7 +123,7 @@ describeWithEtcd(
       `${startThree}
     kill_server name=c
     wait_for_writes 2
-    ${clusterGuide('Move a member to another address')[0]}
+    ${etcdGuide('Move a member to another address')[0]}
     ${serveC.replace('2383', '2380')}
     wait_for_servers
     kill_server name=a
@@ -208,7 +232,7 @@ describeWithEtcd(
 
     itRecovers(
       'a single server with a damaged database is restored',
-      `start_server --listen-client-urls=http://127.0.0.1:2379
+      `start_server
     cp frontdesk-data/kubeconfig copied
     start_client copied
     saved=$(acknowledged_writes)
@@ -271,13 +295,13 @@ describeWithEtcd(
       'a cluster that has lost all its data is restored, and the watcher lists again',
       `${startThree}
     saved=$(acknowledged_writes)
-    ${takeSnapshot}
+    ${takeSnapshot.replace('frontdesk-data', 'a')}
     wait_for_writes 10
     kill_server ''
     rm -r {a,b,c}/member
+    unset FRONTDESK_INITIAL_CLUSTER
     ${restoreCluster}
-    ${serveAll}
-    wait_for_servers
+    ${joinAll}
     check_client $saved`,
     );
   },

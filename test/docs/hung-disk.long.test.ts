@@ -5,8 +5,8 @@ import { pageTimeoutMs } from './run-page.js';
 import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.js';
 
 const [setCluster, startMembers] = sectionCommands(
-  'docs/guides/run-a-cluster.md',
-  'Try three members on one machine',
+  'docs/guides/work-with-etcd.md',
+  'Start a cluster as in etcd',
 );
 const [balancer] = sectionCommands('docs/guides/run-on-etcd.md', 'Add the load balancer');
 const haproxyConfig = /cat > haproxy.cfg[^]*\nEOF\n/

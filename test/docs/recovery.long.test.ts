@@ -15,8 +15,8 @@ const [deleteObjects = '', disarmEtcd = ''] = sectionCommands(page, 'The store i
 const [restartWithLargerHeap = ''] = sectionCommands(page, 'The heap is full');
 const [defragment = ''] = sectionCommands(page, 'The database file does not shrink');
 const [setCluster = '', startMembers = ''] = sectionCommands(
-  'docs/guides/run-a-cluster.md',
-  'Try three members on one machine',
+  'docs/guides/work-with-etcd.md',
+  'Start a cluster as in etcd',
 );
 
 const smallQuota =
