@@ -47,9 +47,11 @@ export const withAuthenticatedGroup = (
   name: string,
   groups: readonly string[],
 ): readonly string[] =>
-  name === anonymous.name || groups.includes(unauthenticatedGroup)
+  name === anonymous.name ||
+  groups.includes(unauthenticatedGroup) ||
+  groups.includes(authenticatedGroup)
     ? groups
-    : [...new Set([...groups, authenticatedGroup])];
+    : [...groups, authenticatedGroup];
 
 /**
  * Parses a ServiceAccount user name. Invalid names are rejected, so that permission to impersonate

@@ -31,9 +31,11 @@ export class FrontProxy {
   /** Returns the user that the headers name, or undefined if they name none. */
   userOf(headers: DistinctHeaders): UserInfo | undefined {
     const { userHeaders, uidHeaders, groupHeaders, extraPrefixes } = this.#options;
+    // As in kube-apiserver, only a header's first value counts, even if it is empty.
     const first = (names: readonly string[]): string =>
-      names.flatMap((name) => decodeHeaderValues(headers[name])).find((value) => value !== '') ??
-      '';
+      names
+        .map((name) => decodeHeaderValues(headers[name])[0] ?? '')
+        .find((value) => value !== '') ?? '';
     const name = first(userHeaders);
     if (name === '') return undefined;
     const groups = groupHeaders

@@ -5,7 +5,8 @@ import type { TLSSocket } from 'node:tls';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
 import type { TokenNotes } from './bearer-token.js';
-import { parsePemCertificates, chainsToBundle, verifiedChainOf } from './certificate-chain.js';
+import { parsePemCertificates, chainsToBundle, presentedChainOf } from './certificate-chain.js';
+import { meetsPathConstraints } from './path-constraints.js';
 import type { FrontProxy } from './request-header.js';
 import { withAuthenticatedGroup } from './implied-groups.js';
 
@@ -79,22 +80,24 @@ export class X509Authenticator {
     if (typeof fields !== 'object' || fields === null)
       return { identity: anonymous, expiresAtMs: Number.MAX_VALUE };
     const expiresAtMs = Date.parse(validTo);
-    if (!socket.authorized) return { identity: refused, expiresAtMs };
     const names = subjectNames(fields);
-    // With one bundle that has never changed, the handshake has already decided.
-    if (this.#frontProxy === undefined && this.#generation <= 1)
+    // With one bundle that has never changed, a successful handshake has already decided.
+    if (socket.authorized && this.#frontProxy === undefined && this.#generation <= 1)
       return { identity: identityFromSubject(names, digest), expiresAtMs };
     const { users, proxies } = (this.#parsed ??= {
       users: this.#userCas.flatMap(parsePemCertificates),
       proxies: this.#proxyCas.flatMap(parsePemCertificates),
     });
-    const chain = verifiedChainOf(socket, nowMs);
-    const certificateUser = chainsToBundle(chain, users, nowMs)
+    const chain = presentedChainOf(socket);
+    // OpenSSL rejects some certificates that kube-apiserver accepts. It reports only one error,
+    // which can hide others, so such a certificate is verified again in full.
+    const isAcceptable = socket.authorized ? () => true : meetsPathConstraints;
+    const certificateUser = chainsToBundle(chain, users, nowMs, isAcceptable)
       ? identityFromSubject(names, digest)
       : refused;
     const isProxy =
       this.#frontProxy?.isAllowed(names.commonName) === true &&
-      chainsToBundle(chain, proxies, nowMs);
+      chainsToBundle(chain, proxies, nowMs, isAcceptable);
     return {
       identity: isProxy ? { type: 'proxy', certificateUser } : certificateUser,
       expiresAtMs,

@@ -4,6 +4,7 @@
 import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { setImmediate } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
@@ -139,6 +140,7 @@ export class Listener {
     }
     // This must follow `attach`, which passes only HTTP/1.1 connections to earlier listeners.
     const connections = new ConnectionLimit(server, maxConnections, onConnectionLimit);
+    server.prependListener('secureConnection', clearErrorQueue);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('connection', closeIfReserved);
     server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
@@ -267,6 +269,16 @@ export class Listener {
       context.disconnect();
     }
   }
+}
+
+/**
+ * A signature that does not verify leaves an entry in OpenSSL's error queue, which Node.js takes for
+ * a failure of the next read. Reading the certificate empties the queue, so that authentication
+ * decides. The socket stays unauthorized. If the handshake's end arrives later than the certificate,
+ * Node.js closes the connection before this runs.
+ */
+function clearErrorQueue(socket: TLSSocket): void {
+  if (!socket.authorized) socket.getPeerCertificate();
 }
 
 function createHttpsServer(config: ListenerConfig): Server {

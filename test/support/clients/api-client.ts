@@ -144,7 +144,7 @@ export class ApiClient {
     this.anonymous.destroy();
   }
 
-  private credentials(): { ca: Buffer; cert: Buffer; key: Buffer } {
+  credentials(): { ca: Buffer; cert: Buffer; key: Buffer } {
     return {
       ca: this.kubeconfigField('certificate-authority-data'),
       cert: this.kubeconfigField('client-certificate-data'),

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import {
   chainsToBundle,
   parsePemCertificates,
-  verifiedChainOf,
+  presentedChainOf,
 } from '../../../../apiserver/auth/authentication/certificate-chain.js';
 import {
   clientOf,
@@ -40,13 +40,12 @@ function socketOf(names) {
 
 it.each([
   ['bob team root', 3],
-  ['bob team sibling', 2],
-  ['bob forged root', 1],
-  ['eve bob team', 1],
   ['root '.repeat(9).trim(), 8],
-])('of the chain %s, the first %i are verified', (names, count) => {
-  expect(verifiedChainOf(socketOf(names), validity.notBeforeMs)).toHaveLength(count);
+])('of the chain %s, the first %i are read', (names, count) => {
+  expect(presentedChainOf(socketOf(names))).toHaveLength(count);
 });
+
+const acceptAny = () => true;
 
 it.each([
   ['bob team', 'sibling root', true],
@@ -55,16 +54,22 @@ it.each([
   ['bob', 'root', false],
   ['bob', 'forged', false],
   ['eve', 'bob', false],
+  ['bob team sibling', 'root', true],
+  ['bob team sibling', 'sibling', false],
+  ['bob forged root', 'root', false],
+  ['eve bob team', 'root', false],
+  ['bob', 'forged team', true],
   ['', 'root', false],
 ])('the chain %j leads to the bundle %j: %s', (chain, bundle, expected) => {
-  expect(chainsToBundle(certificatesOf(chain), certificatesOf(bundle), validity.notBeforeMs)).toBe(
-    expected,
-  );
+  expect(
+    chainsToBundle(certificatesOf(chain), certificatesOf(bundle), validity.notBeforeMs, acceptAny),
+  ).toBe(expected);
 });
 
 it('a CA is trusted only during its validity, including both ends', () => {
   const { notBeforeMs, notAfterMs } = validity;
-  const isTrusted = (nowMs) => chainsToBundle(certificatesOf('bob'), certificatesOf('team'), nowMs);
+  const isTrusted = (nowMs) =>
+    chainsToBundle(certificatesOf('bob'), certificatesOf('team'), nowMs, acceptAny);
   expect([notBeforeMs - 1, notBeforeMs, notAfterMs, notAfterMs + 1].map(isTrusted)).toEqual([
     false,
     true,
@@ -86,6 +91,8 @@ it.each([
       ca: { value: ca },
       checkIssued: { value: () => isSelfSigned },
     });
-    expect(chainsToBundle(certificatesOf('bob'), [anchor], validity.notBeforeMs)).toBe(expected);
+    expect(chainsToBundle(certificatesOf('bob'), [anchor], validity.notBeforeMs, acceptAny)).toBe(
+      expected,
+    );
   },
 );

@@ -250,5 +250,5 @@ it('takes the first non-empty name and UID, and keeps an extra key that cannot b
   expect(frontProxy.userOf({ a: [''], b: ['ada', 'eve'], uid: ['7'], 'x-%': ['1'] })).toEqual(
     userOf('ada', undefined, { uid: '7', extra: { '%': ['1'] } }),
   );
-  expect(frontProxy.userOf({ a: [''] })).toBeUndefined();
+  expect(frontProxy.userOf({ a: ['', 'eve'] })).toBeUndefined();
 });

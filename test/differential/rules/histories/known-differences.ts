@@ -10,12 +10,14 @@ import { scriptDifferences } from '../../../apiserver/rest/scripts/known-differe
 import { auditDifferences } from './audit-differences.js';
 import { controllerDifferences } from './controller-differences.js';
 import { raceDifferences } from './race-differences.js';
+import { authenticationDifferences } from './authentication-differences.js';
 
 export const knownDifferences = [
   ...scriptDifferences,
   ...auditDifferences,
   ...raceDifferences,
   ...controllerDifferences,
+  ...authenticationDifferences,
   // Token and access reviews reach no webhook, as in 1.37.
   { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
   // The rules of a SelfSubjectRulesReview are in no fixed order.

@@ -4,6 +4,8 @@ import { scriptTopics } from '../../../apiserver/rest/scripts/topics.js';
 import { auditTopics } from './topics/audit.js';
 import { builtInPluginTopics } from './topics/built-in-plugins.js';
 import { controllerTopics } from './topics/controllers.js';
+import { certificateTopics } from './topics/certificates.js';
+import { frontProxyTopics } from './topics/front-proxy.js';
 import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
 import { raceTopics } from './topics/races.js';
@@ -17,6 +19,7 @@ export const historiesByFile = {
   'admission-matching': matchingTopics,
   'admission-plugins': builtInPluginTopics,
   audit: auditTopics,
+  authentication: [...certificateTopics, ...frontProxyTopics],
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
   writes: writeTopics,
   races: raceTopics,
