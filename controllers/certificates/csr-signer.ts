@@ -29,6 +29,8 @@ export const csrSignerName = 'certificatesigningrequest-signing-controller';
 const yearSeconds = 365 * 24 * 3600;
 /** Certificates are backdated to tolerate clock skew on the verifying side. */
 const backdateMs = 5 * 60 * 1000;
+/** As in kube-controller-manager, the backdating counts toward a lifetime of at least this length. */
+const longLifetimeMs = 8 * 3600 * 1000;
 
 export async function startCsrSigner(context: ControllerContext): Promise<void> {
   const { csrSigner } = context;
@@ -79,6 +81,7 @@ function buildCertificateTemplate(
   nowMs: number,
 ): CertificateTemplate {
   const requestedSeconds = getInt(csr, 'spec', 'expirationSeconds') || yearSeconds;
+  const lifetimeMs = Math.min(requestedSeconds, yearSeconds) * 1000;
   const { subject, publicKey, subjectAltNames } = x509Request;
   return {
     subject,
@@ -87,7 +90,7 @@ function buildCertificateTemplate(
     usages: getStrings(csr, 'spec', 'usages'),
     validity: {
       notBeforeMs: nowMs - backdateMs,
-      notAfterMs: nowMs + Math.min(requestedSeconds, yearSeconds) * 1000,
+      notAfterMs: nowMs + lifetimeMs - (lifetimeMs < longLifetimeMs ? 0 : backdateMs),
     },
   };
 }

@@ -10,6 +10,7 @@ import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
 import { raceTopics } from './topics/races.js';
 import { roleTopics } from './topics/roles.js';
+import { signingRequestTopic } from './topics/signing-requests.js';
 import { sweepTopics } from './topics/sweeps.js';
 import { tokenTopics } from './topics/tokens.js';
 import { writeTopics } from './topics/writes.js';
@@ -19,7 +20,7 @@ export const historiesByFile = {
   'admission-matching': matchingTopics,
   'admission-plugins': builtInPluginTopics,
   audit: auditTopics,
-  authentication: [...certificateTopics, ...frontProxyTopics],
+  authentication: [...certificateTopics, ...frontProxyTopics, signingRequestTopic],
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
   writes: writeTopics,
   races: raceTopics,
