@@ -108,7 +108,11 @@ function slicePipelinedRequests(socket: Socket): void {
     if (chunk === null) {
       // Node.js closes the connection at EOF. A client that half-closes after its request gets a
       // response only if the RequestGate has started the request by then.
-      setImmediate(push, null);
+      setImmediate(() => {
+        push(null);
+        // As in node:net, this emits 'end' without a reader, which a pending upgrade lacks.
+        socket.read(0);
+      });
       return false;
     }
     if (chunk === '' || !mayHoldSeveralRequests(chunk)) return push(chunk);
