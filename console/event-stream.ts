@@ -39,6 +39,8 @@ export class EventStream {
   /** Streams events until the browser disconnects. */
   run(): void {
     const response = this.#response;
+    // The browser may have left while its session was checked, and 'close' would not come again.
+    if (response.destroyed) return;
     response.writeHead(200, {
       'Content-Type': 'text/event-stream',
       'Cache-Control': 'no-store',

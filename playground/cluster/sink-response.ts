@@ -75,5 +75,4 @@ export class SinkResponse extends EventEmitter {
   // The page needs no content type or file name, and a write never waits.
   readonly type = (): this => this;
   readonly attachment = this.type;
-  readonly setTimeout = this.type;
 }
