@@ -1,8 +1,9 @@
 // Drops HTTP/2 streams that the client has already reset. Node.js still emits them, and responding
 // to one throws an uncaught exception, both in grpc-js and in Node.js's "100 Continue" handling.
-// The etcd API and peer servers use this. The Kubernetes API has its own stream handling.
+// The etcd API and peer servers use this. The Kubernetes API shares only `destroyOnReset`.
 import assert from 'node:assert/strict';
-import type { Http2Server, ServerHttp2Stream } from 'node:http2';
+import { constants, type Http2Server, type ServerHttp2Stream } from 'node:http2';
+import { setImmediate } from 'node:timers';
 
 /** Wraps the stream listeners of `server`, which must have no connections yet, and returns it. */
 export function ignoreAbortedStreams(server: Http2Server): Http2Server {
@@ -13,9 +14,21 @@ export function ignoreAbortedStreams(server: Http2Server): Http2Server {
     // A client disconnect is not a server error.
     stream.on('error', () => undefined);
     if (stream.destroyed || stream.closed) return;
+    destroyOnReset(stream);
     for (const listener of listeners) listener.call(server, stream, ...more);
   });
   return server;
+}
+
+/** After a reset with NO_ERROR, Node.js would wait forever for a pending write. */
+export function destroyOnReset(stream: ServerHttp2Stream): void {
+  // If the whole response is already buffered, the reset causes only 'end'.
+  stream.on('aborted', destroyIfReset).on('end', destroyIfReset);
+}
+
+function destroyIfReset(this: ServerHttp2Stream): void {
+  if (this.closed && this.rstCode === constants.NGHTTP2_NO_ERROR && !this.writableFinished)
+    setImmediate(() => this.destroy());
 }
 
 /**

@@ -1,5 +1,6 @@
 // Aborts a call whose client has stopped sending its request or reading its response, to free its
-// memory. An idle stream with no buffered data is not affected.
+// memory. An idle stream with no buffered data is not affected. Neither is an unread HTTP/2 stream
+// while its connection sends other data, because Node.js measures progress for the whole session.
 import type { ServerHttp2Stream } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { wrappedStreamOf } from './socket-internals.js';

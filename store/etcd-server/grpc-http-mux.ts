@@ -3,13 +3,24 @@
 // 415 to other requests and has no hook for them, so this module wraps its stream listener. The
 // wrapper also routes unary calls to unary-call.ts.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { constants, createServer, type Http2Server, type IncomingHttpHeaders } from 'node:http2';
+import {
+  constants,
+  createServer,
+  type Http2Server,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
-import { http2ServersOf, ignoreAbortedStreams } from '../../runtime/net/http2-aborted-streams.js';
+import {
+  destroyOnReset,
+  http2ServersOf,
+  ignoreAbortedStreams,
+} from '../../runtime/net/http2-aborted-streams.js';
 import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
 import { StreamGate } from './stream-gate.js';
 import { abortOnStall, resetSlowStream } from '../../runtime/net/stalled-client.js';
 import { extendDeadline } from './grpc-deadline.js';
+import { schema } from './schema.js';
 import type { UnaryRoute } from './unary-call.js';
 
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -52,14 +63,28 @@ export function routeStreams(grpc: Server, options: RouteOptions): void {
           route(stream, headers);
           return;
         }
-        abortOnStall(stream, slowReaderTimeoutMs, () => {
-          resetSlowStream(stream, constants.NGHTTP2_CANCEL, slowReaderTimeoutMs);
-        });
+        destroyOnReset(stream);
+        resetOnStall(stream, headers, slowReaderTimeoutMs);
         extendDeadline(headers);
         for (const listener of listeners) listener.call(server, stream, headers, ...more);
       });
     });
   }
+}
+
+function resetOnStall(
+  stream: ServerHttp2Stream,
+  headers: IncomingHttpHeaders,
+  timeoutMs: number,
+): void {
+  const hasRequestStream = schema.methods.get(headers[':path'] ?? '')?.requestStream === true;
+  // A stream of requests may be idle, but only until the server has ended the call.
+  const isReceiving = (): boolean =>
+    !stream.readableEnded && (!hasRequestStream || stream.writableEnded);
+  const reset = (): void => {
+    resetSlowStream(stream, constants.NGHTTP2_CANCEL, timeoutMs);
+  };
+  abortOnStall(stream, timeoutMs, reset, isReceiving);
 }
 
 /** A match anywhere in the value would accept `text/plain; a=application/grpc` from a web page. */

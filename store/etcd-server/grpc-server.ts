@@ -26,7 +26,6 @@ import {
 import { LeaderGuard } from './require-leader.js';
 import { countHandled } from './metrics.js';
 import { routeStreams } from './grpc-http-mux.js';
-import { allowForcedClose } from '../../runtime/net/stalled-client.js';
 import { createUnaryRoutes } from './unary-call.js';
 
 export interface GrpcOptions extends GrpcCallOptions {
@@ -101,7 +100,6 @@ export class GrpcServer {
     const unary = createUnaryRoutes(handlers, options);
     routeStreams(this.#server, { unary, plain, slowReaderTimeoutMs });
     this.#inject = (socket) => {
-      allowForcedClose(socket);
       injector.injectConnection(socket);
     };
   }

@@ -8,6 +8,7 @@ import {
   type ListenerTls,
   type Listeners,
 } from '../../runtime/net/listen.js';
+import { allowForcedClose } from '../../runtime/net/stalled-client.js';
 import { AuthorityRepairStream } from './authority-repair-stream.js';
 import { preface } from './http2-authority.js';
 import { prepareHttp2Connection, read } from './http2-handover.js';
@@ -81,6 +82,8 @@ const serveHttp2 = (
   { clock = systemClock, http2 }: ListenerOptions,
 ): void => {
   prepareHttp2Connection(socket, seen, clock, (mayNeedRepair) => {
-    http2(mayNeedRepair ? new AuthorityRepairStream(socket) : socket);
+    const connection = mayNeedRepair ? new AuthorityRepairStream(socket) : socket;
+    allowForcedClose(connection);
+    http2(connection);
   });
 };

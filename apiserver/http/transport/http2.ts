@@ -15,6 +15,7 @@ import type { Server } from 'node:https';
 import { setImmediate } from 'node:timers';
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../../../runtime/clock.js';
+import { destroyOnReset } from '../../../runtime/net/http2-aborted-streams.js';
 import { maxHeaderCount } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Request, toHttpResponse } from './http2-adapter.js';
@@ -178,8 +179,7 @@ export class Http2Connections {
       if (isSpare(connection.socket)) this.#closeGracefully(connection);
       else this.#startIdleTimer(connection);
     });
-    // After a reset with NO_ERROR, Node.js would wait forever for a pending write.
-    stream.on('aborted', () => setImmediate(() => stream.destroy()));
+    destroyOnReset(stream);
     if (!stream.endAfterHeaders) {
       if (headers.expect === '100-continue') stream.additionalHeaders({ ':status': 100 });
       // Tell the client to stop sending a body that was not needed for the response.

@@ -2,17 +2,18 @@
 // JSON object per line: {"result": …}, or a final {"error": …}. As in etcd, only a token identifies
 // the user. A client certificate authenticates only the connection.
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { constants, Http2ServerResponse } from 'node:http2';
 import type { Caller, MemberApi } from '../../member-api.js';
 import { statusCode, type Call, type MethodHandler } from '../handler-types.js';
 import { resolveCaller } from '../caller-identity.js';
 import { checkCall } from '../grpc-call.js';
-import { abortOnStall } from '../../../runtime/net/stalled-client.js';
+import { abortOnStall, resetSlowStream } from '../../../runtime/net/stalled-client.js';
 import { gatewayPaths } from './gateway-paths.js';
 import { isDisconnected, sendGatewayError, toGatewayStatus } from './http-status.js';
 import { JsonBody } from './json-body.js';
 import { JsonLines } from './json-lines.js';
 import { messageFromJson, messageToJson } from './json-messages.js';
-import { writeStreamingJson } from './streaming-json.js';
+import { drained, writeStreamingJson } from './streaming-json.js';
 import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
 
 export interface GatewayOptions {
@@ -32,6 +33,8 @@ export interface GatewayOptions {
 /** The allowance that gRPC adds to the request limit. Base64 then expands the total by 4/3. */
 const overheadBytes = 512 * 1024;
 const charactersPerByte = 4 / 3;
+/** Beyond this, a stream's next request waits. It exceeds the high-water mark, so 'drain' follows. */
+const maxUnreadBytes = 128 * 1024;
 /** The gateway prefix before etcd 3.4, which etcd still serves. */
 const legacyPrefix = /^\/v3beta\//;
 
@@ -71,13 +74,27 @@ export class Gateway {
     } else {
       this.#whenSlotIsFree(response, () => {
         const body = new JsonBody(request, this.#maxCharacters);
-        const isReceiving = (): boolean => body.isIncompleteFor(handler.method);
-        abortOnStall(response, this.#slowReaderTimeoutMs, () => response.destroy(), isReceiving);
+        // An HTTP/2 stream keeps its slot after the response, until the request has ended too.
+        this.#abortOnStall(
+          response,
+          () => response.writableEnded || body.isIncompleteFor(handler.method),
+        );
         if (handler.type === 'unary') void this.#runUnary(handler, body, response);
         else this.#runStream(handler, body, response);
       });
     }
     return true;
+  }
+
+  #abortOnStall(response: ServerResponse, isReceiving: () => boolean): void {
+    const timeoutMs = this.#slowReaderTimeoutMs;
+    const abort = (): void => {
+      const anyResponse: unknown = response;
+      if (anyResponse instanceof Http2ServerResponse)
+        resetSlowStream(anyResponse.stream, constants.NGHTTP2_CANCEL, timeoutMs);
+      else response.destroy();
+    };
+    abortOnStall(response, timeoutMs, abort, isReceiving);
   }
 
   /** Skips `begin` if the client disconnects first. The slot is held until the response closes. */
@@ -150,8 +167,13 @@ export class Gateway {
     response.once('close', () => {
       incoming.closed?.();
     });
-    const deliver = (value: unknown) =>
-      incoming.message(messageFromJson(method.request.name, value));
+    const deliver = async (value: unknown): Promise<void> => {
+      const answered = incoming.message(messageFromJson(method.request.name, value));
+      if (!answered) return;
+      await answered;
+      // As over gRPC, a client that never reads must not queue unlimited responses.
+      if (!call.isOver && response.writableLength > maxUnreadBytes) await drained(response);
+    };
     const readRequests = async (): Promise<void> => {
       let requestCount = 0;
       for await (const value of body.values())

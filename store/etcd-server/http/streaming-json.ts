@@ -102,7 +102,8 @@ export async function writeStreamingJson(
   response.end(text);
 }
 
-function drained(response: ServerResponse): Promise<void> {
+/** Resolves when the client has read the buffered data or has disconnected. */
+export function drained(response: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       response.off('drain', done).off('close', done);

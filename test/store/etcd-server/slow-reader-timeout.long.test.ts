@@ -55,6 +55,17 @@ it.each([
   expect(await socket.toArray()).toEqual([]);
 });
 
+it('stops reading the keep-alives of a gateway client that reads no response', async () => {
+  const session = connectHttp2(running.url, { settings: { initialWindowSize: 0 } });
+  const stream = session.request({ ':method': 'POST', ':path': '/v3/lease/keepalive' });
+  const body = '{"ID":1}'.padEnd(100).repeat(10_000);
+  stream.on('error', () => undefined).write(body);
+  await once(stream, 'aborted');
+  const { bytesWritten } = session.socket;
+  session.destroy();
+  expect(bytesWritten).toBeLessThan(body.length / 2);
+});
+
 it('cancels a watch whose client stops reading, even after an idle period', async () => {
   const { metrics } = running.api;
   const stream = client.stream('etcdserverpb.Watch/Watch');
