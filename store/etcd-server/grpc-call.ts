@@ -14,7 +14,7 @@ export interface GrpcCallOptions {
   readonly metrics: EtcdMetrics;
   /** The maximum size of a gRPC message, which is the request limit plus 512 KiB. */
   readonly maxReceiveBytes: number;
-  /** A stream is reset if its client stops sending or reading for this long. */
+  /** A stream is reset if the client reads nothing of a response for this long. */
   readonly slowReaderTimeoutMs: number;
   /** If true, the CN of a verified client certificate is the user. */
   readonly usesCommonName: boolean;

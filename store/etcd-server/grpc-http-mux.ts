@@ -80,7 +80,7 @@ function resetOnStall(
   const hasRequestStream = schema.methods.get(headers[':path'] ?? '')?.requestStream === true;
   // A stream of requests may be idle, but only until the server has ended the call.
   const isReceiving = (): boolean =>
-    !stream.readableEnded && (!hasRequestStream || stream.writableEnded);
+    stream.writableEnded || (!hasRequestStream && !stream.readableEnded);
   const reset = (): void => {
     resetSlowStream(stream, constants.NGHTTP2_CANCEL, timeoutMs);
   };

@@ -21,7 +21,11 @@ import { parseServerTimeoutMs } from './grpc-deadline.js';
 import { CallError, statusCode, type MethodHandler } from './handler-types.js';
 import { countHandled, type MethodCounts } from './metrics.js';
 import { schema } from './schema.js';
-import { abortOnStall, resetSlowStream } from '../../runtime/net/stalled-client.js';
+import {
+  abortOnStall,
+  defaultStallTimeoutMs,
+  resetSlowStream,
+} from '../../runtime/net/stalled-client.js';
 import { prefixBytes, UnaryRequest } from './unary-request.js';
 
 export type UnaryRoute = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
@@ -134,7 +138,7 @@ class UnaryCall extends GrpcCall {
       const code = isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL;
       resetSlowStream(stream, code, slowReaderTimeoutMs);
     };
-    abortOnStall(stream, slowReaderTimeoutMs, reset, () => !stream.readableEnded);
+    abortOnStall(stream, defaultStallTimeoutMs, reset, () => !stream.readableEnded);
   }
 
   #startDeadline(): void {
@@ -181,6 +185,7 @@ class UnaryCall extends GrpcCall {
     body[0] = 0; // Responses are not compressed.
     body.writeUInt32BE(message.length, 1);
     body.set(message, prefixBytes);
+    stream.setTimeout(this.options.slowReaderTimeoutMs);
     stream.respond(responseHeaders, responseOptions);
     stream.on('wantTrailers', () => {
       stream.sendTrailers(okTrailers);
