@@ -16,6 +16,7 @@ export const tierTable = [
     tier: 'full',
     reason: 'They repeat what shorter tests check, with more or larger inputs.',
     patterns: [
+      'abandoned-work/all.long',
       'apiserver/admission/many-quotas.long',
       'apiserver/http/{large-defaults,slow-readers,transport/http2}.long',
       'apiserver/kinds/{long-lists,prototype-names}.long',

@@ -1,0 +1,20 @@
+// The gate's sample of the table. all.long.test.ts runs every row.
+import { etcdOperations, kubernetesOperations } from './operations.js';
+import { setUpServer } from './set-up.js';
+import { describeAbandonedWork } from './suite.js';
+
+const all = { ...kubernetesOperations, ...etcdOperations };
+const names = [
+  'upload of a create',
+  'get that is sent in one write',
+  'watch queued in APF',
+  'exec, with a backend that is silent',
+  'upload of a Put',
+  'idle Watch',
+];
+
+describeAbandonedWork(
+  'a server',
+  setUpServer,
+  Object.fromEntries(names.map((name) => [name, all[name]])),
+);
