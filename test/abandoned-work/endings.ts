@@ -117,7 +117,7 @@ class Run {
         expect(namesOf(this.calls.filter((call) => !isDone(call)))).toEqual([]);
       });
     await expectAll(({ code }) => code);
-    if (this.#operation.endedBy === 'clock') await this.#server.advanceClock(51);
+    if (this.#operation.endedBy === 'clock') await this.#server.advanceClock(21);
     await expectAll(({ isComplete }) => isComplete);
     expect(this.#failures()).toEqual([]);
     await this.expectReleased();

@@ -64,7 +64,7 @@ const download = (path, headers = {}, covers = []) => ({
 });
 const watch = (path, headers = {}, over = [...httpAndUnread, 'WebSocket']) => ({
   over,
-  request: { path: `${path}${path.includes('?') ? '&' : '?'}watch=1&timeoutSeconds=50`, headers },
+  request: { path: `${path}${path.includes('?') ? '&' : '?'}watch=1&timeoutSeconds=20`, headers },
   endedBy: 'clock',
 });
 const inWebhook = (request, more = {}) => ({
@@ -170,7 +170,7 @@ export const kubernetesOperations: Table = {
   trace: {
     covers: ['debug-trace.ts'],
     over: http,
-    request: { path: '/debug/trace?seconds=50', headers: as('admin') },
+    request: { path: '/debug/trace?seconds=20', headers: as('admin') },
     endedBy: 'clock',
   },
 
