@@ -13,6 +13,7 @@ import {
   type ConsoleEvent,
   type ControlCommand,
   type Fault,
+  type KeyCopy,
   type MemberState,
 } from './events.js';
 
@@ -125,18 +126,21 @@ export class ControlCommands {
   /** Describes the key in each member's own copy of the data, with one line for each member. */
   async readCopies(key: string): Promise<string> {
     const query = { key: encodeUtf8(key), linearizable: false };
-    const describeCopy = async (member: string): Promise<string> => {
-      const state = this.#states.get(member) ?? 'running';
-      if (this.#isStopped(member)) return `${member}  ${state}`;
+    const readCopy = async (member: string): Promise<KeyCopy> => {
       const [kv] = (await this.processes.range(member, query)).kvs;
-      const copy = kv
-        ? `mod_revision ${kv.modRevision}  ${summarizeValue(kv.value)}`
-        : 'no such key';
-      return `${member}  ${state}  ${printable(copy)}`;
+      const summary = kv ? printable(summarizeValue(kv.value)) : 'no such key';
+      return { member, revision: kv?.modRevision ?? 0, summary };
     };
-    const lines = await Promise.all([...this.#links.keys()].map(describeCopy));
-    this.#onEvent({ type: 'copies-read', at: this.#now(), member: '' });
-    return lines.join('\n');
+    const copies = await Promise.all(this.runningMembers.map(readCopy));
+    this.#onEvent({ type: 'copies-read', at: this.#now(), member: '', copies });
+    const describe = (member: string): string => {
+      const { revision = 0, summary } = copies.find((copy) => copy.member === member) ?? {};
+      const state = this.#states.get(member) ?? 'running';
+      return [member, state, revision > 0 && `mod_revision ${revision}`, summary]
+        .filter(Boolean)
+        .join('  ');
+    };
+    return [...this.#links.keys()].map(describe).join('\n');
   }
 
   /** Sets the quota of all members until they are healed. 0 restores their own. */

@@ -118,6 +118,14 @@ export interface MemberSpace {
   readonly hasAlarm: boolean;
 }
 
+/** A key in one member's own copy of the data. */
+export interface KeyCopy {
+  readonly member: string;
+  /** The key's mod revision, or 0 if the member has no such key. */
+  readonly revision: number;
+  readonly summary: string;
+}
+
 /** The names of two members. */
 export type Link = readonly [string, string];
 
@@ -285,7 +293,7 @@ export type ConsoleEvent = EventBase &
         readonly compacted?: number;
       }
     /** A `read` command has read a key from each member's own copy. */
-    | { readonly type: 'copies-read' }
+    | { readonly type: 'copies-read'; readonly copies: readonly KeyCopy[] }
     /** A `bytes` command has read the stored values of a key. */
     | { readonly type: 'bytes-read' }
     /** A member has finished a storage task. */

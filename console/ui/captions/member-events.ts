@@ -35,8 +35,11 @@ type Captions = Partial<Record<Scene, (context: MemberContext) => Caption>>;
 const describeQuorum = (members: readonly MemberView[]): string =>
   `${describeAvailability(members)}${hasQuorum(members) ? ', which is a quorum.' : '. Without a quorum, requests fail.'}`;
 
+/** A follower's disk can be ahead of the leader's, but a leader lacks no entry. */
 const lagOf = (members: readonly MemberView[], member: MemberView | undefined): number =>
-  member ? Math.max(...members.map(({ saved }) => saved)) - member.saved : 0;
+  member && member.role !== 'leader'
+    ? Math.max(...members.map(({ saved }) => saved)) - member.saved
+    : 0;
 
 export const logPanel = ({ members }: Frame): DetailPanel =>
   largePanel(
@@ -171,6 +174,14 @@ function storageCaption({ cue: { storage } }: MemberContext): Caption {
 
 export const storeCaptions: Captions = {
   storage: storageCaption,
+  'copies read': ({ cue: { copies = [] } }) => ({
+    headline:
+      new Set(copies.map(({ revision }) => revision)).size > 1
+        ? 'The members’ own copies differ.'
+        : 'Each running member reads its own copy.',
+    description: 'A serializable read asks no other member, so its answer can be stale.',
+    panel: largePanel(...copies.map(({ member, summary }) => plain(`${member}: ${summary}`))),
+  }),
   compacted: ({ cue }) => ({
     headline: `Compacted at revision ${cue.revision ?? 0}.`,
     description:

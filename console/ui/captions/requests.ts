@@ -25,6 +25,16 @@ const writeVerbs = new Set(['create', 'update', 'patch', 'delete', 'deletecollec
 
 export const isWrite = ({ verb }: RequestRecord): boolean => writeVerbs.has(verb);
 
+/**
+ * Returns true for a read of the latest state, which a member answers only after a quorum has
+ * confirmed the leader (ReadIndex, Raft export const isBackgroundNoise8).
+ */
+export function isLinearizableRead({ verb, path, etcdCall }: RequestRecord): boolean {
+  if (verb !== 'get' && verb !== 'list') return false;
+  if (etcdCall) return !etcdCall.isSerializable;
+  return !/^\/at\/|[?&](?:resourceVersion|continue)=[^&]/.test(path);
+}
+
 export const isBackgroundNoise = ({ plural, path }: RequestRecord): boolean =>
   noisyResources.has(plural) || plural.endsWith('reviews') || path.includes('dryRun=All');
 

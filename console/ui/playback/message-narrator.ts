@@ -1,7 +1,7 @@
 // Schedules the steps of the Raft view. While that view is open, playback waits for each message to
 // arrive, so that its effect is never drawn before it.
 import type { EventOfType, MemberState, MessageFields, Time } from '../../events.js';
-import { isWrite, nameOf } from '../captions/requests.js';
+import { isLinearizableRead, isWrite, nameOf } from '../captions/requests.js';
 import type { EventStore } from '../state/event-store.js';
 import { memberStateAt, type RequestRecord } from '../state/records.js';
 import { isBackgroundStep } from '../view-model/background-steps.js';
@@ -166,6 +166,10 @@ export class MessageNarrator {
     else this.#addNote('fault', undefined, `cut links: ${names.join(', ')}`);
   }
 
+  onCopiesRead({ copies }: EventOfType<'copies-read'>): void {
+    for (const { member, summary } of copies) this.#addNote('read', member, `own copy: ${summary}`);
+  }
+
   onBusy(): void {
     this.#addNote('fault', undefined, 'too many messages: some are not drawn');
   }
@@ -173,6 +177,11 @@ export class MessageNarrator {
   /** Adds a request or its response, between the client and the member that got it. */
   onClientMessage(request: RequestRecord, code?: number): void {
     const { id, member, verb, plural } = request;
+    // The confirmation is a round of heartbeats, which the members do not report.
+    if ((code === 200 || code === 404) && isLinearizableRead(request))
+      this.#addNote('read', member, 'a quorum confirms the read');
+    else if (code === 200 && request.etcdCall?.isSerializable === true)
+      this.#addNote('read', member, 'reads its own copy');
     const message: ClientMessage = {
       type: 'request',
       id,

@@ -52,6 +52,7 @@ export interface Note extends StepBase {
     | 'elected'
     | 'entry'
     | 'commit'
+    | 'read'
     | 'discard'
     | 'fault'
     | 'recovery';

@@ -1,6 +1,6 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event).
-import type { EventOfType, MemberRaftState, RequestStage, Time } from '../../events.js';
+import type { EventOfType, KeyCopy, MemberRaftState, RequestStage, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { RaftStep } from './raft-steps.js';
 
@@ -60,6 +60,7 @@ export type Scene =
   | 'disk healed'
   | 'compacted'
   | 'storage'
+  | 'copies read'
   | 'snapshot'
   | 'restored'
   | 'action'
@@ -85,6 +86,7 @@ export interface CaptionCue {
   readonly term?: number;
   readonly action?: Action;
   readonly storage?: EventOfType<'storage'>;
+  readonly copies?: readonly KeyCopy[];
   readonly restore?: EventOfType<'restored'>;
 }
 

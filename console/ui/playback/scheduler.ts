@@ -7,7 +7,7 @@ import { RequestNarrator } from './request-narrator.js';
 import type { EventStore } from '../state/event-store.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { MemberStatus } from '../state/records.js';
-import type { Schedule } from './schedule.js';
+import type { CaptionCue, Schedule } from './schedule.js';
 import { PlaybackCursor } from './cursor.js';
 import { CausalQueue, type OrderedMessage } from './causal-queue.js';
 import { MessageNarrator } from './message-narrator.js';
@@ -131,14 +131,10 @@ export class PlaybackScheduler {
         this.memberNarrator.onRaftStatus(event);
         return;
       case 'snapshot':
-        this.#announceSnapshot(event);
-        return;
       case 'storage':
-        this.#cursor.announce({ scene: 'storage', storage: event }, announcementSeconds);
-        return;
       case 'restored':
-        this.memberNarrator.onRestored();
-        this.#cursor.announce({ scene: 'restored', restore: event }, announcementSeconds);
+      case 'copies-read':
+        this.#announceOperation(event);
         return;
       case 'late':
         this.#controllerNarrator.onLateEvent(event);
@@ -178,8 +174,27 @@ export class PlaybackScheduler {
     if (event.state === 'down') this.#requestNarrator.onMemberLost(event.member);
   }
 
-  #announceSnapshot({ member, revision }: EventOfType<'snapshot'>): void {
-    this.#cursor.announce({ scene: 'snapshot', member, revision }, announcementSeconds);
+  #announceOperation(
+    event: EventOfType<'snapshot' | 'storage' | 'restored' | 'copies-read'>,
+  ): void {
+    const announce = (cue: Omit<CaptionCue, 'from' | 'at'>): void => {
+      this.#cursor.announce(cue, announcementSeconds);
+    };
+    switch (event.type) {
+      case 'snapshot':
+        announce({ scene: 'snapshot', member: event.member, revision: event.revision });
+        return;
+      case 'storage':
+        announce({ scene: 'storage', storage: event });
+        return;
+      case 'restored':
+        this.memberNarrator.onRestored();
+        announce({ scene: 'restored', restore: event });
+        return;
+      case 'copies-read':
+        this.messageNarrator.onCopiesRead(event);
+        announce({ scene: 'copies read', copies: event.copies });
+    }
   }
 
   #scheduleMessage(event: OrderedMessage): void {

@@ -74,6 +74,22 @@ function foldRetry(retries: Map<string, Item>, item: Item): boolean {
   return false;
 }
 
+/**
+ * While a breakpoint holds its followers' replies, a leader sends an empty append with each
+ * heartbeat. These and their replies are left out, as heartbeats are.
+ */
+function withoutHeldRetries(steps: readonly RaftStep[]): RaftStep[] {
+  const retries = new Set<RaftStep | undefined>();
+  let heldTerm: number | undefined;
+  for (const step of steps) {
+    if (step.type === 'note' || !('term' in step.message)) continue;
+    if (step.isLateArrival) heldTerm = undefined;
+    else if (step.heldBy === 'breakpoint') heldTerm = step.message.term;
+    if (step.message.term === heldTerm && isRetry(step)) retries.add(step).add(step.request);
+  }
+  return steps.filter((step) => !retries.has(step));
+}
+
 const isReply = ({ message }: Flight): boolean => message.type.endsWith('-reply');
 
 /** Returns the end of the message that is not its row's hub. */
@@ -123,7 +139,8 @@ export function rowsAt(
   /** The retries since the last other step. A repetition only raises their count. */
   const retries = new Map<string, Item>();
   const { raftSteps } = schedule;
-  for (const step of raftSteps.slice(0, currentIndexOf(raftSteps, playbackTime) + 1)) {
+  const steps = raftSteps.slice(0, currentIndexOf(raftSteps, playbackTime) + 1);
+  for (const step of foldsBackground ? withoutHeldRetries(steps) : steps) {
     if (step.at <= since) continue;
     if (foldsBackground && isBackgroundStep(eventStore, step)) {
       const last = rows.at(-1);

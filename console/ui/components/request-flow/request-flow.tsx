@@ -97,7 +97,7 @@ function Regions({ flow, frame }: FlowContext) {
           indent={14}
           right={width - pad + 12}
           top={table.y - titleOffset}
-          bottom={table.y + Math.min(table.rows, 5) * 26 - 6}
+          bottom={table.y + Math.min(table.rows, Math.max(5, frame.rows.length + 1)) * 26 - 6}
         />
       )}
     </g>
