@@ -87,6 +87,7 @@ export class ConsoleBackend {
   readonly #storageCommands: StorageCommands;
   readonly #startedAt: number;
   #recording: AbortController | undefined;
+  #keyWatch: AbortController | undefined;
   #attempt: ChallengeAttempt | undefined;
 
   /** @param newLink Returns a login link, for the `link` command. */
@@ -275,6 +276,8 @@ export class ConsoleBackend {
       .filter(({ key }) => !/\/(?:master)?leases\/|\/events\//.test(key))
       .slice(0, maxDiscardedChanges);
     this.#eventBuffer.discardBefore(at);
+    // The revision may have gone back, below the one that the watch waits for.
+    this.#restartKeyWatch();
     this.publish({
       type: 'restored',
       at: this.#options.clock.now(),
@@ -300,9 +303,16 @@ export class ConsoleBackend {
     );
     recording.signal.addEventListener('abort', () => {
       for (const stop of stops) stop();
+      this.#keyWatch?.abort();
     });
-    void this.#watchKeys(recording.signal);
+    this.#restartKeyWatch();
     if (!this.#options.alwaysRecord) this.#stopWhenIdle(recording);
+  }
+
+  #restartKeyWatch(): void {
+    this.#keyWatch?.abort();
+    this.#keyWatch = new AbortController();
+    void this.#watchKeys(this.#keyWatch.signal);
   }
 
   #stopWhenIdle(recording: AbortController): void {

@@ -57,5 +57,11 @@ export interface EtcdCall<Method extends EtcdMethod = EtcdMethod> {
   readonly request: EtcdRequest<Method>;
 }
 
+/** The flags of `snapshot restore`. Without them, a restore works as `frontdesk learn restore`. */
+export interface RestoreOptions {
+  readonly bumpRevision: number;
+  readonly clusterToken: string;
+}
+
 /** etcdctl's default. As in `frontdesk learn`, it leads to the member that serves clients. */
 export const defaultEndpoint = '127.0.0.1:2379';

@@ -14,7 +14,7 @@ import type {
 } from '../../store/kv.js';
 import type { Sink } from './channel.js';
 import type { DiskChange, DiskImage } from './disk-image.js';
-import type { EtcdCall, EtcdResponse } from './etcd-protocol.js';
+import type { EtcdCall, EtcdResponse, RestoreOptions } from './etcd-protocol.js';
 
 /** The name of the supervisor's worker. Any other worker is a member. */
 export const supervisorName = 'supervisor';
@@ -54,7 +54,11 @@ export interface ClusterApi {
   readonly control: (command: ControlCommand) => Promise<string>;
   readonly callEtcd: (sink: Sink<EtcdResponse>, call: EtcdCall) => Promise<void>;
   readonly areControllersRunning: () => Promise<boolean>;
-  readonly restoreSnapshot: (snapshot: Uint8Array, fileName: string) => Promise<string>;
+  readonly restoreSnapshot: (
+    snapshot: Uint8Array,
+    fileName: string,
+    options?: RestoreOptions,
+  ) => Promise<string>;
 }
 
 export type PeerCall =

@@ -7,15 +7,23 @@ import { statusOfSource } from '../../store/backup/status.js';
 import { applyChange, emptyDisk } from './disk-image.js';
 import { diskStorage } from './disk-storage.js';
 import type { Members } from './members.js';
+import type { RestoreOptions } from './etcd-protocol.js';
 
 /** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
 const revisionMargin = 1000;
 
 /** Resolves when the members serve again. An invalid snapshot stops none of them. */
-export async function restoreMembers(members: Members, source: ByteSource): Promise<RestoreResult> {
+export async function restoreMembers(
+  members: Members,
+  source: ByteSource,
+  options?: RestoreOptions,
+): Promise<RestoreResult> {
   const snapshot = await statusOfSource(source);
   const { revision } = await members.store.status();
-  const bumpRevision = Math.max(0, revision - snapshot.revision) + revisionMargin;
+  const { bumpRevision, clusterToken } = options ?? {
+    bumpRevision: Math.max(0, revision - snapshot.revision) + revisionMargin,
+    clusterToken: 'etcd-cluster',
+  };
   const initialCluster = members.all.map(({ name, peerUrl }) => ({ name, peerUrls: [peerUrl] }));
   const disks = new Map(members.all.map((member) => [member, emptyDisk()]));
   for (const [{ name }, disk] of disks) {
@@ -29,7 +37,7 @@ export async function restoreMembers(members: Members, source: ByteSource): Prom
       openBackend: () => storage.backendStorage.open(),
       openWalDisk: () => storage.openWalDisk((sync) => sync()),
     };
-    const settings = { name, initialCluster, bumpRevision, clusterToken: 'etcd-cluster' };
+    const settings = { name, initialCluster, bumpRevision, clusterToken };
     await restoreInto(target, source, settings);
   }
   for (const [member, disk] of disks) {

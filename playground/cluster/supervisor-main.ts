@@ -28,7 +28,7 @@ const api: ClusterApi = {
     (await started()).members.connect(call.endpoints).stream('callEtcd', sink, call),
   areControllersRunning: async () =>
     (await started()).members.all.some((member) => member.runsControllers),
-  restoreSnapshot: async (snapshot, fileName) => (await started()).restore(snapshot, fileName),
+  restoreSnapshot: async (...args) => (await started()).restore(...args),
 };
 
 const page = new Channel<object>((message) => {

@@ -19,6 +19,7 @@ import { Members } from './members.js';
 import type { Assets, MemberCount, PlainRequest, ResponsePart } from './protocol.js';
 import { restoreMembers } from './restore.js';
 import { SinkResponse } from './sink-response.js';
+import type { RestoreOptions } from './etcd-protocol.js';
 
 /** The page's user owns the cluster, so there is no login. */
 const owner = { user: undefined, isStillValid: () => Promise.resolve(true) };
@@ -28,7 +29,9 @@ export class Supervisor {
   readonly #console: ConsoleBackend;
   readonly #routes: ReadonlyMap<string, RouteHandler>;
   /** The snapshot that is being restored. */
-  #restoring: Uint8Array | undefined;
+  #restoring:
+    | { readonly snapshot: Uint8Array; readonly options: RestoreOptions | undefined }
+    | undefined;
   #hasStarted = false;
 
   constructor(assets: Assets, memberCount: MemberCount) {
@@ -70,9 +73,9 @@ export class Supervisor {
     return this.#console.execute(command);
   }
 
-  async restore(snapshot: Uint8Array, fileName: string): Promise<string> {
+  async restore(snapshot: Uint8Array, fileName: string, options?: RestoreOptions): Promise<string> {
     this.#rejectWhileRestoring();
-    this.#restoring = snapshot;
+    this.#restoring = { snapshot, options };
     try {
       return await this.control({ type: 'restore', file: fileName });
     } finally {
@@ -110,7 +113,8 @@ export class Supervisor {
       range: (name, query) => this.members.connect([name]).call('range', query),
       restore: async (file): Promise<RestoreResult> => {
         if (this.#restoring === undefined) throw new ConsoleRequestError(`${file} does not exist`);
-        return restoreMembers(this.members, openBytes(file, this.#restoring));
+        const { snapshot, options } = this.#restoring;
+        return restoreMembers(this.members, openBytes(file, snapshot), options);
       },
     };
   }

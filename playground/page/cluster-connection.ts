@@ -1,7 +1,12 @@
 // The page's side of one cluster. It starts the supervisor's worker, and is the shell's host.
 import type { ControlCommand } from '../../console/events.js';
 import { Channel, iterate, type ChannelMessage } from '../cluster/channel.js';
-import type { EtcdCall, EtcdMethod, EtcdResponse } from '../cluster/etcd-protocol.js';
+import type {
+  EtcdCall,
+  EtcdMethod,
+  EtcdResponse,
+  RestoreOptions,
+} from '../cluster/etcd-protocol.js';
 import {
   supervisorName,
   type Assets,
@@ -61,8 +66,12 @@ export class ClusterConnection implements ShellHost {
     return this.#supervisor.call('areControllersRunning');
   }
 
-  restoreSnapshot(snapshot: Uint8Array, fileName: string): Promise<string> {
-    return this.#supervisor.call('restoreSnapshot', snapshot, fileName);
+  restoreSnapshot(
+    snapshot: Uint8Array,
+    fileName: string,
+    options?: RestoreOptions,
+  ): Promise<string> {
+    return this.#supervisor.call('restoreSnapshot', snapshot, fileName, options);
   }
 
   /** The members' workers end with the supervisor's. */

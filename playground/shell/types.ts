@@ -2,7 +2,12 @@
 import type { Fix } from '../../client/diagnostics/diagnostic.js';
 import type { HttpRequest, HttpResponse } from '../../client/transport/transport.js';
 import type { ControlCommand } from '../../console/events.js';
-import type { EtcdCall, EtcdMethod, EtcdResponse } from '../cluster/etcd-protocol.js';
+import type {
+  EtcdCall,
+  EtcdMethod,
+  EtcdResponse,
+  RestoreOptions,
+} from '../cluster/etcd-protocol.js';
 
 export type { Fix } from '../../client/diagnostics/diagnostic.js';
 export type { HttpRequest, HttpResponse } from '../../client/transport/transport.js';
@@ -20,7 +25,11 @@ export interface ShellHost {
   ): AsyncIterable<EtcdResponse<Method>>;
   areControllersRunning(): Promise<boolean>;
   /** Resolves to a confirmation when the members serve reads again. */
-  restoreSnapshot(snapshot: Uint8Array, fileName: string): Promise<string>;
+  restoreSnapshot(
+    snapshot: Uint8Array,
+    fileName: string,
+    options?: RestoreOptions,
+  ): Promise<string>;
 }
 
 /**

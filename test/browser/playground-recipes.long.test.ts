@@ -19,9 +19,17 @@ const recipes: Record<string, [command: string, output: RegExp][]> = {
     ],
     ['etcdutl --write-out=table snapshot status /opt/snap.db', /TOTAL KEYS[^]*\| +2\d\d \|/],
     ['kubectl delete configmap kept', /deleted/],
-    ['etcdutl --data-dir /var/lib/restored snapshot restore /opt/snap.db', /Restored[^]*hostPath/],
+    [
+      'etcdutl --data-dir /var/lib/restored snapshot restore /opt/snap.db',
+      /at revision (\d+)\. The store continues at revision \1\.[^]*hostPath/,
+    ],
     ['kubectl get configmap kept', /kept +0/],
     ['etcdctl snapshot restore /opt/snap.db --data-dir=/var/lib/restored || true', /not empty/],
+    ['etcdutl snapshot restore /opt/snap.db --bump-revision=5 || true', /used together/],
+    [
+      'etcdutl snapshot restore /opt/snap.db --bump-revision=70000 --mark-compacted',
+      /continues at revision 700\d\d\./,
+    ],
   ],
   'a health check with the flags in a variable': [
     [`certs="${tls.replaceAll(' ', ' \\\n')}"`, /^$/],

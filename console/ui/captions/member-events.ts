@@ -193,7 +193,10 @@ export const storeCaptions: Captions = {
   }),
   restored: ({ cue: { restore } }) => ({
     headline: `Restored from ${restore?.fileName ?? 'a snapshot'} at revision ${restore?.snapshotRevision ?? 0}.`,
-    description: `The store continues at revision ${restore?.revision ?? 0}. It skips ahead so that no client sees a revision number reused for different data.`,
+    description:
+      restore?.revision === restore?.snapshotRevision
+        ? 'The store continues at that revision, so clients will see later numbers reused for different data. `--bump-revision` prevents that.'
+        : `The store continues at revision ${restore?.revision ?? 0}. It skips ahead so that no client sees a revision number reused for different data.`,
   }),
   busy: ({ throughput }) => ({
     headline: throughput

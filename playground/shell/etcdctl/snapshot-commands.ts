@@ -6,6 +6,7 @@ import { statusOfSource } from '../../../store/backup/status.js';
 import { etcdManifestPath } from '../etcd-pod.js';
 import { command } from './command.js';
 import { EtcdctlError } from './errors.js';
+import { integerIn } from '../../../cluster/flags/parser/value-parsers.js';
 
 function fileOf([file, extra]: readonly string[], error: string): string {
   if (file === undefined || extra !== undefined) throw new EtcdctlError('badArguments', error);
@@ -42,17 +43,13 @@ const status = command({
   },
 });
 
-const keepsMembers = 'Ignored, because the playground keeps its three members.';
-const bumpsRevision = 'Ignored, because the playground always raises the revision and compacts.';
+const keepsMembers = 'Ignored, because the playground keeps its members.';
 
 /** The flags that a real restore needs. The command says which of them it has ignored. */
 const ignoredFlags = {
   name: textFlag('NAME', keepsMembers),
   'initial-cluster': textFlag('LIST', keepsMembers),
-  'initial-cluster-token': textFlag('TEXT', keepsMembers),
   'initial-advertise-peer-urls': textFlag('LIST', keepsMembers),
-  'bump-revision': textFlag('COUNT', bumpsRevision),
-  'mark-compacted': switchFlag(bumpsRevision),
   'skip-hash-check': switchFlag('Ignored, because every snapshot here has a hash.'),
 };
 
@@ -61,10 +58,26 @@ const restore = command({
   summary: 'Restore a snapshot, and restart the members with it.',
   flags: {
     'data-dir': textFlag('DIR', 'Data directory to create. It must be empty or absent.'),
+    'bump-revision': {
+      ...textFlag('COUNT', 'Raise the revision by this much.'),
+      parse: integerIn(0, 1e12),
+    },
+    'mark-compacted': switchFlag('Compact up to the raised revision, so that watchers list again.'),
+    'initial-cluster-token': textFlag('TEXT', 'Token from which the new IDs are derived.'),
     ...ignoredFlags,
   },
   async run({ flags, positionals }, { host, files, stdout, stderr }) {
     const file = fileOf(positionals, 'snapshot restore requires exactly one argument');
+    const {
+      'bump-revision': bumpRevision = 0,
+      'initial-cluster-token': clusterToken = 'etcd-cluster',
+    } = flags;
+    const isBumped = bumpRevision > 0;
+    if (isBumped !== (flags['mark-compacted'] === true))
+      throw new EtcdctlError(
+        'badArguments',
+        '--bump-revision and --mark-compacted must be used together',
+      );
     const dataDir = flags['data-dir'] ?? `${flags.name ?? 'default'}.etcd`;
     const snapshot = files.read(file);
     if (files.has(dataDir) || files.list(dataDir).length > 0)
@@ -73,7 +86,7 @@ const restore = command({
       );
     const database = `${dataDir}/member/snap/db`;
     files.checkName(database);
-    stdout(`${await host.restoreSnapshot(snapshot, file)}\n`);
+    stdout(`${await host.restoreSnapshot(snapshot, file, { bumpRevision, clusterToken })}\n`);
     files.write(database, snapshot);
     const ignored = Object.entries(flags)
       .filter(([name, value]) => name in ignoredFlags && Boolean(value))
