@@ -11,7 +11,7 @@ import { fromRoot } from './project.mjs';
 /** @typedef {LessonsModule['lessons'][number]} Lesson */
 
 const directory = fromRoot('docs/lessons');
-const { lessons, lessonsBySubject, numberOf } = /** @type {LessonsModule} */ (
+const { lessons, lessonAfter, lessonsBySubject, numberOf } = /** @type {LessonsModule} */ (
   await importString(bundleToString('console/lessons/lessons.ts'))
 );
 
@@ -41,7 +41,7 @@ const codeBlock = (command) => `\`\`\`sh\n${command}\n\`\`\``;
 /** @param {Lesson} lesson */
 function formatLesson(lesson) {
   const { title, minutes, goal, introduction, steps, recap, realCluster, cleanup } = lesson;
-  const next = lessons[lessons.indexOf(lesson) + 1];
+  const next = lessonAfter(lesson);
   return [
     `# ${title}`,
     `${minutes} minutes. [How to start](README.md) · [Glossary](glossary.md)`,
@@ -70,7 +70,9 @@ function formatLesson(lesson) {
     recap,
     `**In a real cluster:** ${realCluster}`,
     ...(cleanup === undefined ? [] : ['To delete what this lesson created:', codeBlock(cleanup)]),
-    ...(next === undefined ? [] : [`Next: ${linkTo(next)}`]),
+    next === undefined
+      ? 'Next: the [challenges](README.md#challenges)'
+      : `Next lesson: ${linkTo(next)}`,
   ].join('\n\n');
 }
 
@@ -86,7 +88,7 @@ const overview = [
   'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there. In any other terminal, kubectl acts on your own cluster. If you have no kubectl, type `frontdesk` in its place.',
   ...Object.entries(lessonsBySubject).flatMap(([subject, group]) => [
     `${subject}:`,
-    group.map((lesson) => `- ${numberOf(lesson)}: ${linkTo(lesson)}`).join('\n'),
+    group.map((lesson) => `- ${linkTo(lesson)}`).join('\n'),
   ]),
   'The console has the same lessons under *Lessons*, where it detects each step that you complete. The [glossary](glossary.md) defines the terms that the lessons introduce.',
   '## Challenges',

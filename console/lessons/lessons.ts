@@ -1,4 +1,5 @@
-// The lessons in teaching order. A lesson's number is its position in this list.
+// The lessons. Links and file names have a lesson's number, which is its position in `lessons`, so a
+// new lesson goes at the end of that list. `lessonsBySubject` has the order of the course.
 import { whatIsStored } from './1-what-is-stored.js';
 import { onePodOneKey } from './2-one-pod-one-key.js';
 import { revisionsAndConflicts } from './3-revisions-and-conflicts.js';
@@ -50,3 +51,8 @@ export const lessonsBySubject: Readonly<Record<string, readonly Lesson[]>> = {
   Raft: [replicationAndQuorum, leaderElection, writeLatency, partitionedLeader],
   'Operating the store': [backupAndRestore, secretsAtRest, aFullStore, encryptionAtRest],
 };
+
+export const course: readonly Lesson[] = Object.values(lessonsBySubject).flat();
+
+export const lessonAfter = (lesson: Lesson): Lesson | undefined =>
+  course[course.indexOf(lesson) + 1];

@@ -17,7 +17,6 @@ function Mounted({ element }: { readonly element: HTMLElement }) {
 
 export function WorkPanel({ state }: StateProps) {
   const { isOpen } = state.console.lessons;
-  const isStarting = state.status.value.type === 'starting';
   const edit = state.edit.value;
   const tab = (title: string, showsLessons: boolean) => (
     <button
@@ -46,17 +45,7 @@ export function WorkPanel({ state }: StateProps) {
             </button>
           </>
         )}
-        {!isOpen.value && !edit && (
-          <button
-            type="button"
-            class="primary"
-            title="Apply the manifest to the cluster (Ctrl+Enter)"
-            aria-disabled={state.status.value.type !== 'ready' || state.isApplying.value}
-            onClick={() => void state.apply()}
-          >
-            {isStarting ? 'Starting…' : 'Apply'}
-          </button>
-        )}
+        {!isOpen.value && !edit && <ManifestButtons state={state} />}
       </div>
       <div id="manifest" hidden={isOpen.value}>
         <Mounted element={state.editor.element} />
@@ -64,6 +53,30 @@ export function WorkPanel({ state }: StateProps) {
       </div>
       <LessonDrawer {...state.console} />
     </section>
+  );
+}
+
+/** On a first visit, the prominent button starts the course. */
+function ManifestButtons({ state }: StateProps) {
+  const { isBeginner, startCourse } = state.console.lessons;
+  const status = state.status.value.type;
+  return (
+    <>
+      <button
+        type="button"
+        class={isBeginner ? 'last secondary' : 'primary'}
+        title="Apply the manifest to the cluster (Ctrl+Enter)"
+        aria-disabled={status !== 'ready' || state.isApplying.value}
+        onClick={() => void state.apply()}
+      >
+        {status === 'starting' ? 'Starting…' : 'Apply'}
+      </button>
+      {isBeginner && (
+        <button type="button" class="primary" onClick={startCourse}>
+          Start lesson 1
+        </button>
+      )}
+    </>
   );
 }
 

@@ -65,6 +65,9 @@ export class PlaygroundState {
         if (terminal === 'second') tab.session.interrupt();
         void tab.session.run(command);
       },
+      showConsole: () => {
+        document.querySelector('#console')?.scrollIntoView();
+      },
       interrupt: (terminal) => {
         this.terminals.value[terminal].session.interrupt();
       },

@@ -15,6 +15,10 @@ function hideFromConsole(event: KeyboardEvent): void {
   event.stopPropagation();
 }
 
+function showLesson(): void {
+  document.querySelector('#work')?.scrollIntoView();
+}
+
 export function Playground({ state }: StateProps) {
   // On a screen that is 1366 pixels wide, this gives the terminals 80 columns.
   const leftPercent = useSignal(44.3);
@@ -34,6 +38,11 @@ export function Playground({ state }: StateProps) {
         <Splitter label="Width of the editor" orientation="vertical" percent={leftPercent} />
         <ConsolePane state={state} />
       </div>
+      <footer>
+        <button id="back-to-lesson" type="button" onClick={showLesson}>
+          ↑ Back to the lesson and its output
+        </button>
+      </footer>
       <Notice state={state} />
     </div>
   );

@@ -157,7 +157,7 @@ describeWithBrowser('the playground', (executablePath) => {
   it('lets Tab leave the editor and the terminals', async () => {
     await ui.page.getByRole('tab', { name: 'Manifest' }).press('Enter');
     const visited: string[] = [];
-    for (let n = 0; n < 16; n++) {
+    for (let n = 0; n < 17; n++) {
       await ui.page.keyboard.press('Tab');
       visited.push(await ui.page.evaluate("document.activeElement.getAttribute('aria-label')"));
     }

@@ -2,6 +2,7 @@
 // solution. They describe the cluster and its requests, so any commands that meet them count.
 import type { ControlCommand } from '../../events.js';
 import type { Lesson } from '../lesson.js';
+import { lessons } from '../lessons.js';
 
 export interface Challenge extends Pick<
   Lesson,
@@ -88,5 +89,5 @@ export const configMap = (name: string, namespace = 'default'): ObjectRef => ({
   name,
 });
 
-export const describeLessons = ({ lessons }: Challenge): string =>
-  `${lessons.length === 1 ? 'lesson' : 'lessons'} ${lessons.join(' and ')}`;
+export const describeLessons = ({ lessons: numbers }: Challenge): string =>
+  numbers.map((number) => `“${lessons[number - 1]?.title ?? ''}”`).join(' and ');

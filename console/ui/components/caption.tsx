@@ -65,7 +65,7 @@ const raftCaption = {
 const playgroundCaption = {
   headline: 'Start with lesson 1.',
   description:
-    'The Lessons tab shows how Kubernetes stores its data, one command at a time. Or press Apply, which sends the manifest through the API server into the key-value store below, where each object is a key under `/registry/`.',
+    'The lessons show how Kubernetes stores its data, one command at a time. Or press Apply, which sends the manifest through the API server into the key-value store below, where each object is a key under `/registry/`.',
 };
 
 function currentCaption(app: AppState): SelectionCaption {

@@ -1,6 +1,10 @@
 // A challenge in the lesson drawer: its goal, its setup command, the check, hints and a solution.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Challenge, ChallengeResult } from '../../lessons/challenges/challenge.js';
+import {
+  describeLessons,
+  type Challenge,
+  type ChallengeResult,
+} from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import { embedder } from '../state/embedder.js';
 import type { LessonsState } from '../state/lessons.js';
@@ -84,6 +88,7 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
           feedback={feedback}
         />
       </div>
+      <p class="note">This challenge builds on {describeLessons(challenge)}.</p>
     </>
   );
 }

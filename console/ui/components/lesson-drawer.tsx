@@ -2,8 +2,7 @@
 // step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
-import { lessons as allLessons, lessonsBySubject, numberOf } from '../../lessons/lessons.js';
-import { describeLessons } from '../../lessons/challenges/challenge.js';
+import { course, lessonAfter, lessonsBySubject } from '../../lessons/lessons.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import { ChallengeView } from './challenge-view.js';
 import { ClusterSizeNotice } from './cluster-size-notice.js';
@@ -22,15 +21,16 @@ interface DrawerProps {
 interface LessonButtonProps extends Pick<DrawerProps, 'lessons'> {
   /** Without a title, the button opens the list. */
   readonly title?: string;
+  readonly label?: string;
   readonly children: ComponentChildren;
 }
 
-function LessonButton({ lessons, title, children }: LessonButtonProps) {
+function LessonButton({ lessons, title, label, children }: LessonButtonProps) {
   const open = (): void => {
     lessons.select(title);
   };
   return (
-    <button type="button" onClick={open}>
+    <button type="button" aria-label={label} onClick={open}>
       {children}
     </button>
   );
@@ -110,7 +110,6 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
   return (
     <nav>
       {(progress ?? challenge) && <LessonButton lessons={lessons}>All lessons</LessonButton>}
-      {challenge && <span>after {describeLessons(challenge)}</span>}
       {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'finished'}</span>}
       {embedder.value === undefined && (
         <button type="button" onClick={lessons.toggle}>
@@ -121,13 +120,44 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
   );
 }
 
+function LessonItem({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) {
+  const { title, minutes } = lesson;
+  const status = lessons.done.value.has(title) ? '✓ done' : `${minutes} min`;
+  // Each subject is a list of its own, so a screen reader would not tell the place in the course.
+  const label = `${course.indexOf(lesson) + 1}. ${title} ${status}`;
+  return (
+    <li>
+      <LessonButton lessons={lessons} title={title} label={label}>
+        <b>{title}</b> <span>{status}</span>
+      </LessonButton>
+    </li>
+  );
+}
+
+function showChallenges(): void {
+  document.querySelector('#challenges')?.scrollIntoView({ block: 'nearest' });
+}
+
 const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
   <>
-    <p>
-      Take the lessons by number or by subject. Challenges follow below.
-      {embedder.value === undefined &&
-        ' First, open a second terminal and paste the lines that were printed with the address of this page.'}
+    <p class="step-actions">
+      {lessons.isBeginner ? (
+        <button type="button" class="start" onClick={lessons.startCourse}>
+          Start lesson 1
+        </button>
+      ) : (
+        'Take the lessons in this order.'
+      )}
+      <button type="button" onClick={showChallenges}>
+        {challenges.length} challenges ↓
+      </button>
     </p>
+    {embedder.value === undefined && (
+      <p>
+        First, open a second terminal and paste the lines that were printed with the address of this
+        page.
+      </p>
+    )}
     {embedder.value === undefined && (
       <p>
         <label>
@@ -148,23 +178,14 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
           <h3>{subject}</h3>
           <ol>
             {group.map((lesson) => (
-              <li key={lesson.title}>
-                <LessonButton lessons={lessons} title={lesson.title}>
-                  <b>
-                    {numberOf(lesson)}. {lesson.title}
-                  </b>
-                  <span>
-                    {lessons.done.value.has(lesson.title) ? '✓ done' : `${lesson.minutes} min`}
-                  </span>
-                </LessonButton>
-              </li>
+              <LessonItem key={lesson.title} lessons={lessons} lesson={lesson} />
             ))}
           </ol>
         </div>
       ))}
     </div>
     <h3>Challenges: choose the commands yourself</h3>
-    <ol>
+    <ol id="challenges">
       {challenges.map(({ title }, n) => (
         <li key={title}>
           <LessonButton lessons={lessons} title={title}>
@@ -230,7 +251,8 @@ const LessonReset = ({ lessons, lesson }: { lessons: LessonsState; lesson: Lesso
 );
 
 function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) {
-  const next = allLessons[allLessons.indexOf(lesson) + 1] ?? challenges[0];
+  const nextLesson = lessonAfter(lesson);
+  const next = nextLesson ?? challenges[0];
   return (
     <section>
       <p>
@@ -248,7 +270,7 @@ function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson 
       {next && (
         <p class="next">
           <LessonButton lessons={lessons} title={next.title}>
-            Next: {next.title}
+            {nextLesson ? 'Next lesson' : 'First challenge'}: {next.title}
           </LessonButton>
         </p>
       )}

@@ -33,6 +33,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         <LessonCommand
           text={lessons.commandLine(command)}
           terminal={keepsRunning ? 'second' : 'first'}
+          onRun={() => embedder.value?.showConsole()}
         />
       )}
       {control && !mayControl && (

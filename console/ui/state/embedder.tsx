@@ -4,6 +4,8 @@ import { signal } from '@preact/signals';
 export interface Embedder {
   /** Shows a terminal and runs the command there. The second one is for commands that keep running. */
   runCommand(command: string, terminal: 'first' | 'second'): void;
+  /** Scrolls to the console, if the page is too small to show it beside the lesson. */
+  showConsole(): void;
   /** Presses Ctrl-C in a terminal. */
   interrupt(terminal: 'first' | 'second'): void;
   /** Replaces the cluster with a new one of this size. */

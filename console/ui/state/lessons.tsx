@@ -4,7 +4,7 @@ import { signal } from '@preact/signals';
 import type { Challenge } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import type { Lesson } from '../../lessons/lesson.js';
-import { lessons } from '../../lessons/lessons.js';
+import { course, lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { ActionDetector } from '../../lessons/action-detector.js';
@@ -100,6 +100,16 @@ export class LessonsState {
 
   readonly toggle = (): void => {
     this.isOpen.value = !this.isOpen.value;
+  };
+
+  /** True until the learner has opened or finished a lesson or a challenge. */
+  get isBeginner(): boolean {
+    return this.done.value.size === 0 && (this.current.value ?? this.challenge.value) === undefined;
+  }
+
+  readonly startCourse = (): void => {
+    this.select(course[0]?.title);
+    this.isOpen.value = true;
   };
 
   /** Resets the detectors, because the server replays its buffered events on every connection. */
@@ -301,7 +311,6 @@ export class LessonsState {
 function load(): SavedLessons {
   try {
     const cookie = new RegExp(`(?:^|; )${storageKey}=([^;]*)`).exec(document.cookie)?.[1];
-    // Release 0.1 saved the progress in localStorage.
     const text =
       cookie === undefined ? localStorage.getItem(storageKey) : decodeURIComponent(cookie);
     // Safe because `save` wrote it, though possibly in an older version.
@@ -318,4 +327,11 @@ function save(saved: SavedLessons): void {
   const value = encodeURIComponent(JSON.stringify(saved));
   const yearSeconds = 365 * 24 * 3600;
   document.cookie = `${storageKey}=${value}; Max-Age=${yearSeconds}; SameSite=Strict`;
+  if (document.cookie.includes(`${storageKey}=`)) return;
+  try {
+    // Chromium keeps no cookie for a page that is opened as a file.
+    localStorage.setItem(storageKey, JSON.stringify(saved));
+  } catch {
+    // The browser allows no storage, so the progress lasts as long as the page.
+  }
 }
