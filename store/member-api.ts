@@ -275,6 +275,8 @@ export interface MemberApi {
   raftStatus(): MemberRaftStatus;
   /** Returns a member's --name, or its hexadecimal ID if the name is not known yet. */
   nameOf(member: bigint): string;
+  /** The members according to this member's own copy, which a learner can read too. */
+  readonly knownMembers: readonly MemberInfo[];
   header(): NodeHeader;
   /** Returns the store with `caller`'s permissions. It is cheap enough to call per request. */
   storeFor(caller?: Caller): MemberKeyValueStore;

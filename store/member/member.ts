@@ -173,6 +173,10 @@ export class Member implements MemberApi {
     return this.#deps.machine.members.nameOf(member);
   }
 
+  get knownMembers(): readonly MemberInfo[] {
+    return this.#deps.machine.members.list();
+  }
+
   get hasLeader(): boolean {
     return this.#deps.replica.hasLeader;
   }

@@ -242,11 +242,13 @@ async function openStorage(
   // Tests move `clock` ahead, which must not look like a slow disk.
   const slowSyncs = new SlowSyncReporter(systemClock, onNotice);
   return {
-    disk: storage.openWalDisk(async (sync) => {
-      if (faultInjector && faultInjector.syncDelayMs > 0)
-        await sleep(clock, faultInjector.syncDelayMs);
-      await counters.sync(waitsForDisk ? () => slowSyncs.measure(sync) : () => Promise.resolve());
-    }),
+    disk: storage.openWalDisk((sync) =>
+      counters.sync(async () => {
+        if (faultInjector && faultInjector.syncDelayMs > 0)
+          await sleep(clock, faultInjector.syncDelayMs);
+        if (waitsForDisk) await slowSyncs.measure(sync);
+      }),
+    ),
     backendStorage: storage.backendStorage,
     onTornFrame: (path, offset) =>
       onNotice?.('discarded a torn or damaged last frame of the write-ahead log', {
