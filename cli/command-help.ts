@@ -18,7 +18,8 @@ MEMBER is leader, follower or a name such as member-1.
   time-out MEMBER...    Make these members, or all "followers", start an election together.
   slow-disk MEMBER...   Add 400 ms to each of the member's log writes.
   limit-space           Defragment, and set a low quota that works as in etcd.
-  heal [MEMBER...]      Undo these faults, by default for all members.
+  heal [MEMBER...]      Undo these faults, by default for all members. Start a member that
+                        etcdctl has added again. Without MEMBER, also replace removed members.
   hold STAGE            Hold the next write before admission, transaction, disk or followers.
   release               Let a held write continue.
   compact               Discard the history before the current revision.

@@ -22,6 +22,7 @@ import type { Hello } from './api-types.js';
 import { StorageCommands } from './storage-commands.js';
 import { describeStoredBytes } from './stored-bytes.js';
 import type { ConsoleStore } from './stored-value.js';
+import { Membership } from './membership.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
@@ -85,6 +86,7 @@ export class ConsoleBackend {
   readonly #keyBrowser: KeyBrowser;
   readonly #commands: ControlCommands;
   readonly #storageCommands: StorageCommands;
+  readonly #membership: Membership;
   readonly #startedAt: number;
   #recording: AbortController | undefined;
   #keyWatch: AbortController | undefined;
@@ -98,9 +100,13 @@ export class ConsoleBackend {
     this.#startedAt = clock.now();
     const visiblePrefix = options.showsAllKeys === true ? '' : `${keyRoot}/`;
     this.#keyBrowser = new KeyBrowser(store, keyRoot, options.opensOn === 'keys', visiblePrefix);
+    this.#membership = new Membership(options);
     this.#commands = new ControlCommands(
       options.links,
-      options.processes,
+      options.processes && {
+        ...options.processes,
+        start: this.#membership.start.bind(this.#membership),
+      },
       (event) => {
         if (event.type === 'links') this.#attempt?.onLinksChanged(event, this.#commands.leader);
         this.#eventBuffer.publish([event]);
@@ -143,7 +149,8 @@ export class ConsoleBackend {
     this.#onEvents([event]);
   }
 
-  #onEvents(events: readonly ConsoleEvent[]): void {
+  #onEvents(reported: readonly ConsoleEvent[]): void {
+    const events = reported.filter((event) => this.#membership.handleEvent(event));
     for (const event of events) {
       this.#commands.handleEvent(event);
       this.#storageCommands.handleEvent(event);
@@ -191,7 +198,21 @@ export class ConsoleBackend {
       throw new ConsoleRequestError('the cluster has no simulated nodes: set --simulated-nodes');
     if ((command.type === 'lag' || command.type === 'stall') && processes === undefined)
       throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
-    return this.#commands.execute(command);
+    return command.type === 'heal' ? this.#heal(command.member) : this.#commands.execute(command);
+  }
+
+  #heal(member: string): string {
+    const membership = this.#membership;
+    const name = this.#commands.resolveHealTarget(member);
+    if (membership.isRemoved(name))
+      throw new ConsoleRequestError(
+        `${name} was removed from the cluster. Heal all members, or first add it again: etcdctl member add ${name} --learner --peer-urls=${this.#commands.processes.peerUrlOf(name)}`,
+      );
+    const confirmation = this.#commands.execute({ type: 'heal', member });
+    if (member !== 'all' || membership.isWhole) return confirmation;
+    // `await-recovery` reports a failure.
+    membership.repair().catch(() => undefined);
+    return 'Healing all members and the member list. A removed member joins again with an empty store.';
   }
 
   /** On any other server, these commands would replace a real quota or real encryption keys. */
@@ -210,6 +231,11 @@ export class ConsoleBackend {
   /** A linearizable read returns once its member has applied all committed entries. */
   async #awaitRecovery(): Promise<string> {
     const { processes, clock, keyRoot } = this.#options;
+    await this.#membership.repair();
+    if (!this.#membership.isWhole)
+      throw new ConsoleRequestError(
+        'the member list could not be repaired: see etcdctl member list',
+      );
     const deadlineMs = clock.monotonic() + maxRecoveryMs;
     for (;;) {
       const reads = this.#commands.runningMembers.map(async (member) =>
@@ -231,7 +257,7 @@ export class ConsoleBackend {
         `this challenge needs a cluster of ${members === 3 ? 'three' : 'five'} members`,
       );
     this.#attempt = undefined;
-    return this.#commands.execute({ type: 'heal', member: 'all' });
+    return this.#heal('all');
   }
 
   #beginChallenge(number: number, revision: number): string {
@@ -265,6 +291,7 @@ export class ConsoleBackend {
    */
   async #restore(file: string): Promise<string> {
     const recorded = this.#eventBuffer.buffered.flatMap(({ events }) => events);
+    this.#membership.beforeRestore();
     const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file);
     const fileName = basename(file);
     const discarded = recorded

@@ -241,9 +241,13 @@ export class ControlCommands {
     }
   }
 
+  /** After a fault, "leader" still means the member that was hit. */
+  resolveHealTarget(name: string): string {
+    return this.#lastFaultTargets.get(name) ?? this.#resolveMember(name);
+  }
+
   #healMembers(name: string): string {
-    // After a fault, "leader" still means the member that was hit.
-    const target = this.#lastFaultTargets.get(name) ?? this.#resolveMember(name);
+    const target = this.resolveHealTarget(name);
     const members = name === 'all' ? [...this.#links.keys()] : [target];
     const unhealthy = members.filter(
       (member) => (this.#states.get(member) ?? 'running') !== 'running',

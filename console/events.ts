@@ -118,6 +118,16 @@ export interface MemberSpace {
   readonly hasAlarm: boolean;
 }
 
+/** An entry of the cluster's member list. */
+export interface ListedMember {
+  /** In hexadecimal, as etcdctl prints it. */
+  readonly id: string;
+  readonly name: string;
+  readonly peerUrl: string;
+  readonly isLearner: boolean;
+  readonly hasStarted: boolean;
+}
+
 /** A key in one member's own copy of the data. */
 export interface KeyCopy {
   readonly member: string;
@@ -291,6 +301,12 @@ export type ConsoleEvent = EventBase &
         readonly revision: number;
         /** The compaction revision. Absent if the store has never been compacted. */
         readonly compacted?: number;
+      }
+    /** The member list after the log entry `applied`. A member reports it at first, and when it changes. */
+    | {
+        readonly type: 'membership';
+        readonly applied: number;
+        readonly members: readonly ListedMember[];
       }
     /** A `read` command has read a key from each member's own copy. */
     | { readonly type: 'copies-read'; readonly copies: readonly KeyCopy[] }

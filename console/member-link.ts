@@ -3,12 +3,16 @@
 import { errorMessage } from '../runtime/error-message.js';
 import type { FaultInjector, RangeQuery, RangeResult } from '../store/index.js';
 import { Recorder, type RecorderSource } from './recorder.js';
-import type { Breakpoint, ConsoleEvent, MemberSpace, Time } from './events.js';
+import type { Breakpoint, ConsoleEvent, ListedMember, MemberSpace, Time } from './events.js';
 
 /** A command that the member confirms with a `task-done` event. */
 export type StorageTask =
   | { readonly type: 'measure' | 'defragment' | 'disarm-alarm' }
   | { readonly type: 'encryption'; readonly config: string };
+
+export type MembershipChange =
+  | { readonly type: 'add-learner'; readonly peerUrl: string }
+  | { readonly type: 'promote' | 'remove'; readonly id: string };
 
 /** A fault injection command for one member. It may be sent to another process. */
 export type MemberControlCommand =
@@ -28,6 +32,7 @@ export type MemberControlCommand =
   | { readonly type: 'lag'; readonly ms: number }
   /** Sets a quota that works as in etcd. 0 restores the member's own. */
   | { readonly type: 'quota'; readonly quotaBytes: number }
+  | { readonly type: 'membership'; readonly change: MembershipChange }
   | (StorageTask & { readonly taskId: number })
   | { readonly type: 'compacted'; readonly revision: number };
 
@@ -91,11 +96,21 @@ export class LocalMemberLink implements MemberLink {
     if (command.type === 'controllers') this.#controls?.setControllersEnabled(command.isRunning);
     else if (command.type === 'compacted') this.#controls?.dropWatchHistory(command.revision);
     else if (command.type === 'lag') this.#controls?.setWatchLag(command.ms);
+    // The sender repeats a change until the member list shows it.
+    else if (command.type === 'membership')
+      this.#changeMembership(command.change).catch(() => undefined);
     else if ('taskId' in command)
       void this.#runTask(command)
         .catch((error: unknown) => ({ error: errorMessage(error) }))
         .then((result) => this.#recorder?.recordTask(command.taskId, result));
     else if (faultInjector) applyFaultCommand(faultInjector, command, nameOf);
+  }
+
+  async #changeMembership(change: MembershipChange): Promise<void> {
+    const cluster = this.#source.node?.cluster;
+    if (change.type === 'add-learner') await cluster?.addMember([change.peerUrl], true);
+    else if (change.type === 'promote') await cluster?.promoteMember(BigInt(`0x${change.id}`));
+    else await cluster?.removeMember(BigInt(`0x${change.id}`));
   }
 
   async #runTask(task: StorageTask): Promise<MemberSpace> {
@@ -131,7 +146,7 @@ function applyFaultCommand(
   faultInjector: FaultInjector,
   command: Exclude<
     MemberControlCommand,
-    { type: 'controllers' | 'compacted' | 'lag' } | StorageTask
+    { type: 'controllers' | 'compacted' | 'lag' | 'membership' } | StorageTask
   >,
   nameOf: RecorderSource['nameOf'],
 ): void {
@@ -176,11 +191,24 @@ export interface MemberProcesses {
   pause(member: string): void;
   /** Restarts a killed member or resumes a paused one. */
   start(member: string): void;
+  /** Ends the member's process, erases its store, and starts it as a new member of this cluster. */
+  join(member: string, members: readonly ListedMember[]): void;
+  peerUrlOf(member: string): string;
   /** Sends a read to this member, whichever member leads. */
   range(member: string, query: RangeQuery): Promise<RangeResult>;
   /** Stops all members and restarts them from the snapshot file. Resolves when they are serving. */
   restore(file: string): Promise<RestoreResult>;
 }
+
+/** Changes a member's flags so that it joins this cluster, instead of founding one. */
+export const withJoinFlags = (
+  flags: readonly string[],
+  members: readonly ListedMember[],
+): string[] => [
+  ...flags.filter((flag) => !flag.startsWith('--initial-cluster')),
+  `--initial-cluster=${members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join()}`,
+  '--initial-cluster-state=existing',
+];
 
 export interface RestoreResult {
   readonly snapshotRevision: number;

@@ -68,6 +68,7 @@ export class Recorder {
   readonly #stops: (() => void)[] = [];
   /** The offset from the cluster's monotonic clock to Unix time. */
   #epochMs: number;
+  #lastMembership = '';
   readonly #requests = new Map<string, RecordedRequest>();
   /** Undefined when recording for the UI. */
   readonly #filter: ((received: ReceivedMark) => boolean) | undefined;
@@ -119,6 +120,7 @@ export class Recorder {
       clock,
       (raftStatus) => {
         this.#emit(raftStatus);
+        this.#recordMembership(node, raftStatus.applied);
       },
       () => {
         faultInjector?.observer.checkState();
@@ -129,6 +131,19 @@ export class Recorder {
     if (faultInjector)
       this.#stops.push(faultInjector.observer.listen(raft.onReport, startWindowMs));
     isLive = true;
+  }
+
+  #recordMembership(node: MemberApi, applied: number): void {
+    const members = node.knownMembers.map(({ id, name, peerUrls, isLearner }) => ({
+      id: id.toString(16),
+      name: this.#source.nameOf(id),
+      peerUrl: peerUrls[0] ?? '',
+      isLearner,
+      hasStarted: name !== '',
+    }));
+    const text = JSON.stringify(members);
+    if (text !== this.#lastMembership) this.#emit({ type: 'membership', applied, members });
+    this.#lastMembership = text;
   }
 
   recordTask(taskId: number, result: EventOfType<'task-done'>['result']): void {

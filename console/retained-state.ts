@@ -38,6 +38,7 @@ export class RetainedState {
       case 'status':
       case 'raft':
       case 'links':
+      case 'membership':
         this.#members.set(`${event.type} ${event.member}`, event);
         return;
       case 'state':

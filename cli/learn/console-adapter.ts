@@ -4,11 +4,16 @@ import { ConsoleRequestError } from '../../console/control-commands.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 import { restoreAll } from './restore.js';
+import { errorMessage } from '../../runtime/error-message.js';
+
+function reportFailure(error: unknown): void {
+  process.stderr.write(`frontdesk: ${errorMessage(error)}\n`);
+}
 
 export function createProcessControl(
   members: readonly MemberProcess[],
   store: KeyValueStore,
-  storesByMember: ReadonlyMap<string, KeyValueStore>,
+  storeOf: (member: MemberProcess) => Promise<KeyValueStore>,
 ): MemberProcesses {
   let isRestoring = false;
   const restoringError = (): ConsoleRequestError =>
@@ -18,20 +23,19 @@ export function createProcessControl(
     if (isRestoring) throw restoringError();
     return members.find((member) => member.name === name);
   };
+  const getMember = (name: string): MemberProcess => {
+    const member = members.find((each) => each.name === name);
+    if (member === undefined) throw new ConsoleRequestError(`member ${name} not found`);
+    return member;
+  };
   return {
     kill: (name) => findMember(name)?.kill(),
     pause: (name) => findMember(name)?.pause(),
-    start: (name) => {
-      findMember(name)
-        ?.start()
-        .catch((error: unknown) => {
-          process.stderr.write(`frontdesk: ${error instanceof Error ? error.message : name}\n`);
-        });
-    },
-    range(name, query) {
-      const memberStore = storesByMember.get(name);
-      if (memberStore === undefined) throw new ConsoleRequestError(`member ${name} not found`);
-      return memberStore.range(query);
+    start: (name) => void findMember(name)?.start().catch(reportFailure),
+    join: (name, listed) => void findMember(name)?.join(listed).catch(reportFailure),
+    peerUrlOf: (name) => getMember(name).addresses.peerUrl,
+    async range(name, query) {
+      return (await storeOf(getMember(name))).range(query);
     },
     async restore(file) {
       if (isRestoring) throw restoringError();

@@ -133,6 +133,7 @@ async function runChallenge(
     );
   await deps.send({ type: 'prepare-challenge', number });
   await waitForLeader(host);
+  await deps.send({ type: 'await-recovery' });
   const client = await createClient(host, config, {});
   try {
     const setup = new ChallengeSetup(client, deps);

@@ -25,7 +25,7 @@ import {
   writeConsoleAddress,
 } from './console-address.js';
 import { runControlCommand } from './control-commands.js';
-import type { MemberState } from '../../console/events.js';
+import type { ListedMember, MemberState } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
 
 const connectTimeoutMs = 60_000;
@@ -98,7 +98,7 @@ async function startLearnCluster(
   cleanUpOnExit(members, flags['data-dir'] === undefined ? dir : undefined);
   if (flags['simulated-nodes'] === undefined)
     for (const member of members) member.sendCommand({ type: 'controllers', isRunning: false });
-  await Promise.all(members.map((member) => member.start()));
+  await startMembers(members);
   const endpoints = members.map(({ addresses }) => addresses.clientUrl);
   const store = await connectEtcd({ endpoints, connectTimeoutMs });
   cleanups.push(() => store.close());
@@ -121,6 +121,7 @@ async function startLearnCluster(
     etcdEndpoint,
     shell: terminalShell().name,
   });
+  publishStoppedMembers(members, consoleServer);
   const link = consoleServer.newLink();
   const cookie = consoleServer.newCookie();
   cleanups.push(consoleServer.close.bind(consoleServer));
@@ -134,18 +135,41 @@ async function startLearnCluster(
   return formatInstructions(link, kubeconfig, etcdEndpoint, count);
 }
 
+/** Waits only for the voters, because an earlier run may have left a member removed or half added. */
+async function startMembers(members: readonly MemberProcess[]): Promise<void> {
+  const reported = new Promise<readonly ListedMember[]>((onMembership) => {
+    for (const member of members) member.onMembership = onMembership;
+  });
+  const starts = new Map(members.map((member) => [member.name, member.start()]));
+  const waitForVoters = async (): Promise<void> => {
+    for (const { name, hasStarted, isLearner } of await reported)
+      if (hasStarted && !isLearner) await starts.get(name);
+  };
+  await Promise.race([Promise.all(starts.values()), waitForVoters()]);
+}
+
+function publishStoppedMembers(members: readonly MemberProcess[], server: ConsoleServer): void {
+  for (const { name: member, state } of members)
+    if (state !== 'running')
+      server.publish({ type: 'state', at: systemClock.now(), member, state });
+}
+
 /** Connects at startup, because a new client waits for a leader, which a cut-off member lacks. */
 async function connectToEach(
   members: readonly MemberProcess[],
   cleanups: (() => Promise<void> | void)[],
-): Promise<ReadonlyMap<string, KeyValueStore>> {
+): Promise<(member: MemberProcess) => Promise<KeyValueStore>> {
   const stores = new Map<string, KeyValueStore>();
-  for (const { name, addresses } of members) {
+  const storeOf = async ({ name, addresses }: MemberProcess): Promise<KeyValueStore> => {
+    const known = stores.get(name);
+    if (known !== undefined) return known;
     const store = await connectEtcd({ endpoints: [addresses.clientUrl], connectTimeoutMs });
     cleanups.push(() => store.close());
     stores.set(name, store);
-  }
-  return stores;
+    return store;
+  };
+  for (const member of members) if (member.state === 'running') await storeOf(member);
+  return storeOf;
 }
 
 /** Heartbeats are off, so that the store changes only when the user causes it. */

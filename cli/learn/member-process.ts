@@ -2,12 +2,15 @@
 // reports its events over the IPC channel.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
+  withJoinFlags,
   lastingCommands,
   type MemberControlCommand,
   type MemberLink,
 } from '../../console/member-link.js';
-import type { ConsoleEvent, MemberState } from '../../console/events.js';
+import type { ConsoleEvent, ListedMember, MemberState } from '../../console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
 import { frontdeskCommand } from '../process/own-command.js';
 
@@ -28,7 +31,10 @@ export class MemberProcess implements MemberLink {
   readonly addresses: MemberAddresses;
   /** When the member last reported that it is the leader, or 0 if it has not since it started. */
   ledAt = 0;
-  readonly #argv: readonly string[];
+  /** Called with each member list that the member reports. */
+  onMembership: ((members: readonly ListedMember[]) => void) | undefined;
+  #argv: readonly string[];
+  #isErasing = false;
   readonly #onStateChange: (state: MemberState) => void;
   #child: ChildProcess | undefined;
   #onEvents: ((events: readonly ConsoleEvent[]) => void) | undefined;
@@ -61,7 +67,8 @@ export class MemberProcess implements MemberLink {
   }
 
   /**
-   * Starts or resumes the process. Resolves when it is ready, and rejects if it exits before that.
+   * Starts or resumes the process. Resolves when it is ready, or has found that it was removed from
+   * the cluster. Rejects if it fails before that.
    */
   async start(): Promise<void> {
     if (this.#state === 'paused') {
@@ -70,7 +77,7 @@ export class MemberProcess implements MemberLink {
       this.#child?.kill('SIGCONT');
       return;
     }
-    if (this.#child !== undefined) return;
+    if (this.#child !== undefined || this.#isErasing) return;
     const [program, ...argv] = [...frontdeskCommand(), ...this.#argv];
     const child = spawn(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.#child = child;
@@ -78,8 +85,10 @@ export class MemberProcess implements MemberLink {
     this.ledAt = 0;
     this.#setState('starting');
     child.on('message', (message: FromMember) => {
-      for (const event of message.events)
+      for (const event of message.events) {
         if (event.type === 'status' && event.role === 'leader') this.ledAt = event.at;
+        if (event.type === 'membership') this.onMembership?.(event.members);
+      }
       if (this.#onEvents) this.#onEvents(message.events);
       else
         this.#bufferedEvents = [...this.#bufferedEvents, ...message.events].slice(
@@ -95,13 +104,28 @@ export class MemberProcess implements MemberLink {
     });
     const ready = child.stdout && once(child.stdout, 'data').then(() => 'ready');
     child.stdout?.resume();
-    if ((await Promise.race([ready, exited])) !== 'ready')
+    const outcome = await Promise.race([ready, exited]);
+    if (child.exitCode === 0) return;
+    if (outcome !== 'ready')
       throw new Error(
         `${this.name} exited during startup: ${this.#log.trim().split('\n').at(-1) ?? ''}`,
       );
     this.#send({ type: 'follow' });
     for (const command of this.#activeFaults.values()) this.#send({ type: 'command', command });
     this.#setState('running');
+  }
+
+  /** Starts with an empty store. The certificates stay, so that the kubeconfig keeps working. */
+  async join(members: readonly ListedMember[]): Promise<void> {
+    this.#isErasing = true;
+    try {
+      await this.stop();
+      await rm(join(this.addresses.dataDir, 'member'), { recursive: true, force: true });
+    } finally {
+      this.#isErasing = false;
+    }
+    this.#argv = withJoinFlags(this.#argv, members);
+    await this.start();
   }
 
   /** Simulates a crash: the process gets no chance to clean up. */

@@ -30,6 +30,12 @@ interface Methods {
   ];
   leases: [undefined, { readonly header: Header; readonly ids: readonly bigint[] }];
   members: [undefined, PartialMessage<wire.Messages['etcdserverpb.MemberListResponse']>];
+  addMember: [
+    { readonly peerUrls: readonly string[]; readonly isLearner: boolean },
+    PartialMessage<wire.Messages['etcdserverpb.MemberAddResponse']>,
+  ];
+  removeMember: [{ readonly id: bigint }, Methods['members'][1]];
+  promoteMember: [{ readonly id: bigint }, Methods['members'][1]];
   status: [undefined, PartialMessage<wire.StatusResponse>];
   hashKv: [
     { readonly revision: number },

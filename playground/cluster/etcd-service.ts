@@ -157,6 +157,31 @@ const handlers: { readonly [Method in EtcdMethod]: Handler<Method> } = {
       push({ header: responseHeader(member, 0), members: members.map(toWireMember) });
     },
   },
+  addMember: {
+    path: 'Cluster/MemberAdd',
+    async serve({ peerUrls, isLearner }, { member, push }) {
+      const added = await member.cluster.addMember(peerUrls, isLearner);
+      push({
+        header: responseHeader(member, 0),
+        member: toWireMember(added.member),
+        members: added.members.map(toWireMember),
+      });
+    },
+  },
+  removeMember: {
+    path: 'Cluster/MemberRemove',
+    async serve({ id }, { member, push }) {
+      const members = await member.cluster.removeMember(id);
+      push({ header: responseHeader(member, 0), members: members.map(toWireMember) });
+    },
+  },
+  promoteMember: {
+    path: 'Cluster/MemberPromote',
+    async serve({ id }, { member, push }) {
+      const members = await member.cluster.promoteMember(id);
+      push({ header: responseHeader(member, 0), members: members.map(toWireMember) });
+    },
+  },
   status: {
     path: 'Maintenance/Status',
     async serve(_request, { member, push }) {

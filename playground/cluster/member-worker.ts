@@ -1,7 +1,8 @@
 // The supervisor's handle on one member: a Web Worker that can be killed, paused and restarted, and
 // the disk that outlives it.
-import type { ConsoleEvent, MemberState } from '../../console/events.js';
+import type { ConsoleEvent, ListedMember, MemberState } from '../../console/events.js';
 import {
+  withJoinFlags,
   lastingCommands,
   type MemberControlCommand,
   type MemberLink,
@@ -31,6 +32,7 @@ export class MemberWorker implements MemberLink {
   channel: Channel<MemberApi> | undefined;
   readonly #deps: MemberWorkerDeps;
   #worker: Worker | undefined;
+  #flags: readonly string[];
   #isListening = false;
   #onEvents: ((events: readonly ConsoleEvent[]) => void) | undefined;
   /** The events before the console subscribed. Some, such as the member's role, are sent only once. */
@@ -42,6 +44,7 @@ export class MemberWorker implements MemberLink {
     this.name = name;
     this.peerUrl = peerUrl;
     this.#deps = deps;
+    this.#flags = deps.flags;
   }
 
   get isReachable(): boolean {
@@ -57,7 +60,7 @@ export class MemberWorker implements MemberLink {
   async start(): Promise<void> {
     if (this.state === 'paused') this.#signal('resume', 'running');
     if (this.#worker) return;
-    const { scriptUrl, flags, packageFiles } = this.#deps;
+    const { scriptUrl, packageFiles } = this.#deps;
     const worker = new Worker(scriptUrl, { name: this.name });
     const channel = new Channel<MemberApi>((message) => {
       worker.postMessage(message);
@@ -73,13 +76,21 @@ export class MemberWorker implements MemberLink {
     this.channel = channel;
     this.#setState('starting');
     try {
-      await channel.call('start', { flags, packageFiles, disk: this.disk });
+      await channel.call('start', { flags: this.#flags, packageFiles, disk: this.disk });
     } catch (error) {
       if (this.channel === channel) this.kill();
       throw error;
     }
     for (const command of this.#activeFaults.values()) channel.notify('command', command);
     this.#setState('running');
+  }
+
+  /** Starts with an empty disk, as a new member of this cluster. */
+  join(members: readonly ListedMember[]): Promise<void> {
+    this.kill();
+    this.disk = emptyDisk();
+    this.#flags = withJoinFlags(this.#flags, members);
+    return this.start();
   }
 
   /** The member gets no chance to clean up, and changes that have not reached the disk are lost. */

@@ -110,6 +110,8 @@ export class Supervisor {
       pause: (name) => find(name)?.pause(),
       // A member may be killed again before it is ready. Its state shows the result.
       start: (name) => void find(name)?.start().catch(console.info),
+      join: (name, members) => void find(name)?.join(members).catch(console.info),
+      peerUrlOf: (name) => find(name)?.peerUrl ?? '',
       range: (name, query) => this.members.connect([name]).call('range', query),
       restore: async (file): Promise<RestoreResult> => {
         if (this.#restoring === undefined) throw new ConsoleRequestError(`${file} does not exist`);

@@ -26,6 +26,24 @@ interface OpenConsoleOptions {
 
 export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 
+/**
+ * The store knows a member's name only from its first start until its removal. The leader exchanges
+ * messages with it before and after that, so this also uses --initial-cluster and earlier answers.
+ */
+function createMemberNamer(
+  node: ServerContext['node'],
+  { initialCluster }: Config['store']['peers'],
+): RecorderSource['nameOf'] {
+  const names = new Map<bigint, string>();
+  return (id) => {
+    const { name = '', peerUrls: [url = ''] = [] } =
+      node?.knownMembers.find((each) => each.id === id) ?? {};
+    const found = name || initialCluster.find(({ peerUrls }) => peerUrls.includes(url))?.name;
+    if (found !== undefined) names.set(id, found);
+    return names.get(id) ?? id.toString(16);
+  };
+}
+
 /** Returns the server state that the console and /debug/trace observe. */
 export const createRecorderSource = (
   { store }: Config,
@@ -41,7 +59,7 @@ export const createRecorderSource = (
   trace,
   node,
   faultInjector,
-  nameOf: (member) => node?.nameOf(member) ?? member.toString(16),
+  nameOf: createMemberNamer(node, store.peers),
 });
 
 /** Returns the console's connection to this server. */

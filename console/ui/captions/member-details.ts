@@ -2,7 +2,12 @@
 import type { MemberRaftState } from '../../events.js';
 import { currentOf } from '../playback/schedule.js';
 import type { Frame, PlaybackData } from '../view-model/frame.js';
-import { isResponsive, leaderOf, type MemberView } from '../view-model/members.js';
+import {
+  describeMembership,
+  isResponsive,
+  leaderOf,
+  type MemberView,
+} from '../view-model/members.js';
 import { plain, type Caption } from './detail-panel.js';
 import { formatDuration } from './format.js';
 
@@ -38,6 +43,12 @@ export function memberCaption(
   const member = members.find((each) => each.name === name);
   if (member === undefined)
     return { headline: name, description: 'This member has not reported its status yet.' };
+  const membership = describeMembership(member);
+  if (membership !== undefined)
+    return {
+      headline: `${name}: ${membership}`,
+      description: `It ${member.membership === 'voter' ? 'counts' : 'does not count'} toward the quorum.`,
+    };
   const raft = currentOf(schedule.raftStates.get(name) ?? [], playbackTime)?.state;
   const { role, term } = raft ?? member;
   const { received, saved, committed, applied } = eventStore.member(name);

@@ -14,8 +14,10 @@ import {
 } from './detail-panel.js';
 import {
   describeAvailability,
+  describeMembership,
   hasQuorum,
   isResponsive,
+  countVoters,
   quorumSize,
   type MemberView,
 } from '../view-model/members.js';
@@ -45,7 +47,8 @@ export const logPanel = ({ members }: Frame): DetailPanel =>
   largePanel(
     ...members.map((member) => {
       const [text, lag] = [`${member.name}: entry ${member.saved}`, lagOf(members, member)];
-      if (!isResponsive(member)) return dim(`${text}, ${member.state}`);
+      if (!isResponsive(member))
+        return dim(`${text}, ${describeMembership(member) ?? member.state}`);
       return plain(lag > 0 ? `${text}, ${pluralize(lag, 'entry', 'entries')} behind` : text);
     }),
   );
@@ -82,12 +85,16 @@ function faultCaption({ eventStore, cue, members, name }: MemberContext): Captio
 /** These captions are shown with `logPanel`. */
 export const memberCaptions: Captions = {
   fault: faultCaption,
+  membership: ({ cue, members }) => ({
+    headline: `${cue.change ?? ''}.`,
+    description: `The cluster has ${pluralize(countVoters(members), 'voter')}, so a quorum is ${quorumSize(countVoters(members))}. A learner receives the log, but does not count.`,
+  }),
   links: ({ members }) => {
     const count = members.flatMap(({ cutPeers }) => cutPeers).length / 2;
     return {
       headline:
         count === 0 ? 'All links work again.' : `${pluralize(count, 'link is', 'links are')} cut.`,
-      description: `A leader needs links to a quorum: ${numberWord(quorumSize(members.length))} members, including itself.`,
+      description: `A leader needs links to a quorum: ${numberWord(quorumSize(countVoters(members)))} members, including itself.`,
     };
   },
   'stepped down': ({ name, members }) => ({
@@ -105,7 +112,7 @@ export const memberCaptions: Captions = {
   }),
   election: ({ name, members }) => ({
     headline: `${name} starts an election.`,
-    description: `This candidate needs ${numberWord(quorumSize(members.length))} of ${numberWord(members.length)} votes, including its own. Each member votes once per term. If no candidate gets enough, that is a split vote, and another election follows.`,
+    description: `This candidate needs ${numberWord(quorumSize(countVoters(members)))} of ${numberWord(countVoters(members))} votes, including its own. Each member votes once per term. If no candidate gets enough, that is a split vote, and another election follows.`,
   }),
   elected: ({ name, cue }) => ({
     headline: `${name} is the new leader.`,

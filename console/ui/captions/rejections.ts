@@ -19,6 +19,7 @@ import {
   describeAvailability,
   hasQuorum,
   leaderOf,
+  countVoters,
   quorumSize,
 } from '../view-model/members.js';
 
@@ -121,11 +122,11 @@ function explainServerError(context: RequestContext, code: number, message: stri
       'It is cut off from the other members, so the request failed.',
     ];
   const reachable = countReachable(frame.members, request.member);
-  const quorum = quorumSize(frame.members.length);
+  const quorum = quorumSize(countVoters(frame.members));
   if (isRejectedByStore(request) && reachable > 0 && reachable < quorum)
     return [
       `${request.member} cannot reach a quorum.`,
-      `Its side of the partition has ${reachable} of ${frame.members.length} members, and a quorum is ${quorum}.`,
+      `Its side of the partition has ${reachable} of ${countVoters(frame.members)} members, and a quorum is ${quorum}.`,
     ];
   if (code === 503 && message.includes('no leader'))
     return [

@@ -27,7 +27,7 @@ import {
 } from './requests.js';
 import { rejectionCaption } from './rejections.js';
 import { kindOf, numberWord, pluralize } from './format.js';
-import { leaderOf, quorumSize } from '../view-model/members.js';
+import { leaderOf, countVoters, quorumSize } from '../view-model/members.js';
 import { revisionOf } from '../state/entry-revisions.js';
 import { breakpointNames } from '../../events.js';
 
@@ -89,11 +89,11 @@ export const requestCaptions: Partial<Record<Scene, (context: RequestContext) =>
   }),
   'no leader': ({ request, frame }) => ({
     headline: `${subjectOf(request)} waits for a leader.`,
-    description: `The request cannot continue until a quorum of ${numberWord(quorumSize(frame.members.length))} members elects a leader.`,
+    description: `The request cannot continue until a quorum of ${numberWord(quorumSize(countVoters(frame.members)))} members elects a leader.`,
   }),
   'no quorum': (context) => ({
     headline: 'No quorum: the write must wait.',
-    description: `The entry is not committed until more than half of the ${context.frame.members.length} members have it on disk.`,
+    description: `The entry is not committed until more than half of the ${countVoters(context.frame.members)} members have it on disk.`,
     panel: diskTimingPanel(context),
   }),
   'connection lost': ({ request }) => ({
@@ -142,7 +142,7 @@ const appendedText = ({ members }: Frame): Caption =>
       };
 
 function committedText({ frame }: RequestContext): Caption {
-  const count = frame.members.length;
+  const count = countVoters(frame.members);
   if (count <= 1)
     return {
       headline: 'Committed: the entry is on disk.',

@@ -3,8 +3,10 @@ import type { EventOfType, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import {
   countReachable,
+  countVoters,
   quorumSize,
   lateHeartbeatFraction,
+  isVoter,
   leaderOf,
   membersAt,
 } from '../view-model/members.js';
@@ -48,7 +50,7 @@ export class MemberNarrator {
     if (!this.narratesElections) return false;
     // A member that cannot reach a quorum times out again and again, with no result.
     const members = membersAt(this.#eventStore, status.at);
-    if (countReachable(members, member) < quorumSize(members.length)) return false;
+    if (countReachable(members, member) < quorumSize(countVoters(members))) return false;
     // While the leader is known to be up, a late heartbeat only means that the machine is busy.
     if (leaderOf(members)) return false;
     if (role === 'candidate') return true;
@@ -116,6 +118,9 @@ export class MemberNarrator {
     // The first start of a member, as after a restore, is not a recovery.
     const before = earlier.findLast((each) => each.state !== 'starting')?.state ?? 'running';
     if (state === 'starting' || before === state) return;
+    // The start and the end of such a member are narrated as changes of the member list.
+    const view = membersAt(this.#eventStore, event.at).find(({ name }) => name === member);
+    if (!isVoter(view)) return;
     if (state === 'cut off' && !this.narratesPartitions) return;
     if (state === 'running' && before === 'slow disk') {
       this.#narrate('disk healed', member, 2);

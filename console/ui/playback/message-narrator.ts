@@ -74,6 +74,9 @@ export class MessageNarrator {
 
   onMessage(event: OrderedMessage, narrated: RequestRecord | undefined): void {
     const { member: sender, to, message, at } = event;
+    const listed = this.#eventStore.memberships.at(-1)?.members.find(({ name }) => name === to);
+    // An added member for which no process exists has no column.
+    if (listed?.hasStarted === false && !this.#eventStore.members.has(to)) return;
     const state = memberStateAt(this.#eventStore.members.get(to), at);
     const isBlocked = event.isDropped || (state !== 'running' && state !== 'slow disk');
     if (message.type === 'heartbeat' && event.isStandIn !== true) {
@@ -168,6 +171,10 @@ export class MessageNarrator {
 
   onCopiesRead({ copies }: EventOfType<'copies-read'>): void {
     for (const { member, summary } of copies) this.#addNote('read', member, `own copy: ${summary}`);
+  }
+
+  onMembershipChange(text: string): void {
+    this.#addNote('role', undefined, text);
   }
 
   onBusy(): void {

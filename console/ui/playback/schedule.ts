@@ -51,6 +51,7 @@ export type Scene =
   | 'disconnected'
   | 'fault'
   | 'links'
+  | 'membership'
   | 'no heartbeat'
   | 'election'
   | 'elected'
@@ -84,6 +85,8 @@ export interface CaptionCue {
   readonly revision?: number;
   /** The term for which a leader was elected. */
   readonly term?: number;
+  /** A change of the member list, as a clause. */
+  readonly change?: string;
   readonly action?: Action;
   readonly storage?: EventOfType<'storage'>;
   readonly copies?: readonly KeyCopy[];

@@ -13,6 +13,7 @@ import { CausalQueue, type OrderedMessage } from './causal-queue.js';
 import { MessageNarrator } from './message-narrator.js';
 import { MemberNarrator } from './member-narrator.js';
 import { StartingMembers } from './starting-members.js';
+import { listMembershipChanges } from './membership-changes.js';
 
 /**
  * Members send events in batches, so most events older than this have arrived. The
@@ -124,6 +125,9 @@ export class PlaybackScheduler {
         this.messageNarrator.onLinks(event);
         this.#cursor.announce({ scene: 'links' }, announcementSeconds);
         return;
+      case 'membership':
+        this.#onMembership(event);
+        return;
       case 'state':
         this.#onMemberState(event);
         return;
@@ -166,6 +170,17 @@ export class PlaybackScheduler {
       this.messageNarrator.onBusy();
     }
     this.#busyUntil = at + busyMs;
+  }
+
+  #onMembership(event: EventOfType<'membership'>): void {
+    const { memberships } = this.eventStore;
+    const before = memberships[memberships.indexOf(event) - 1];
+    // A restore forms a new cluster, whose log starts again.
+    if (before === undefined || event.applied < before.applied) return;
+    for (const change of listMembershipChanges(before.members, event.members)) {
+      this.messageNarrator.onMembershipChange(change);
+      this.#cursor.announce({ scene: 'membership', change }, announcementSeconds);
+    }
   }
 
   #onMemberState(event: EventOfType<'state'>): void {

@@ -39,6 +39,8 @@ export class EventStore {
   readonly #columnByRevision = new Map<number, number>();
   /** The changes of the cut links, oldest first. */
   readonly links: EventOfType<'links'>[] = [];
+  /** The different member lists, oldest first. */
+  readonly memberships: EventOfType<'membership'>[] = [];
   /** Rate events in arrival order. */
   readonly rates: EventOfType<'rate'>[] = [];
   #columns: Column[] = [];
@@ -194,6 +196,9 @@ export class EventStore {
       case 'links':
         this.links.push(event);
         return;
+      case 'membership':
+        this.#onMembership(event);
+        return;
       case 'written':
         this.authors.add(event.revision, event);
         return;
@@ -209,6 +214,12 @@ export class EventStore {
         if (request) applyRequestEvent(request, event);
       }
     }
+  }
+
+  /** Every member reports each change. */
+  #onMembership(event: EventOfType<'membership'>): void {
+    const known = this.memberships.at(-1)?.members;
+    if (JSON.stringify(event.members) !== JSON.stringify(known)) this.memberships.push(event);
   }
 
   #onRequest(event: EventOfType<'request'>): void {

@@ -1,5 +1,5 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
-import { peersIn, type MemberState, type Time } from '../../events.js';
+import { peersIn, type ListedMember, type MemberState, type Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import type { MemberRecord, MemberStatus } from '../state/records.js';
 import { lastIndexAtMost, latestAt } from '../state/monotonic-series.js';
@@ -16,6 +16,11 @@ export interface MemberView {
   readonly saved: number;
   /** The members to which its link is cut. */
   readonly cutPeers: readonly string[];
+  readonly membership: 'voter' | 'learner' | 'removed';
+  /** True from its addition to the cluster until its first start. */
+  readonly isUnstarted: boolean;
+  /** The number of voters in its cluster, including added ones that have no process to draw. */
+  readonly voterCount: number;
 }
 
 /** Returns true if the member responds to its peers, even if its disk is slow. */
@@ -28,7 +33,44 @@ export const isResponsive = ({ state }: Pick<MemberView, 'state'>): boolean =>
  */
 export const lateHeartbeatFraction = 0.85;
 
-function memberAt(member: MemberRecord, at: Time, cutPeers: readonly string[]): MemberView {
+type MembershipView = Pick<MemberView, 'membership' | 'isUnstarted' | 'voterCount'>;
+
+function membershipOf(
+  { members }: EventStore,
+  listed: readonly ListedMember[] | undefined,
+  name: string,
+): MembershipView {
+  if (listed === undefined)
+    return { membership: 'voter', isUnstarted: false, voterCount: members.size };
+  // The console of a single server knows nothing of some peers, and must not take them for down.
+  const voterCount = listed.filter(
+    (each) => !each.isLearner && (members.has(each.name) || !each.hasStarted),
+  ).length;
+  const own = listed.find((each) => each.name === name);
+  if (own === undefined) return { membership: 'removed', isUnstarted: false, voterCount };
+  return {
+    membership: own.isLearner ? 'learner' : 'voter',
+    isUnstarted: !own.hasStarted,
+    voterCount,
+  };
+}
+
+/** Returns the word that replaces a member's role or state, unless it is an ordinary voter. */
+export function describeMembership({
+  membership,
+  isUnstarted,
+  state,
+}: Pick<MemberView, 'membership' | 'isUnstarted' | 'state'>): string | undefined {
+  if (membership === 'removed') return membership;
+  if (isUnstarted && state === 'down') return 'unstarted';
+  return membership === 'learner' && state === 'running' ? membership : undefined;
+}
+
+function memberAt(
+  member: MemberRecord,
+  at: Time,
+  cutPeers: readonly string[],
+): Omit<MemberView, keyof MembershipView> {
   const { name, raftStatuses, states, saved } = member;
   const stateIndex = lastIndexAtMost(states, at, (item) => item.at);
   const state = states[stateIndex]?.state ?? 'running';
@@ -57,9 +99,11 @@ function memberAt(member: MemberRecord, at: Time, cutPeers: readonly string[]): 
  */
 export function membersAt(eventStore: EventStore, at: Time): readonly MemberView[] {
   const cut = latestAt(eventStore.links, at)?.cut ?? [];
-  const all = [...eventStore.members.values()].map((member) =>
-    memberAt(member, at, peersIn(cut, member.name)),
-  );
+  const listed = latestAt(eventStore.memberships, at)?.members;
+  const all = [...eventStore.members.values()].map((member) => ({
+    ...memberAt(member, at, peersIn(cut, member.name)),
+    ...membershipOf(eventStore, listed, member.name),
+  }));
   const hasLeader = leaderOf(all) !== undefined;
   const members = all.map((member) =>
     hasLeader && member.silenceMs < member.electionTimeoutMs * lateHeartbeatFraction
@@ -96,18 +140,22 @@ export const leaderOf = (members: readonly MemberView[]): MemberView | undefined
     .filter((member) => member.role === 'leader' && isResponsive(member))
     .sort((a, b) => b.term - a.term)[0];
 
+export const countVoters = (members: readonly MemberView[]): number => members[0]?.voterCount ?? 0;
+
+export const isVoter = (member: MemberView | undefined): boolean => member?.membership === 'voter';
+
 export const quorumSize = (members: number): number => Math.floor(members / 2) + 1;
 
-/** Counts the responsive members that have a link to this one, including itself. */
+/** Counts the responsive voters that have a link to this one, including itself. */
 export function countReachable(members: readonly MemberView[], name: string): number {
-  const responsive = members.filter(isResponsive);
+  const responsive = members.filter(isVoter).filter(isResponsive);
   if (!responsive.some((member) => member.name === name)) return 0;
   return responsive.filter(({ cutPeers }) => !cutPeers.includes(name)).length;
 }
 
 /** Returns true if enough members respond to elect a leader and commit entries. */
 export const hasQuorum = (members: readonly MemberView[]): boolean =>
-  members.some(({ name }) => countReachable(members, name) >= quorumSize(members.length));
+  members.some(({ name }) => countReachable(members, name) >= quorumSize(countVoters(members)));
 
 /** Returns a clause such as "1 of 3 members is up". */
 export function describeAvailability(members: readonly MemberView[]): string {
@@ -118,5 +166,5 @@ export function describeAvailability(members: readonly MemberView[]): string {
   )
     ? 'reachable'
     : 'up';
-  return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} ${condition}`;
+  return `${count} of ${countVoters(members)} members ${count === 1 ? 'is' : 'are'} ${condition}`;
 }

@@ -6,7 +6,7 @@ import type { Flight } from '../playback/raft-steps.js';
 import { currentOf } from '../playback/schedule.js';
 import type { EventStore } from '../state/event-store.js';
 import type { EntryState, Frame, PlaybackData } from './frame.js';
-import { isResponsive, membersAt, type MemberView } from './members.js';
+import { isResponsive, isVoter, membersAt, type MemberView } from './members.js';
 import { findConflict, lastIndexOf, lastTermOf, termAt } from './raft-log.js';
 import { listArrived } from './raft-rows.js';
 
@@ -107,10 +107,19 @@ export function raftMembersAt(
   { playbackTime, realTime }: Pick<Frame, 'playbackTime' | 'realTime'>,
 ): RaftMember[] {
   const { eventStore, schedule } = data;
-  const arrived = listArrived(data, playbackTime);
   const members = membersAt(eventStore, realTime);
+  const voters = members.filter(isVoter).map(({ name }) => name);
+  const arrived = listArrived(data, playbackTime).filter(({ sender }) => voters.includes(sender));
   const known = members.map((member) => {
-    const reported = currentOf(schedule.raftStates.get(member.name) ?? [], playbackTime)?.state;
+    const report = currentOf(schedule.raftStates.get(member.name) ?? [], playbackTime);
+    // A replacement has the name of the removed member, but not its log.
+    const isReplaced = eventStore.memberships.some(
+      ({ at, members: listed }) =>
+        at > (report?.at ?? 0) &&
+        at <= realTime &&
+        !listed.some(({ name }) => name === member.name),
+    );
+    const reported = isReplaced ? undefined : report?.state;
     return { member, reported, raft: reported ?? deriveState(eventStore, member, realTime) };
   });
   // The most up-to-date log, in the order of Raft §5.4.1.
@@ -122,7 +131,7 @@ export function raftMembersAt(
     const missing = lastIndexOf(newest) - lastIndexOf(raft.log);
     const notes = [
       conflict !== Infinity && `entry ${conflict} conflicts`,
-      reported && isResponsive(member) && describeQuorum(member, raft, arrived, members.length),
+      reported && isResponsive(member) && describeQuorum(member, raft, arrived, member.voterCount),
       isResponsive(member) && raft.role === 'follower' && member.silenceMs > 0 && 'no heartbeat',
       missing > 0 && `${missing} behind`,
     ];
@@ -134,6 +143,11 @@ export function raftMembersAt(
       highestIndex: Math.max(...known.map((it) => lastIndexOf(it.raft.log))),
       note: notes.find((note): note is string => Boolean(note)) ?? '',
       diskTime: describeDiskTime(eventStore, member.name, lastIndexOf(raft.log), realTime),
+      ...((member.membership === 'removed' || member.isUnstarted) && {
+        term: 0,
+        cells: [],
+        note: '',
+      }),
     };
   });
 }

@@ -9,6 +9,7 @@ import { concurrencyCommands } from './concurrency-commands.js';
 import { EtcdctlError } from './errors.js';
 import { leaseCommands } from './lease-commands.js';
 import { maintenanceCommands } from './maintenance-commands.js';
+import { memberCommands } from './member-commands.js';
 import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.js';
 import { deleteOutput, putOutput, rangeOutput, txnOutput } from './output.js';
 import { snapshotCommands } from './snapshot-commands.js';
@@ -113,6 +114,7 @@ export const commands: ReadonlyMap<string, EtcdctlCommand> = new Map(
     compaction,
     ...leaseCommands,
     ...concurrencyCommands,
+    ...memberCommands,
     ...maintenanceCommands,
     ...snapshotCommands,
   }),

@@ -205,7 +205,6 @@ function rejectUnavailable(args: readonly string[]): void {
   const takesCommand = [...commands.keys()].some((name) => name.split(' ')[0] === afterEndpoints);
   if (takesCommand || args.includes('--endpoints='))
     throw new Error('--endpoints has no value; leave it out, or set its variable to member-1');
-  if (args.includes('member') && args.includes('add')) throw needsLocalCluster('"member add"');
 }
 
 const needsLocalCluster = (subject: string): Error =>

@@ -10,7 +10,6 @@ import {
   alarmsOutput,
   hashOutput,
   healthOutput,
-  membersOutput,
   statusOutput,
   type EndpointHealth,
 } from './output.js';
@@ -54,15 +53,6 @@ async function callEach<Result>(
   }
   return { results, exitCode: results.length === endpoints.length ? 0 : exitCodes.error };
 }
-
-const memberList = command({
-  usage: '',
-  summary: 'List the members and their endpoints.',
-  flags: {},
-  hasTable: true,
-  run: async (_args, context) =>
-    print(context, membersOutput(await context.client.call('members', undefined))),
-});
 
 const endpointStatus = command({
   usage: '[--cluster]',
@@ -189,7 +179,6 @@ const moveLeader = command({
 });
 
 export const maintenanceCommands = {
-  'member list': memberList,
   'endpoint status': endpointStatus,
   'endpoint health': endpointHealth,
   'endpoint hashkv': endpointHashKv,

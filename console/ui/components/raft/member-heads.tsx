@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { peersIn, type ControlCommand } from '../../../events.js';
 import { clientName } from '../../playback/raft-steps.js';
 import type { AppState } from '../../state/app-state.js';
-import { isResponsive, membersAt } from '../../view-model/members.js';
+import { describeMembership, isResponsive, membersAt } from '../../view-model/members.js';
 import { maxCells, type RaftMember } from '../../view-model/raft-members.js';
 import { FaultButtons } from '../fault-buttons.js';
 import { widthOf } from '../labels.js';
@@ -72,7 +72,7 @@ function MemberHead({
         </Menu>
       </header>
       <p class="role">
-        <b>{isStopped ? state : role}</b>
+        <b>{describeMembership(member) ?? (isStopped ? state : role)}</b>
         {term > 0 && ` term\u00a0${term}`}
       </p>
       {showsLogs && <MemberLog member={member} columns={columns} />}

@@ -1,6 +1,6 @@
 // The members' Raft logs in the request flow view: one cell per entry, the next free slot, and the
 // quorum indicator.
-import { leaderOf, quorumSize, type MemberView } from '../../view-model/members.js';
+import { leaderOf, countVoters, quorumSize, type MemberView } from '../../view-model/members.js';
 import { easedProgress } from '../../playback/animation.js';
 import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
 import type { ColumnView } from '../../view-model/frame.js';
@@ -19,11 +19,15 @@ export function FlowRaftLogs(context: FlowContext) {
   // A breakpoint is withholding the followers' acknowledgments from the leader.
   const areRepliesParked = frame.narrated?.breakpoint === 'followers';
   const acknowledged = frame.members.map(
-    ({ role }, n) => countSaved([entryStates[n]]) > 0 && (!areRepliesParked || role === 'leader'),
+    ({ role, membership }, n) =>
+      membership === 'voter' &&
+      countSaved([entryStates[n]]) > 0 &&
+      (!areRepliesParked || role === 'leader'),
   );
   const acknowledgedCount = acknowledged.filter(Boolean).length;
   const hasQuorum =
-    acknowledgedCount >= quorumSize(frame.members.length) && entryStates.includes('committed');
+    acknowledgedCount >= quorumSize(countVoters(frame.members)) &&
+    entryStates.includes('committed');
   const opacity = frame.narrated?.opacity ?? 0;
   const quorumHalfHeight = 12 + 9 * frame.members.length;
   const toRevision = `M${flow.quorumX} ${flow.y}H${flow.revisionX}`;
@@ -60,7 +64,7 @@ export function FlowRaftLogs(context: FlowContext) {
           y={flow.y + quorumHalfHeight + 18}
           font-size={flow.smallFontSize}
         >
-          {`${acknowledgedCount} of ${frame.members.length}`}
+          {`${acknowledgedCount} of ${countVoters(frame.members)}`}
         </text>
       )}
     </g>

@@ -1,7 +1,7 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
 import { startsTerm } from '../../state/records.js';
-import type { MemberView } from '../../view-model/members.js';
+import { describeMembership, type MemberView } from '../../view-model/members.js';
 import type { EntryState } from '../../view-model/frame.js';
 import { bottomOf, cellStateOf, type TimelineContext } from '../context.js';
 import { truncateToWidth } from '../labels.js';
@@ -100,7 +100,10 @@ function Member(context: TimelineContext & { member: MemberView; memberIndex: nu
 export const countSaved = (states: readonly (EntryState | undefined)[]): number =>
   states.filter((state) => state === 'disk' || state === 'committed').length;
 
-export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
+export function memberStatusLabel(member: MemberView): readonly [string, string] {
+  const { state, role } = member;
+  const membership = describeMembership(member);
+  if (membership !== undefined) return [membership, state === 'running' ? 'muted' : 'error'];
   if (state !== 'running' && state !== 'slow disk') return [state, 'error'];
   const status = role ?? '';
   return [

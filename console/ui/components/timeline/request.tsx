@@ -12,6 +12,7 @@ import type { RequestPosition } from '../../view-model/request-position.js';
 import { formatStatusLine, requesterName } from '../../captions/requests.js';
 import type { TimelineContext } from '../context.js';
 import { Label, truncateToWidth } from '../labels.js';
+import { countVoters, isVoter } from '../../view-model/members.js';
 
 export function TimelineRequest(context: TimelineContext) {
   const { narrated } = context.frame;
@@ -141,10 +142,10 @@ export function RequestMarker(context: TimelineContext) {
 
 /** Shows how many members have persisted the narrated request's entry. */
 function QuorumCount({ layout, frame }: TimelineContext) {
-  const memberCount = frame.members.length;
+  const memberCount = countVoters(frame.members);
   const column = frame.columns.find(({ isNarrated }) => isNarrated);
   if (column === undefined || layout.memberYs.length < 2) return null;
-  const savedCount = countSaved(column.entryStates);
+  const savedCount = countSaved(column.entryStates.filter((_, n) => isVoter(frame.members[n])));
   if (savedCount === 0) return null;
   const hasQuorum = column.entryStates.includes('committed');
   const termLabelWidth = 5 * layout.fontSize;
