@@ -69,3 +69,12 @@ export interface KeyResponse extends ListedKey {
   readonly etcdctl: string;
   readonly history: readonly HistoryEntry[];
 }
+
+/** A cell that is an object has a value that would raise an alert. */
+export type MonitorCell = string | { readonly alert: string };
+
+export interface MonitorTable {
+  readonly title: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly MonitorCell[])[];
+}

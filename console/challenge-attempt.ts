@@ -5,7 +5,13 @@ import type { Clock } from '../runtime/clock.js';
 import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError } from '../store/index.js';
 import { ConsoleRequestError } from './control-commands.js';
-import { peersIn, type ConsoleEvent, type EventOfType, type Time } from './events.js';
+import {
+  peersIn,
+  type ConsoleEvent,
+  type EventOfType,
+  type MemberSpace,
+  type Time,
+} from './events.js';
 import {
   incrementIntervalMs,
   type Challenge,
@@ -15,12 +21,16 @@ import {
   type Requirement,
 } from './lessons/challenges/challenge.js';
 import { parseObject, readHistory, type ConsoleStore } from './stored-value.js';
+import { isNearlyFull } from './monitor.js';
 
 export interface ChallengeAttemptDeps {
   readonly store: ConsoleStore;
   readonly keyRoot: string;
   readonly links: readonly { readonly name: string }[];
   readonly clock: Clock;
+  /** A member that does not answer yields undefined. */
+  readonly probeAll: () => Promise<(MemberSpace | undefined)[]>;
+  readonly isQuotaLowered: () => boolean;
 }
 
 interface Watch extends EventOfType<'request'> {
@@ -124,6 +134,12 @@ export class ChallengeAttempt {
         return this.#wasWatched(requirement.plural, requirement.namespace);
       case 'written-beside-minority':
         return this.#keysWrittenBesideMinority.has(decodeUtf8(this.#keyOf(requirement.object)));
+      case 'has-leader':
+        return (await this.#deps.probeAll()).every((space) => space?.hasLeader);
+      case 'has-space':
+        return !(await this.#deps.probeAll()).some((space) => space && isNearlyFull(space));
+      case 'quota-kept':
+        return this.#deps.isQuotaLowered();
       case 'not-restarted':
         return !this.#restartedMembers.has(requirement.member);
     }

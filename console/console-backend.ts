@@ -17,12 +17,13 @@ import type { MemberLink, MemberProcesses } from './member-link.js';
 import { ConsoleRequestError, ControlCommands } from './control-commands.js';
 import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
-import type { ConsoleEvent, ControlCommand } from './events.js';
-import type { Hello } from './api-types.js';
+import type { ConsoleEvent, ControlCommand, MonitorQuery } from './events.js';
+import type { Hello, MonitorTable } from './api-types.js';
 import { StorageCommands } from './storage-commands.js';
 import { describeStoredBytes } from './stored-bytes.js';
 import type { ConsoleStore } from './stored-value.js';
 import { Membership } from './membership.js';
+import { readMonitor } from './monitor.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
@@ -127,6 +128,7 @@ export class ConsoleBackend {
       hello: (user) => this.#hello(user),
       execute: options.mayControl ? (command) => this.execute(command) : undefined,
       checkChallenge: (number) => this.#checkChallenge(number),
+      readMonitor: (query) => this.#readMonitor(query),
       requests: options.requests,
       report: options.report,
       now: () => clock.now(),
@@ -156,7 +158,9 @@ export class ConsoleBackend {
       this.#storageCommands.handleEvent(event);
       this.#attempt?.handleEvent(event);
     }
-    this.#eventBuffer.publish(events);
+    // The monitor probes each second, which must not fill the buffer.
+    const shown = events.filter(({ type }) => type !== 'task-done');
+    if (shown.length > 0) this.#eventBuffer.publish(shown);
   }
 
   async #hello(user: UserInfo | undefined): Promise<Hello> {
@@ -198,7 +202,15 @@ export class ConsoleBackend {
       throw new ConsoleRequestError('the cluster has no simulated nodes: set --simulated-nodes');
     if ((command.type === 'lag' || command.type === 'stall') && processes === undefined)
       throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
-    return command.type === 'heal' ? this.#heal(command.member) : this.#commands.execute(command);
+    const confirmation =
+      command.type === 'heal' ? this.#heal(command.member) : this.#commands.execute(command);
+    this.publish({
+      type: 'executed',
+      at: this.#options.clock.now(),
+      member: '',
+      command: command.type,
+    });
+    return confirmation;
   }
 
   #heal(member: string): string {
@@ -219,13 +231,25 @@ export class ConsoleBackend {
   async #executeOnStorage(
     command: ControlCommand & { type: 'storage' | 'bytes' },
   ): Promise<string> {
-    const { processes, store, clock } = this.#options;
+    const { processes, store } = this.#options;
     if (processes === undefined)
       throw new ConsoleRequestError('only frontdesk learn has this command');
     if (command.type === 'storage') return this.#storageCommands.execute(command.action);
-    const text = await describeStoredBytes(store, command.key);
-    this.publish({ type: 'bytes-read', at: clock.now(), member: '' });
-    return text;
+    return describeStoredBytes(store, command.key);
+  }
+
+  /** The stored bytes of a real server's Secrets must not appear just because a lesson is opened. */
+  async #readMonitor(query: MonitorQuery): Promise<MonitorTable> {
+    const { processes, store, links } = this.#options;
+    if (processes === undefined && query.type !== 'managers')
+      throw new ConsoleRequestError('only frontdesk learn has this table');
+    const { members } = this.#membership;
+    return readMonitor(query, {
+      store,
+      links,
+      members,
+      probe: (link) => this.#storageCommands.probe(link),
+    });
   }
 
   /** A linearizable read returns once its member has applied all committed entries. */
@@ -264,7 +288,12 @@ export class ConsoleBackend {
     const challenge = challenges[number - 1];
     if (challenge === undefined) throw new ConsoleRequestError(`challenge ${number} not found`);
     const start = { at: this.#options.clock.now(), revision };
-    this.#attempt = new ChallengeAttempt(challenge, start, this.#options);
+    this.#attempt = new ChallengeAttempt(challenge, start, {
+      ...this.#options,
+      probeAll: () =>
+        Promise.all(this.#options.links.map((link) => this.#storageCommands.probe(link))),
+      isQuotaLowered: () => this.#commands.isQuotaLowered,
+    });
     this.publish({ type: 'challenge-set-up', at: start.at, member: '' });
     return `Challenge ${number} is set up: ${challenge.title}.`;
   }

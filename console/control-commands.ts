@@ -104,6 +104,10 @@ export class ControlCommands {
     return [...this.#links.keys()].filter((member) => !this.#isStopped(member));
   }
 
+  get isQuotaLowered(): boolean {
+    return this.#isQuotaLowered;
+  }
+
   get armed(): readonly Breakpoint[] {
     return [...this.#armed.keys()];
   }

@@ -108,7 +108,7 @@ export const storageActions = [
 ] as const;
 export type StorageAction = (typeof storageActions)[number];
 
-/** The sizes of one member's database. */
+/** The sizes of one member's database, and the other values that an operator monitors. */
 export interface MemberSpace {
   readonly member: string;
   readonly fileBytes: number;
@@ -116,6 +116,17 @@ export interface MemberSpace {
   readonly quotaBytes: number;
   /** True while the NOSPACE alarm is active. */
   readonly hasAlarm: boolean;
+  readonly hasLeader: boolean;
+  /** The mean duration of its latest WAL syncs. */
+  readonly syncSeconds: number;
+}
+
+/** The tables that a lesson can show below the diagram. The first two describe one key. */
+export const monitorTypes = ['managers', 'bytes', 'space', 'health', 'members'] as const;
+
+export interface MonitorQuery {
+  readonly type: (typeof monitorTypes)[number];
+  readonly key?: string;
 }
 
 /** An entry of the cluster's member list. */
@@ -310,8 +321,8 @@ export type ConsoleEvent = EventBase &
       }
     /** A `read` command has read a key from each member's own copy. */
     | { readonly type: 'copies-read'; readonly copies: readonly KeyCopy[] }
-    /** A `bytes` command has read the stored values of a key. */
-    | { readonly type: 'bytes-read' }
+    /** A control command has been sent to the members. */
+    | { readonly type: 'executed'; readonly command: ControlCommand['type'] }
     /** A member has finished a storage task. */
     | {
         readonly type: 'task-done';

@@ -1,13 +1,14 @@
 // The console server's connection to one member. This file implements it for a member in the same
 // process, and cli/learn for other processes.
 import { errorMessage } from '../runtime/error-message.js';
-import type { FaultInjector, RangeQuery, RangeResult } from '../store/index.js';
+import type { FaultInjector, MemberApi, RangeQuery, RangeResult } from '../store/index.js';
 import { Recorder, type RecorderSource } from './recorder.js';
 import type { Breakpoint, ConsoleEvent, ListedMember, MemberSpace, Time } from './events.js';
 
 /** A command that the member confirms with a `task-done` event. */
 export type StorageTask =
-  | { readonly type: 'measure' | 'defragment' | 'disarm-alarm' }
+  /** Unlike `measure`, a probe needs no quorum. */
+  | { readonly type: 'probe' | 'measure' | 'defragment' | 'disarm-alarm' }
   | { readonly type: 'encryption'; readonly config: string };
 
 export type MembershipChange =
@@ -75,6 +76,7 @@ export class LocalMemberLink implements MemberLink {
   readonly #source: RecorderSource;
   readonly #controls: MemberControls | undefined;
   #recorder: Recorder | undefined;
+  #syncs = { count: 0, totalSeconds: 0, meanSeconds: 0 };
 
   constructor(source: RecorderSource, controls?: MemberControls) {
     this.#controls = controls;
@@ -119,21 +121,44 @@ export class LocalMemberLink implements MemberLink {
       if (reconfigure === undefined) throw new Error('--encryption-provider-config is not set');
       await reconfigure(task.config);
     }
-    const maintenance = this.#source.node?.maintenance;
-    if (maintenance === undefined) throw new Error('the store is not embedded');
+    const { node } = this.#source;
+    if (node === undefined) throw new Error('the store is not embedded');
+    const { maintenance } = node;
+    if (task.type === 'probe') {
+      await maintenance.flush();
+      return this.#measure(node);
+    }
     // This read is linearizable, so a follower has then applied the latest compaction too.
     const alarms = (await maintenance.alarms()).filter(({ alarm }) => alarm === 'nospace');
     await maintenance.flush();
     if (task.type === 'defragment') await maintenance.defragment();
     if (task.type === 'disarm-alarm')
-      for (const alarm of alarms.splice(0)) await maintenance.deactivateAlarm(alarm);
-    const { dbSizeBytes, dbSizeInUseBytes, quotaBytes } = await maintenance.status();
+      for (const alarm of alarms) await maintenance.deactivateAlarm(alarm);
+    return this.#measure(node);
+  }
+
+  async #measure(node: MemberApi): Promise<MemberSpace> {
+    const { dbSizeBytes, dbSizeInUseBytes, quotaBytes } = await node.maintenance.status();
+    const metrics = new Map(node.metrics().map(({ name, lines }) => [name, lines]));
+    const syncLines = metrics.get('etcd_disk_wal_fsync_duration_seconds');
+    const [count = 0, totalSeconds = 0] = ['_count', '_sum'].map(
+      (name) => syncLines?.find(({ suffix }) => suffix === name)?.value,
+    );
+    if (count > this.#syncs.count) {
+      const meanSeconds = (totalSeconds - this.#syncs.totalSeconds) / (count - this.#syncs.count);
+      this.#syncs = { count, totalSeconds, meanSeconds };
+    }
+    const alarm = metrics
+      .get('frontdesk_store_alarm')
+      ?.find(({ labels }) => labels['alarm'] === 'NOSPACE');
     return {
       member: this.name,
       fileBytes: dbSizeBytes,
       inUseBytes: dbSizeInUseBytes,
       quotaBytes,
-      hasAlarm: alarms.length > 0,
+      hasAlarm: alarm?.value === 1,
+      hasLeader: node.hasLeader,
+      syncSeconds: this.#syncs.meanSeconds,
     };
   }
 }

@@ -18,7 +18,12 @@ import type { ChallengeResult } from './lessons/challenges/challenge.js';
 import { PerfettoFile } from './perfetto.js';
 import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';
-import { parseControlCommand, type ControlCommand } from './events.js';
+import {
+  monitorTypes,
+  parseControlCommand,
+  type ControlCommand,
+  type MonitorQuery,
+} from './events.js';
 
 export interface RouteDeps {
   readonly eventBuffer: EventBuffer;
@@ -36,6 +41,7 @@ export interface RouteDeps {
    */
   readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
   readonly checkChallenge: (number: number) => Promise<ChallengeResult>;
+  readonly readMonitor: (query: MonitorQuery) => Promise<MonitorTable>;
   /** Returns the request log, oldest first. It is undefined if there is none. */
   readonly requests: (() => readonly RequestRecord[]) | undefined;
   /** Returns the failure page. `isLive` asks for the requests after the failure too. */
@@ -167,6 +173,16 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
       if (user !== undefined)
         throw new ConsoleRequestError('challenges require the console link printed at startup');
       response.json(await checkChallenge(parseNonNegativeInt(query['number'])));
+    }),
+  '/monitor': ({ readMonitor }) =>
+    limited(async ({ query }, response, { user }) => {
+      if (user !== undefined)
+        throw new ConsoleRequestError('this table requires the console link printed at startup');
+      const type = monitorTypes.find((each) => each === query['type']);
+      if (type === undefined)
+        throw new ConsoleRequestError(`type must be one of ${monitorTypes.join(', ')}`);
+      const { key } = query;
+      response.json(await readMonitor({ type, ...(typeof key === 'string' && { key }) }));
     }),
   '/report': (deps) =>
     limited(async ({ query }, response, viewer) => {

@@ -10,6 +10,7 @@ import type { MemberLink, StorageTask } from './member-link.js';
 /** The space that `limit-space` leaves, which fits three revisions of the lesson's object. */
 const spareBytes = 3.25 * 2 ** 20;
 const taskTimeoutMs = 30_000;
+const probeTimeoutMs = 3000;
 
 const tasks: Readonly<Record<StorageAction, StorageTask>> = {
   space: { type: 'measure' },
@@ -75,6 +76,14 @@ export class StorageCommands {
     return confirmations[action] ?? spaces.map(formatSpace).join('\n');
   }
 
+  /** Resolves to undefined if the member does not answer. */
+  async probe(link: MemberLink): Promise<MemberSpace | undefined> {
+    if (!this.#deps.commands.runningMembers.includes(link.name)) return undefined;
+    const taskId = ++this.#lastTaskId;
+    link.sendCommand({ type: 'probe', taskId });
+    return this.#awaitResult(link.name, taskId, probeTimeoutMs).catch(() => undefined);
+  }
+
   #runOnAll(task: StorageTask): Promise<MemberSpace[]> {
     const { links, commands } = this.#deps;
     const { runningMembers } = commands;
@@ -89,11 +98,15 @@ export class StorageCommands {
     return Promise.all(results);
   }
 
-  async #awaitResult(member: string, taskId: number): Promise<MemberSpace> {
+  async #awaitResult(
+    member: string,
+    taskId: number,
+    timeoutMs = taskTimeoutMs,
+  ): Promise<MemberSpace> {
     let cancelTimeout = (): void => undefined;
     const result = await new Promise<TaskResult>((resolve) => {
       this.#pendingTasks.set(taskId, resolve);
-      cancelTimeout = this.#deps.clock.after(taskTimeoutMs, () => {
+      cancelTimeout = this.#deps.clock.after(timeoutMs, () => {
         resolve({ error: 'no response' });
       });
     });

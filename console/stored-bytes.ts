@@ -1,7 +1,7 @@
-// Shows a key's values as the store holds them, for `frontdesk learn bytes`.
+// Shows a key's values as the store holds them, for `frontdesk learn bytes` and the monitor.
 import { printable } from '../runtime/sanitize.js';
 import { encodeUtf8 } from '../runtime/utf8.js';
-import { StoreError } from '../store/index.js';
+import { StoreError, type KeyValue } from '../store/index.js';
 import { ConsoleRequestError } from './control-commands.js';
 import type { ConsoleStore } from './stored-value.js';
 
@@ -11,7 +11,7 @@ const headBytes = 26;
 const tailBytes = 49;
 
 /** As in hexdump, a dot stands for a byte that is not printable ASCII. */
-function formatValue(value: Uint8Array): string {
+export function formatValue(value: Uint8Array): string {
   const text = Buffer.from(value)
     .toString('latin1')
     .replace(/[^ -~]/g, '.');
@@ -20,14 +20,12 @@ function formatValue(value: Uint8Array): string {
 }
 
 /** Lists the last values since the key's creation or the last compaction, oldest first. */
-export async function describeStoredBytes(store: ConsoleStore, name: string): Promise<string> {
+export async function readStoredValues(store: ConsoleStore, name: string): Promise<KeyValue[]> {
   const key = encodeUtf8(name);
-  const descriptions: string[] = [];
+  const values: KeyValue[] = [];
   let [kv] = (await store.range({ key })).kvs;
-  if (kv === undefined) throw new ConsoleRequestError(`key ${printable(name)} not found`);
-  while (kv !== undefined && descriptions.length < maxRevisions) {
-    const { modRevision, value } = kv;
-    descriptions.unshift(`revision ${modRevision}, ${value.length} bytes:\n${formatValue(value)}`);
+  while (kv !== undefined && values.length < maxRevisions) {
+    values.unshift(kv);
     try {
       [kv] = (await store.range({ key, revision: kv.modRevision - 1 })).kvs;
     } catch (error) {
@@ -35,5 +33,16 @@ export async function describeStoredBytes(store: ConsoleStore, name: string): Pr
       throw error;
     }
   }
-  return descriptions.join('\n');
+  return values;
+}
+
+export async function describeStoredBytes(store: ConsoleStore, name: string): Promise<string> {
+  const values = await readStoredValues(store, name);
+  if (values.length === 0) throw new ConsoleRequestError(`key ${printable(name)} not found`);
+  return values
+    .map(
+      ({ modRevision, value }) =>
+        `revision ${modRevision}, ${value.length} bytes:\n${formatValue(value)}`,
+    )
+    .join('\n');
 }

@@ -94,7 +94,7 @@ const overview = [
   '## Challenges',
   'A challenge sets up a situation and states a goal, and you choose the commands. Open one under *Lessons*, or append `#challenge=NUMBER` to the address of the console or the playground. The page has hints and a solution.',
   challenges.map(({ title }, i) => `${i + 1}. ${title}`).join('\n'),
-  '`frontdesk learn challenge NUMBER` sets one up or resets it. It heals all members, replaces the objects that the challenge names, and can compact the history, kill a member, or overwrite files named `challenge-*` in the working directory. *Check*, or `frontdesk learn check`, looks at the cluster and its requests, so any correct solution counts.',
+  '`frontdesk learn challenge NUMBER` sets one up or resets it. It heals all members, replaces the objects that the challenge names, and can compact the history, lower the quota, kill a member, or overwrite files named `challenge-*` in the working directory. *Check*, or `frontdesk learn check`, looks at the cluster and its requests, so any correct solution counts.',
 ].join('\n\n');
 
 const glossaryPage = [

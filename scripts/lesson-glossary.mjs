@@ -63,12 +63,14 @@ export const glossary = {
     Follower: 'A member that receives entries from the leader.',
     Heartbeat: 'A regular message that tells the followers that the leader is up.',
     Leader: 'The member that orders writes and replicates them.',
+    Learner:
+      'A member that receives the log, but has no vote and does not count toward the quorum.',
     'Log index':
       'The position of an entry in the Raft log. It is a different counter from the revision.',
     Partition: 'A network failure that separates some members from the others.',
     'Pre-candidate':
       'A member that asks whether it could win (a pre-vote) before it raises its term.',
-    Quorum: 'A majority of the members: two of three, or three of five.',
+    Quorum: 'A majority of the voting members: two of three, or three of five.',
     Raft: 'The consensus algorithm that etcd and frontdesk use.',
     Replication: 'Copying log entries from the leader to the followers.',
     'Split vote': 'An election in which no candidate gets a quorum. Another follows.',

@@ -27,6 +27,8 @@ interface StoredObject {
 const mergePatch = { method: 'PATCH', contentType: 'application/merge-patch+json' };
 const deletionPollMs = 100;
 const maxDeletionMs = 60_000;
+const fillBytes = 500_000;
+const maxFillWrites = 20;
 
 const collectionOf = ({ plural, namespace }: ObjectRef): string =>
   namespace === undefined ? `/api/v1/${plural}` : `/api/v1/namespaces/${namespace}/${plural}`;
@@ -60,6 +62,8 @@ export class ChallengeSetup {
         return this.#write(action);
       case 'delete':
         return this.#delete(action.object);
+      case 'fill':
+        return this.#fill(action.object);
       case 'file':
         return this.#deps.writeFile(action.name, this.#expand(action.text));
       case 'snapshot':
@@ -107,6 +111,24 @@ export class ChallengeSetup {
     // Safe because the response to a write is the object.
     const { metadata } = (await this.#client.json(request)) as StoredObject;
     this.#revision = Number(metadata.resourceVersion);
+  }
+
+  async #fill(object: ObjectRef): Promise<void> {
+    try {
+      for (let count = 0; count < maxFillWrites; count++) {
+        await this.#write({
+          type: 'patch',
+          object,
+          data: { scan: String(count).padEnd(fillBytes, '.') },
+        });
+        // The quota counts only the writes that have reached the file, which this waits for.
+        await this.#deps.send({ type: 'storage', action: 'space' });
+      }
+    } catch (error) {
+      if (hasCode(error, 500)) return;
+      throw error;
+    }
+    throw new Error('the store did not reach its quota');
   }
 
   /** Waits until the object is gone, because a namespace is emptied first. */

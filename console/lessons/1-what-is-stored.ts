@@ -26,7 +26,7 @@ export const whatIsStored: Lesson = {
       instruction: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes -o pretty',
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
-      explanation: `The value is the object as JSON, shown here as YAML and without its \`managedFields\` (lesson 13). The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
+      explanation: `The value is the object as JSON, shown here as YAML and without its \`managedFields\`, which a later lesson explains. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
       etcdctl: {
         purpose: 'The client of etcd, etcdctl, reads the same key:',
         command: 'etcdctl get /registry/configmaps/default/notes',
@@ -45,9 +45,9 @@ export const whatIsStored: Lesson = {
         'The key is deleted, but the store keeps its history. Drag the console’s timeline to the right to see the key at an earlier revision.',
       etcdctl: {
         purpose:
-          'The store also deletes a key when its lease expires, which is how Kubernetes removes old Events. To see that:',
+          'The store also deletes a key when its lease expires, which is how Kubernetes removes old Events. After six seconds, this finds no key:',
         command:
-          "etcdctl put brief hi --lease=$(etcdctl lease grant 3 | cut -d' ' -f2) && sleep 6 && etcdctl get brief -w fields",
+          "etcdctl put tmp hi --lease=$(etcdctl lease grant 3 | cut -d' ' -f2); sleep 6; etcdctl get tmp",
       },
     },
   ],

@@ -6,7 +6,7 @@ import { links } from './links.js';
  * while it runs, so its result does not depend on the machine's speed.
  */
 const controllerLoop = (prefix: string, podName: string): string =>
-  `frontdesk learn stall-watches; for i in 1 2 3; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; done; frontdesk learn heal`;
+  `for i in 1 2 3; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; done`;
 
 export const staleCaches: Lesson = {
   title: 'Why controllers must tolerate stale caches',
@@ -18,49 +18,58 @@ export const staleCaches: Lesson = {
   showsCache: true,
   steps: [
     {
+      instruction: 'Stop the built-in controllers.',
+      command: 'frontdesk learn stop-controllers',
+      completesOn: { type: 'executed', command: 'controllers' },
+      explanation: 'Only your controller will write.',
+    },
+    {
       instruction: 'In a second terminal, start the cache. Leave the command running.',
-      command:
-        'frontdesk learn stop-controllers && kubectl get pods --watch -o name | tee cache.txt',
+      command: 'kubectl get pods --watch -o name | tee cache.txt',
       keepsRunning: true,
       completesOn: { type: 'response', verb: 'watch', plural: 'pods', code: 200 },
-      explanation:
-        'The watch adds the name of each new Pod to `cache.txt`. The built-in controllers are stopped, so only yours will write.',
+      explanation: 'The watch adds the name of each new Pod to `cache.txt`.',
+    },
+    {
+      instruction: 'In your first terminal, hold all watch events, as an overloaded server would.',
+      command: 'frontdesk learn stall-watches',
+      completesOn: { type: 'executed', command: 'stall' },
+      explanation: 'From now on, the cache learns of no change.',
     },
     {
       instruction:
-        'In your first terminal, run the controller while watch events are held. It wants one Pod. It looks in its cache three times, and creates a Pod with a new name if it finds none.',
+        'Run the controller. It wants one Pod. It looks in its cache three times, and creates a Pod with a new name if it finds none.',
       prediction: {
         question: 'How many Pods will it create?',
         choices: ['One.', 'Three.', 'None.'],
         answer: 1,
       },
       command: controllerLoop('naive', 'naive-$i'),
-      // One member reports both, and so in order. A `put` comes from the console's own watch, and
-      // the last one can arrive after the late events.
-      completesOn: [
-        { type: 'response', verb: 'create', plural: 'pods', code: 201, times: 3 },
-        { type: 'late' },
-      ],
+      completesOn: { type: 'response', verb: 'create', plural: 'pods', code: 201, times: 3 },
       explanation:
-        'The first row, named after your client, is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived after the loop. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
+        'The first row, named after your client, is your controller. The first Pod was stored at once, but the cache is stale: the controller saw no Pod, and created another each time it looked.',
     },
     {
       instruction:
         'Fix the controller: give the Pod the same name every time. The cache is as stale as before.',
       command: controllerLoop('fixed', 'fixed'),
-      completesOn: [
-        { type: 'response', verb: 'create', plural: 'pods', code: 409 },
-        { type: 'late' },
-      ],
+      completesOn: { type: 'response', verb: 'create', plural: 'pods', code: 409 },
       explanation:
-        'The controller still tried three times, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one Pod. Press Ctrl-C in the second terminal to stop the watch.',
+        'The controller still tried three times, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one such Pod.',
+    },
+    {
+      instruction: 'Let the watch events arrive.',
+      command: 'frontdesk learn heal',
+      completesOn: { type: 'late' },
+      explanation:
+        'The cache has caught up. Point at each column to compare the store with the cache at that time. Press Ctrl-C in the second terminal to stop the watch.',
     },
   ],
   recap:
     'A cache can lack even the controller’s own last write. Make each write safe to repeat, and let the API server decide: a fixed name protects a create, and a resourceVersion protects an update.',
   realCluster:
     'Informers are such caches. The StatefulSet controller uses fixed names. The ReplicaSet controller generates names, so it counts the Pods that it expects, and creates no more until its watch has reported them.',
-  cleanup:
-    'frontdesk learn heal && kubectl delete pod fixed naive-{1..3} --ignore-not-found; rm -f cache.txt',
+  cleanup: 'kubectl delete pod fixed naive-{1..3} --ignore-not-found; rm -f cache.txt',
+  abort: 'frontdesk learn heal',
   undo: [{ type: 'heal', member: 'all' }],
 };

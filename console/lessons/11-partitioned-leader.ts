@@ -44,7 +44,7 @@ export const partitionedLeader: Lesson = {
       command: readEachCopy,
       completesOn: { type: 'copies-read' },
       explanation:
-        'A serializable read needs no quorum, so it can be stale. The default, a linearizable read, first confirms with a quorum that the copy is current. On the old leader, it would fail.',
+        'A serializable read needs no quorum, so it can be stale: the old leader never received the change. The default, a linearizable read, first confirms with a quorum that the copy is current. On the old leader, it would fail.',
     },
     {
       instruction:

@@ -1,8 +1,6 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-const inspectSecret = 'frontdesk inspect /registry/secrets/default/login -o pretty';
-
 export const secretsAtRest: Lesson = {
   title: 'Secrets in the store and in backups',
   minutes: 3,
@@ -13,22 +11,21 @@ export const secretsAtRest: Lesson = {
   steps: [
     {
       instruction:
-        'Create a Secret. If lesson 16’s encryption is still on, run `frontdesk learn stop-encryption` first.',
+        'Create a Secret. If you have turned encryption on, run `frontdesk learn stop-encryption` first.',
       command: 'kubectl create secret generic login --from-literal=password=swordfish',
       completesOn: { type: 'put', plural: 'secrets', version: 1 },
       explanation: 'Like any other object, it is one key in the store.',
     },
     {
       instruction: 'Read that key.',
-      command: inspectSecret,
+      command: 'frontdesk inspect /registry/secrets/default/login -o pretty',
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
       explanation:
         'The password is stored as `c3dvcmRmaXNo`. That is base64, a way to write any bytes as text.',
     },
     {
       instruction: 'Take the password from the stored value, and decode it.',
-      command: `${inspectSecret} | grep password | sed 's/.* //' | base64 -d`,
-      completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
+      command: 'echo c3dvcmRmaXNo | base64 -d',
       explanation:
         'You needed no encryption key to get `swordfish` back. base64 is not encryption.',
     },
@@ -39,14 +36,19 @@ export const secretsAtRest: Lesson = {
       explanation: '`kubectl get` no longer finds it.',
     },
     {
-      instruction: 'Save a backup now, and search the file.',
+      instruction: 'Save a backup now.',
+      command: 'frontdesk snapshot save backup.db',
+      completesOn: { type: 'snapshot' },
+      explanation: 'The file has the whole store, as it is after the deletion.',
+    },
+    {
+      instruction: 'Search the file.',
       prediction: {
         question: 'Does the backup contain the password?',
         choices: ['No, it was deleted.', 'Yes, but encrypted.', 'Yes, as it was stored.'],
         answer: 2,
       },
-      command: `frontdesk snapshot save backup.db && grep -ao '"password":"[^"]*"' backup.db`,
-      completesOn: { type: 'snapshot' },
+      command: `grep -ao '"password":"[^"]*"' backup.db`,
       explanation:
         'A snapshot includes the history since the last compaction. Reading the file takes no credentials and no running cluster.',
     },
@@ -54,7 +56,7 @@ export const secretsAtRest: Lesson = {
   recap:
     'By default, access to the store, its disks or a backup is access to every Secret. Protect backups as you protect passwords.',
   realCluster:
-    'By default, etcd holds the plain bytes `swordfish`, without even base64. Lesson 16 encrypts them.',
+    'By default, etcd holds the plain bytes `swordfish`, without even base64. The lesson “Encryption at rest” encrypts them.',
   cleanup: 'rm -f backup.db',
   abort: 'kubectl delete secret login --ignore-not-found',
 };

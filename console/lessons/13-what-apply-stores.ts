@@ -2,9 +2,7 @@ import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
 const applyRed = 'kubectl apply --server-side --field-manager=ci -f paint.yaml';
-const applyBlue =
-  'sed s/red/blue/ paint.yaml | kubectl apply --server-side --field-manager=ops -f -';
-const showManagers = `frontdesk inspect configmap/paint -o pretty --show-managed-fields | grep -E 'mod_revision|manage|data:|color'`;
+const applyBlue = 'kubectl apply --server-side --field-manager=ops -f blue.yaml';
 
 export const whatApplyStores: Lesson = {
   title: 'What apply stores',
@@ -12,13 +10,20 @@ export const whatApplyStores: Lesson = {
   focus: 'store',
   goal: 'See how the API server knows which client owns a field.',
   introduction: `With [server-side apply](${links.apply}), each client, called a field manager, sends only the fields that it wants to set.`,
+  monitor: { type: 'managers', key: '/registry/configmaps/default/paint' },
   steps: [
     {
-      instruction: 'Apply a ConfigMap as the manager `ci`.',
-      command: `printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: paint}\\ndata: {color: red}\\n' > paint.yaml && ${applyRed} && ${showManagers}`,
+      instruction: 'Write the manifest of a ConfigMap to a file.',
+      command:
+        'kubectl create configmap paint --from-literal=color=red --dry-run=client -o yaml > paint.yaml',
+      explanation: 'With `--dry-run=client`, nothing is stored yet.',
+    },
+    {
+      instruction: 'Apply it as the manager `ci`.',
+      command: applyRed,
       completesOn: { type: 'put', plural: 'configmaps', version: 1 },
       explanation:
-        'The stored object has `managedFields`, which list each manager’s fields. `ci` owns `color`, written as `f:color`.',
+        'The stored object has `managedFields`, which list each manager’s fields. The table at the bottom of the console shows them: `ci` owns `color`, written as `f:color`.',
     },
     {
       instruction: 'Apply the same file again.',
@@ -27,13 +32,18 @@ export const whatApplyStores: Lesson = {
         choices: ['Yes.', 'No.'],
         answer: 1,
       },
-      command: `${applyRed} && ${showManagers}`,
+      command: applyRed,
       completesOn: { type: 'response', verb: 'patch', plural: 'configmaps', code: 200 },
       explanation:
-        'The result equals the stored object, so nothing is written. `mod_revision` is unchanged, and no watch gets an event.',
+        'The result equals the stored object, so nothing is written. The table has no new revision, and no watch gets an event.',
     },
     {
-      instruction: 'As the manager `ops`, apply another color.',
+      instruction: 'Make a copy of the file with another color.',
+      command: 'sed s/red/blue/ paint.yaml > blue.yaml',
+      explanation: 'The two files now disagree about `color`.',
+    },
+    {
+      instruction: 'Apply the copy as the manager `ops`.',
       command: applyBlue,
       completesOn: { type: 'response', verb: 'patch', plural: 'configmaps', code: 409 },
       explanation:
@@ -41,7 +51,7 @@ export const whatApplyStores: Lesson = {
     },
     {
       instruction: 'Take the field over with `--force-conflicts`.',
-      command: `${applyBlue} --force-conflicts && ${showManagers}`,
+      command: `${applyBlue} --force-conflicts`,
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
       explanation:
         'One write changed the value and its owner. `ci` owns nothing now, so its entry is gone.',
@@ -51,5 +61,5 @@ export const whatApplyStores: Lesson = {
     'Ownership is stored inside the object. Applying another value to another manager’s field is a conflict, and an apply that changes nothing writes nothing.',
   realCluster:
     'Use `kubectl get -o yaml --show-managed-fields`. Without `--server-side`, kubectl stores your manifest in the `last-applied-configuration` annotation, and reports no such conflict.',
-  cleanup: 'kubectl delete configmap paint --ignore-not-found; rm -f paint.yaml',
+  cleanup: 'kubectl delete configmap paint --ignore-not-found; rm -f paint.yaml blue.yaml',
 };

@@ -1,24 +1,41 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-const removeFinalizer = `kubectl patch configmap parent -p '{"metadata":{"finalizers":null}}'`;
+const removeFinalizer = "kubectl patch configmap parent -p 'metadata: {finalizers: null}'";
 
 export const whatADeletionWrites: Lesson = {
   title: 'What a deletion writes',
-  minutes: 3,
+  minutes: 4,
   focus: 'store',
   goal: 'Find out why a deleted object can stay, and what it leaves behind.',
   introduction: `A [finalizer](${links.finalizer}) names cleanup work that a controller must finish before an object is removed.`,
   steps: [
     {
-      instruction: 'Create a ConfigMap with a finalizer.',
-      command: `kubectl create configmap parent && kubectl patch configmap parent -p '{"metadata":{"finalizers":["example.com/cleanup"]}}'`,
+      instruction: 'Create a ConfigMap, and save its unique ID in the shell variable `uid`.',
+      command: "uid=$(kubectl create configmap parent -o jsonpath='{.metadata.uid}')",
+      completesOn: { type: 'put', plural: 'configmaps', version: 1 },
+      explanation: 'A later object with the same name would get another ID.',
+    },
+    {
+      instruction: 'Add a finalizer.',
+      command: "kubectl patch configmap parent -p 'metadata: {finalizers: [example.com/cleanup]}'",
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
       explanation: 'No controller handles this finalizer, so you will remove it yourself.',
     },
     {
-      instruction: 'Create `child`, with `parent` in its `ownerReferences`.',
-      command: `kubectl create configmap child && kubectl patch configmap child -p '{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"parent","uid":"'$(kubectl get configmap parent -o jsonpath='{.metadata.uid}')'"}]}}'`,
+      instruction: 'Create a second ConfigMap.',
+      command: 'kubectl create configmap child',
+      completesOn: { type: 'put', plural: 'configmaps', version: 1 },
+      explanation: 'So far, the two are unrelated.',
+    },
+    {
+      instruction: 'Write a reference to `parent` into the variable `owner`.',
+      command: 'owner="{apiVersion: v1, kind: ConfigMap, name: parent, uid: $uid}"',
+      explanation: 'The ID ties the reference to this very object.',
+    },
+    {
+      instruction: 'Make `parent` the owner of `child`.',
+      command: 'kubectl patch configmap child -p "metadata: {ownerReferences: [$owner]}"',
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
       explanation: 'Only `child` stores this reference.',
     },
@@ -29,11 +46,10 @@ export const whatADeletionWrites: Lesson = {
         choices: ['It is deleted.', 'It is updated.'],
         answer: 1,
       },
-      command:
-        'kubectl delete configmap parent --wait=false && kubectl get configmap parent -o yaml | grep deletionTimestamp',
+      command: 'kubectl delete configmap parent --wait=false',
       completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 3 } },
       explanation:
-        'The request succeeded, but the API server only set `deletionTimestamp`. The object stays while it has a finalizer.',
+        'The request succeeded, but the API server only set `deletionTimestamp`, which the console shows as Terminating. The object stays while it has a finalizer.',
     },
     {
       instruction: 'Remove the finalizer.',
@@ -45,15 +61,15 @@ export const whatADeletionWrites: Lesson = {
     {
       instruction: 'List the history of `parent`.',
       command:
-        'frontdesk inspect --history /registry/configmaps/default/parent --keys-only --limit 4 | grep -v registry',
+        'frontdesk inspect --history /registry/configmaps/default/parent --keys-only --limit 4',
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
       explanation:
-        'The last line is a tombstone: a revision without a value, drawn as a red ring. The earlier values stay until compaction.',
+        'The last entry is a tombstone: a revision without a value, drawn as a red ring. The earlier values stay until compaction.',
     },
   ],
   recap:
     'Finalizers delay a deletion, and dependents follow their owner. Deleting a key adds a tombstone, and frees no space.',
   realCluster:
     'The garbage collector runs in kube-controller-manager. `etcdctl watch --rev` shows a key’s history.',
-  abort: `${removeFinalizer}; kubectl delete configmap parent child --ignore-not-found`,
+  abort: `${removeFinalizer}; kubectl delete cm parent child`,
 };

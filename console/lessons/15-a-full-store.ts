@@ -8,34 +8,45 @@ export const aFullStore: Lesson = {
   goal: 'Fill the store, and make it accept writes again.',
   introduction: `Each member keeps all revisions in one database file. A [quota](${links.compaction}) limits the size of that file.`,
   needs: 'members',
+  monitor: { type: 'space' },
   steps: [
     {
-      instruction: 'Lower the quota.',
+      instruction: 'Lower the quota. The table at the bottom of the console shows the sizes.',
       command: 'frontdesk learn limit-space',
       completesOn: { type: 'storage', action: 'limit-space' },
       explanation:
         'About 3 MB are left. `frontdesk learn heal` restores the quota, as does opening another lesson in the console.',
     },
     {
-      instruction: 'Create an object of 1 MB, and keep updating it.',
-      command:
-        "seq 180000 | tr -d '\\n' > bulk.txt && kubectl create configmap bulk --from-file=bulk.txt && for i in 1 2 3 4 5; do sleep 1; kubectl label configmap bulk step$i=done; done",
-      completesOn: { type: 'response', plural: 'configmaps', code: 500 },
+      instruction: 'Make a large file.',
+      command: 'seq 135000 > bulk.txt',
+      explanation: 'It has the numbers up to 135,000.',
+    },
+    {
+      instruction: 'Store it in a ConfigMap.',
+      command: 'kubectl create configmap bulk --from-file=bulk.txt',
+      completesOn: { type: 'put', plural: 'configmaps', version: 1 },
+      explanation: 'Each member’s file has grown by about 1 MB.',
+    },
+    {
+      instruction: 'Add five labels, one at a time.',
+      command: 'for i in 1 2 3 4 5; do sleep 1; kubectl label configmap bulk step$i=done; done',
+      completesOn: { type: 'response', verb: 'patch', plural: 'configmaps', code: 500 },
       explanation:
         'Each update stored another whole copy. The first that did not fit raised the `NOSPACE` alarm.',
     },
     {
-      instruction: 'Try a tiny write, and show the sizes.',
-      command: 'kubectl create configmap tiny; frontdesk learn space',
-      completesOn: { type: 'storage', action: 'space' },
+      instruction: 'Try a tiny write.',
+      command: 'kubectl create configmap tiny',
+      completesOn: { type: 'response', verb: 'create', plural: 'configmaps', code: 500 },
       explanation:
         'During the alarm, even the smallest write fails. The store only reads and deletes keys.',
     },
     {
       instruction: 'Compact the history.',
       prediction: { question: 'Does the file shrink?', choices: ['Yes.', 'No.'], answer: 1 },
-      command: 'frontdesk learn compact && frontdesk learn space',
-      completesOn: { type: 'storage', action: 'space' },
+      command: 'frontdesk learn compact',
+      completesOn: { type: 'compacted' },
       explanation:
         'Only the size in use fell. Compaction frees pages, the blocks of the file, for reuse. But the quota counts the whole file, so another 1 MB would still exceed it.',
     },
@@ -46,8 +57,14 @@ export const aFullStore: Lesson = {
       explanation: 'Each file was rewritten without its free pages. The alarm is still active.',
     },
     {
-      instruction: 'Disarm the alarm, and repeat an update that failed.',
-      command: 'frontdesk learn disarm && kubectl label configmap bulk step5=done',
+      instruction: 'Disarm the alarm.',
+      command: 'frontdesk learn disarm',
+      completesOn: { type: 'storage', action: 'disarm' },
+      explanation: 'The store accepts writes again.',
+    },
+    {
+      instruction: 'Repeat an update that failed.',
+      command: 'kubectl label configmap bulk step5=done',
       completesOn: { type: 'response', verb: 'patch', plural: 'configmaps', code: 200 },
       explanation: 'Another 1 MB now fits.',
     },

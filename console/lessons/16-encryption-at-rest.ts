@@ -1,8 +1,6 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-const showBytes = 'frontdesk learn bytes /registry/secrets/default/bank';
-
 export const encryptionAtRest: Lesson = {
   title: 'Encryption at rest',
   minutes: 4,
@@ -10,12 +8,20 @@ export const encryptionAtRest: Lesson = {
   goal: 'Find out what stays readable after you enable encryption.',
   introduction: `With [encryption at rest](${links.encryption}), the API server encrypts a Secret before storing it. The store never has the encryption key.`,
   needs: 'members',
+  monitor: { type: 'bytes', key: '/registry/secrets/default/bank' },
   steps: [
     {
-      instruction: 'Create a Secret, save a backup, and show the stored bytes.',
-      command: `kubectl create secret generic bank --from-literal=pin=314159 && frontdesk snapshot save old.db && ${showBytes}`,
-      completesOn: { type: 'bytes-read' },
+      instruction:
+        'Create a Secret. The table at the bottom of the console shows its stored bytes.',
+      command: 'kubectl create secret generic bank --from-literal=pin=314159',
+      completesOn: { type: 'put', plural: 'secrets', version: 1 },
       explanation: '`MzE0MTU5` is the PIN in base64, which anyone can decode.',
+    },
+    {
+      instruction: 'Save a backup.',
+      command: 'frontdesk snapshot save old.db',
+      completesOn: { type: 'snapshot' },
+      explanation: 'The file has the same bytes.',
     },
     {
       instruction: 'Enable encryption.',
@@ -24,30 +30,41 @@ export const encryptionAtRest: Lesson = {
         choices: ['Yes.', 'No.'],
         answer: 1,
       },
-      command: `frontdesk learn start-encryption && ${showBytes}`,
-      completesOn: { type: 'bytes-read' },
+      command: 'frontdesk learn start-encryption',
+      completesOn: { type: 'storage', action: 'start-encryption' },
       explanation: 'The bytes are unchanged. A Secret is encrypted only when it is written.',
     },
     {
       instruction: 'Write the Secret back.',
-      command: `kubectl get secret bank -o json | kubectl replace -f - && ${showBytes}`,
-      completesOn: { type: 'bytes-read' },
+      command: 'kubectl get secret bank -o json | kubectl replace -f -',
+      completesOn: { type: 'put', plural: 'secrets', version: { atLeast: 2 } },
       explanation:
         'The object is unchanged, but the API server wrote it because it was not yet encrypted. A prefix names the algorithm and the encryption key. The earlier revision still shows the PIN.',
     },
     {
-      instruction: 'Compact the history, and defragment to drop the freed pages.',
-      command: `frontdesk learn compact && frontdesk learn defrag && ${showBytes}`,
-      completesOn: { type: 'bytes-read' },
+      instruction: 'Compact the history.',
+      command: 'frontdesk learn compact',
+      completesOn: { type: 'compacted' },
       explanation:
-        'Only the encrypted revision is left. Old write-ahead log files can still hold the PIN.',
+        'Only the encrypted revision is left. The old bytes can still be in the file’s free pages.',
     },
     {
-      instruction: 'Search the backup, and then ask the API server.',
-      command: `grep -ao '"pin":"[^"]*"' old.db && kubectl get secret bank -o yaml | grep pin`,
-      completesOn: { type: 'response', verb: 'get', plural: 'secrets', code: 200 },
+      instruction: 'Defragment, to drop those pages.',
+      command: 'frontdesk learn defrag',
+      completesOn: { type: 'storage', action: 'defrag' },
       explanation:
-        'Both show the PIN. The backup never changed, and the API server decrypts for authorized clients.',
+        'The database no longer has the PIN. Old write-ahead log files can still hold it.',
+    },
+    {
+      instruction: 'Search the backup.',
+      command: 'grep -ao \'"pin":"[^"]*"\' old.db',
+      explanation: 'The backup never changed, so it still shows the PIN.',
+    },
+    {
+      instruction: 'Ask the API server.',
+      command: 'kubectl get secret bank -o yaml',
+      completesOn: { type: 'response', verb: 'get', plural: 'secrets', code: 200 },
+      explanation: 'It shows the PIN too, because it decrypts for authorized clients.',
     },
   ],
   recap:

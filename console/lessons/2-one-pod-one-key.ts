@@ -12,7 +12,7 @@ export const onePodOneKey: Lesson = {
       instruction: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run demo --image=nginx',
       completesOn: { type: 'put', plural: 'pods', version: 1 },
-      explanation: `Click the Pod’s row to see the stored value, and then close it. Its colors show which step added each field. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
+      explanation: `Click the Pod’s row to see the stored value, and then close it. Its colors show which step added each field. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. A later lesson starts the scheduler, which does that.`,
     },
     {
       instruction: `Add a [label](${links.label}), a key-value pair that is used to select objects. Then show what the update changed.`,

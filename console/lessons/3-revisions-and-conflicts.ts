@@ -64,19 +64,21 @@ export const revisionsAndConflicts: Lesson = {
         'The price comes from the last revision, and the name from the first. Each line also names its field manager, the client that set it.',
     },
     {
-      instruction:
-        'Point this terminal at the revision in `price.yaml`, and read the object as it was then.',
-      command:
-        'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))" && kubectl get configmap price -o yaml | grep apple',
+      instruction: 'Point this terminal at the revision in `price.yaml`.',
+      command: 'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))"',
+      explanation: 'Until you return, your commands see the cluster as it was at that revision.',
+    },
+    {
+      instruction: 'Read the object as it was then.',
+      command: 'kubectl get configmap price -o yaml',
       completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       explanation:
         '`kubectl` prints the old price, 1, from the key’s first dot. The current value, which the console shows, is unchanged: this view of the past is read-only.',
     },
     {
       instruction: 'Return to the present.',
-      command: 'eval "$(frontdesk at now)" && kubectl get configmap price -o yaml | grep apple',
-      completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
-      explanation: 'The price is 3. Reading the history changed nothing.',
+      command: 'eval "$(frontdesk at now)"',
+      explanation: 'Your commands see the price 3 again. Reading the history changed nothing.',
     },
   ],
   recap:

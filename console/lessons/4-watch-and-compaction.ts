@@ -1,8 +1,8 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-const watchFrom = (revision: string): string =>
-  `kubectl get --raw "/api/v1/namespaces/default/configmaps?watch=1&resourceVersion=${revision}&timeoutSeconds=2"`;
+const watchFromRv =
+  'kubectl get --raw "/api/v1/configmaps?watch=1&resourceVersion=$rv&timeoutSeconds=2"';
 
 export const watchAndCompaction: Lesson = {
   title: 'Watch and compaction',
@@ -21,8 +21,7 @@ export const watchAndCompaction: Lesson = {
     {
       instruction:
         'Back in your first terminal, create a ConfigMap, and save its resourceVersion in the shell variable `rv`.',
-      command:
-        "rv=$(kubectl create configmap news --from-literal=text=hello -o jsonpath='{.metadata.resourceVersion}')",
+      command: "rv=$(kubectl create configmap news -o jsonpath='{.metadata.resourceVersion}')",
       completesOn: { type: 'delivered' },
       explanation: 'The watch received an `ADDED` event, and `kubectl` printed a line for it.',
     },
@@ -35,10 +34,10 @@ export const watchAndCompaction: Lesson = {
     {
       instruction:
         'A watch can also start in the past. This one starts after the revision in `rv`, and ends after two seconds.',
-      command: `${watchFrom('$rv')} | grep -oE 'MODIFIED|"labels":[^}]*.'`,
+      command: `${watchFromRv} | cut -d, -f1`,
       completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       explanation:
-        'It received both changes, in order, each with the whole object. `grep` kept only the event’s type and the labels. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
+        'It received both changes, in order, each with the whole object. `cut` kept only the type of each event. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
       instruction: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now. This command also clears the watch cache, in which the API server keeps recent changes.`,
@@ -54,7 +53,7 @@ export const watchAndCompaction: Lesson = {
         choices: ['The same two changes.', 'Only the latest change.', 'An error.'],
         answer: 2,
       },
-      command: watchFrom('$rv'),
+      command: watchFromRv,
       completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
       explanation:
         'The watch receives an error with the code 410 (Gone), because a change that it needs was compacted, and a watch never skips one. The message names your revision and, in parentheses, that of the compaction. Press Ctrl-C in the second terminal to stop the first watch.',

@@ -50,7 +50,7 @@ export const backupAndRestore: Lesson = {
     },
     {
       instruction: 'Check that the object is back.',
-      command: 'kubectl get configmap treasure -o yaml | grep gold',
+      command: 'kubectl get configmap treasure -o yaml',
       completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       explanation: 'It is back. Any write that was made after the snapshot is lost.',
     },

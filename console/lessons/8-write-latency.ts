@@ -77,8 +77,7 @@ export const writeLatency: Lesson = {
     },
     {
       instruction: 'Create a large object, with about 1 MB of data.',
-      command:
-        "seq 180000 | tr -d '\\n' > big.txt && kubectl create configmap big --from-file=big.txt",
+      command: 'seq 135000 > big.txt && kubectl create configmap big --from-file=big.txt',
       completesOn: { type: 'put', plural: 'configmaps', bytes: { atLeast: 900_000 } },
       explanation: `The whole value is replicated to each member, written to each log, and sent to each client that watches it. By default, etcd [rejects](${links.limits}) requests larger than 1.5 MiB.`,
     },
@@ -88,7 +87,7 @@ export const writeLatency: Lesson = {
   realCluster:
     'Members communicate over a network, so each commit also takes a network round trip. etcd reports its disk latency in the metric `etcd_disk_wal_fsync_duration_seconds`.',
   cleanup:
-    'kubectl delete configmap warm-up all-fast one-slow two-slow big {serial,parallel}-{1..5} --ignore-not-found; rm -f big.txt',
+    'kubectl delete cm warm-up all-fast {one,two}-slow big {serial,parallel}-{1..5}; rm -f big.txt',
   abort: 'frontdesk learn heal',
   undo: [{ type: 'heal', member: 'all' }],
 };

@@ -58,7 +58,7 @@ export const deploymentToPods: Lesson = {
   realCluster:
     'kube-controller-manager, kube-scheduler and each kubelet are separate processes. The kubelet pulls the image and starts the containers, and writes the Pod’s status several times on the way.',
   cleanup:
-    'kubectl delete deployment shop --cascade=foreground --wait --ignore-not-found && frontdesk learn stop-controllers',
+    'kubectl delete deploy shop --cascade=foreground --wait; frontdesk learn stop-controllers',
   abort: 'frontdesk learn start-controllers',
   undo: [{ type: 'controllers', isRunning: false }],
 };

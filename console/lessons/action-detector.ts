@@ -1,6 +1,13 @@
 // Derives the actions that lesson steps wait for from console events. For example, a request and
 // its response become one action, and a member's failure is combined with its Raft role.
-import type { ConsoleEvent, EventOfType, MemberState, StorageAction, Time } from '../events.js';
+import type {
+  ConsoleEvent,
+  ControlCommand,
+  EventOfType,
+  MemberState,
+  StorageAction,
+  Time,
+} from '../events.js';
 
 export type LessonAction = { readonly at: Time } & (
   | {
@@ -35,7 +42,14 @@ export type LessonAction = { readonly at: Time } & (
   | { readonly type: 'held' }
   | { readonly type: 'compacted' }
   | { readonly type: 'copies-read' }
-  | { readonly type: 'bytes-read' }
+  | { readonly type: 'executed'; readonly command: ControlCommand['type'] }
+  /** A member reported a member list with these counts. */
+  | {
+      readonly type: 'membership';
+      readonly voters: number;
+      readonly learners: number;
+      readonly unstarted: number;
+    }
   | { readonly type: 'storage'; readonly action: StorageAction }
   | { readonly type: 'snapshot' }
   | { readonly type: 'restored' }
@@ -45,6 +59,14 @@ type RequestEvent = EventOfType<'request'>;
 
 /** The maximum number of open requests to track. The oldest are dropped first. */
 const maxOpenRequests = 1000;
+
+const countMembers = ({ at, members }: EventOfType<'membership'>): LessonAction => ({
+  type: 'membership',
+  at,
+  voters: members.filter(({ isLearner }) => !isLearner).length,
+  learners: members.filter(({ isLearner }) => isLearner).length,
+  unstarted: members.filter(({ hasStarted }) => !hasStarted).length,
+});
 
 export class ActionDetector {
   readonly #openRequests = new Map<string, RequestEvent>();
@@ -81,7 +103,10 @@ export class ActionDetector {
         return event.breakpoints.length > 0 ? [{ type: 'armed', at }] : [];
       case 'storage':
         return [{ type: 'storage', at, action: event.action }];
-      case 'bytes-read':
+      case 'executed':
+        return [{ type: 'executed', at, command: event.command }];
+      case 'membership':
+        return [countMembers(event)];
       case 'late':
       case 'held':
       case 'copies-read':

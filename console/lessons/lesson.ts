@@ -1,7 +1,7 @@
 // The lesson format and the matching of step conditions. Each lesson is a data file, from which the
 // UI's drawer and docs/lessons/ are generated. A step completes when the cluster performs an
 // action, regardless of the command that caused it.
-import type { ControlCommand } from '../events.js';
+import type { ControlCommand, MonitorQuery } from '../events.js';
 import type { LessonAction } from './action-detector.js';
 
 /**
@@ -28,6 +28,8 @@ export interface Lesson {
   readonly showsLatency?: true;
   /** Set if the UI compares the store with the cache that a delayed watch fills. */
   readonly showsCache?: true;
+  /** The table that the UI shows below the diagram. */
+  readonly monitor?: MonitorQuery;
   /** A command that deletes the lesson's objects and files, so that it can be repeated. */
   readonly cleanup?: string;
   /** A command that precedes `cleanup` if the lesson was left before its last step. */
@@ -39,9 +41,9 @@ export interface Lesson {
   readonly undo?: readonly ControlCommand[];
 }
 
-/** Returns the command after which a lesson can start again, at whichever step it was left. */
-export const resetCommandOf = ({ abort, cleanup }: Lesson): string =>
-  [abort, cleanup].filter((command) => command !== undefined).join('; ');
+/** Returns the commands after which a lesson can start again, at whichever step it was left. */
+export const resetCommandsOf = ({ abort, cleanup }: Lesson): string[] =>
+  [abort, cleanup].filter((command) => command !== undefined);
 
 /** One step of a lesson. Its texts may use Markdown `code` and [links](https://…). */
 export interface LessonStep {
@@ -55,8 +57,11 @@ export interface LessonStep {
   readonly control?: ControlCommand;
   /** Set if the command keeps running, so that it needs a terminal of its own. */
   readonly keepsRunning?: true;
-  /** The action that completes the step, or several that must happen in order. */
-  readonly completesOn: ActionMatcher | readonly ActionMatcher[];
+  /**
+   * The action that completes the step, or several that must happen in order. If the console cannot
+   * observe the command, the learner confirms it, or simply goes on with the next step.
+   */
+  readonly completesOn?: ActionMatcher | readonly ActionMatcher[];
   /** A related etcdctl command, which is optional because only the playground includes etcdctl. */
   readonly etcdctl?: { readonly purpose: string; readonly command: string };
   /** Explains the result. It must be true however the step was completed. */

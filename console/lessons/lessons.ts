@@ -16,6 +16,8 @@ import { whatApplyStores } from './13-what-apply-stores.js';
 import { whatADeletionWrites } from './14-what-a-deletion-writes.js';
 import { aFullStore } from './15-a-full-store.js';
 import { encryptionAtRest } from './16-encryption-at-rest.js';
+import { isTheStoreHealthy } from './17-is-the-store-healthy.js';
+import { replaceAMember } from './18-replace-a-member.js';
 import type { Lesson } from './lesson.js';
 
 export const lessons: readonly Lesson[] = [
@@ -35,6 +37,8 @@ export const lessons: readonly Lesson[] = [
   whatADeletionWrites,
   aFullStore,
   encryptionAtRest,
+  isTheStoreHealthy,
+  replaceAMember,
 ];
 
 export const numberOf = (lesson: Lesson): number => lessons.indexOf(lesson) + 1;
@@ -49,7 +53,14 @@ export const lessonsBySubject: Readonly<Record<string, readonly Lesson[]>> = {
   ],
   'Watches and controllers': [watchAndCompaction, deploymentToPods, staleCaches],
   Raft: [replicationAndQuorum, leaderElection, writeLatency, partitionedLeader],
-  'Operating the store': [backupAndRestore, secretsAtRest, aFullStore, encryptionAtRest],
+  'Operating the store': [
+    backupAndRestore,
+    secretsAtRest,
+    aFullStore,
+    encryptionAtRest,
+    isTheStoreHealthy,
+    replaceAMember,
+  ],
 };
 
 export const course: readonly Lesson[] = Object.values(lessonsBySubject).flat();

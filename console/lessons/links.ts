@@ -9,6 +9,8 @@ export const links = {
   failures: `${etcd}/op-guide/failures/`,
   compaction: `${etcd}/op-guide/maintenance/`,
   recovery: `${etcd}/op-guide/recovery/`,
+  monitoring: `${etcd}/op-guide/monitoring/`,
+  reconfiguration: `${etcd}/op-guide/runtime-configuration/`,
   disks: `${etcd}/op-guide/hardware/`,
   limits: `${etcd}/dev-guide/limit/`,
   guarantees: `${etcd}/learning/api_guarantees/`,

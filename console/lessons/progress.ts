@@ -1,7 +1,7 @@
 // Tracks a learner's progress through a lesson. A matching action completes the current step.
 // Actions from before the step began are ignored, even if they are replayed.
 import type { Time } from '../events.js';
-import { matchesAction, type Lesson } from './lesson.js';
+import { matchesAction, type Lesson, type LessonStep } from './lesson.js';
 import type { LessonAction } from './action-detector.js';
 
 /** The serializable state of a lesson in progress. */
@@ -42,7 +42,8 @@ export class LessonProgress {
 
   /** Returns true if the action completes the current step. */
   handleAction(action: LessonAction): boolean {
-    const { step, since, skipped } = this.#position;
+    const { step: current, since, skipped } = this.#position;
+    const step = this.lesson.steps.findIndex((each, n) => n >= current && each.completesOn);
     const sequence = [this.lesson.steps[step]?.completesOn ?? []]
       .flat()
       .flatMap((each) => Array.from({ length: each.times ?? 1 }, () => each));
@@ -62,6 +63,13 @@ export class LessonProgress {
     for (const response of early) this.handleAction(response);
     this.#position = { ...this.#position, since: action.at };
     return true;
+  }
+
+  /** Completes the current step, if it is one that the console cannot observe. */
+  confirm(step: LessonStep): void {
+    const position = this.#position;
+    if (step === this.lesson.steps[position.step] && step.completesOn === undefined)
+      this.#position = { ...position, step: position.step + 1 };
   }
 
   skip(now: Time): void {

@@ -19,6 +19,7 @@ import { inPixels } from './components/shapes.js';
 import { tabsHeight } from './view-model/timeline-layout.js';
 import { embedder, requestedLesson } from './state/embedder.js';
 import { lessons as allLessons } from '../lessons/lessons.js';
+import { Monitor } from './components/monitor.js';
 
 export interface ConsoleState {
   readonly app: AppState;
@@ -33,16 +34,21 @@ export function Page({ app, lessons }: ConsoleState) {
     transform: `translateY(${tabsHeight}px) scale(${scale})`,
   };
   return (
-    <main style={style}>
-      <ViewTabs app={app} />
-      <CurrentView app={app} lessons={lessons} />
-      <CaptionArea app={app} />
-      {embedder.value === undefined && !isNarrow && <span id="product-name">frontdesk</span>}
-      <KeyFilter app={app} />
-      <ErrorBanner app={app} />
-      <Legend app={app} />
-      <PlaybackBar app={app} lessons={lessons} />
-    </main>
+    <>
+      <main style={style}>
+        <ViewTabs app={app} />
+        <CurrentView app={app} lessons={lessons} />
+        <CaptionArea app={app} />
+        {embedder.value === undefined && !isNarrow && <span id="product-name">frontdesk</span>}
+        <KeyFilter app={app} />
+        <ErrorBanner app={app} />
+        <Legend app={app} />
+        <PlaybackBar app={app} lessons={lessons} />
+      </main>
+      {app.monitor.value && (
+        <Monitor query={app.monitor.value} style={inPixels(app.monitorSize.value)} />
+      )}
+    </>
   );
 }
 
@@ -145,6 +151,7 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   effect(() => {
     const lesson = lessons.current.value?.progress.lesson;
     app.focus.value = (lesson ?? lessons.challenge.value)?.focus;
+    app.monitor.value = (lesson ?? lessons.challenge.value)?.monitor;
     app.hidesLog.value = lesson !== undefined && lesson.needs === undefined;
     app.hidesPartitions.value = lessons.challenge.value?.hidesPartitions === true;
     app.chartSince.value = lessons.current.value?.beganAt ?? 0;

@@ -63,7 +63,7 @@ export class PlaygroundState {
         // A lesson's output gets the whole pane, until a step needs both terminals.
         terminals.isSplit.value = terminal === 'second' || terminals.second.session.isBusy;
         if (terminal === 'second') tab.session.interrupt();
-        void tab.session.run(command);
+        return tab.session.run(command);
       },
       showConsole: () => {
         document.querySelector('#console')?.scrollIntoView();

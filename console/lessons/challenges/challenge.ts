@@ -6,7 +6,7 @@ import { lessons } from '../lessons.js';
 
 export interface Challenge extends Pick<
   Lesson,
-  'title' | 'focus' | 'goal' | 'introduction' | 'recap' | 'undo'
+  'title' | 'focus' | 'goal' | 'introduction' | 'recap' | 'undo' | 'monitor'
 > {
   /** The numbers of the lessons that teach what the challenge needs. */
   readonly lessons: readonly number[];
@@ -51,6 +51,8 @@ export type SetupAction =
       readonly manager?: string;
     }
   | { readonly type: 'delete'; readonly object: ObjectRef }
+  /** Rewrites a large entry of the ConfigMap until the store's quota is exceeded. */
+  | { readonly type: 'fill'; readonly object: ObjectRef }
   /** The text can also use `$revision`. */
   | { readonly type: 'file'; readonly name: string; readonly text: string }
   | { readonly type: 'snapshot'; readonly name: string }
@@ -71,6 +73,12 @@ export type Requirement = { readonly text: string; readonly failure: string } & 
   | { readonly type: 'counter-running'; readonly counter: Counter }
   /** A client has watched this collection since the setup, and the watch did not fail. */
   | { readonly type: 'watched'; readonly plural: string; readonly namespace: string }
+  /** Every member runs and knows a leader. */
+  | { readonly type: 'has-leader' }
+  /** No member's database is nearly full. */
+  | { readonly type: 'has-space' }
+  /** The quota that the setup lowered has not been restored. */
+  | { readonly type: 'quota-kept' }
   | { readonly type: 'not-restarted'; readonly member: string }
   /** The object was written while cut links left the former leader with exactly one follower. */
   | { readonly type: 'written-beside-minority'; readonly object: ObjectRef }

@@ -6,6 +6,7 @@ import { compactedWatch } from './4-compacted-watch.js';
 import { lostQuorum } from './5-lost-quorum.js';
 import { deletedNamespace } from './6-deleted-namespace.js';
 import { leaderInMinority } from './7-leader-in-minority.js';
+import { sickCluster } from './8-sick-cluster.js';
 import type { Challenge } from './challenge.js';
 
 export const challenges: readonly Challenge[] = [
@@ -16,4 +17,5 @@ export const challenges: readonly Challenge[] = [
   lostQuorum,
   deletedNamespace,
   leaderInMinority,
+  sickCluster,
 ];

@@ -10,6 +10,7 @@ interface LessonCommandProps {
   readonly runLabels?: readonly [string, string];
   /** Called before the command runs. */
   readonly onRun?: () => void;
+  readonly onEnd?: () => void;
 }
 
 export function LessonCommand({
@@ -17,6 +18,7 @@ export function LessonCommand({
   terminal,
   runLabels = ['Run', 'Run again'],
   onRun,
+  onEnd,
 }: LessonCommandProps) {
   const [isUsed, setUsed] = useState(false);
   const line = useRef<HTMLPreElement>(null);
@@ -37,7 +39,7 @@ export function LessonCommand({
     terminal &&
     ((): void => {
       onRun?.();
-      page.runCommand(text, terminal);
+      void page.runCommand(text, terminal).then(onEnd);
       setUsed(true);
     });
   const [label, usedLabel] = run ? runLabels : ['Copy', 'Copied'];

@@ -9,7 +9,7 @@ import { ClusterSizeNotice } from './cluster-size-notice.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { CurrentStep, FinishedStep, markdown } from './lesson-step.js';
-import { resetCommandOf, type Lesson } from '../../lessons/lesson.js';
+import { resetCommandsOf, type Lesson } from '../../lessons/lesson.js';
 import { embedder } from '../state/embedder.js';
 import { LessonCommand } from './lesson-command.js';
 
@@ -240,9 +240,11 @@ function LessonView({ app, lessons }: DrawerProps) {
 const LessonReset = ({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) => (
   <section>
     <p>You have taken steps of this lesson before. To start again, first undo them:</p>
-    <LessonCommand text={lessons.commandLine(resetCommandOf(lesson))} terminal="first" />
+    {resetCommandsOf(lesson).map((command) => (
+      <LessonCommand key={command} text={lessons.commandLine(command)} terminal="first" />
+    ))}
     <p class="step-actions">
-      When the command has finished:
+      When that has finished:
       <button type="button" onClick={lessons.confirmReset}>
         Start the lesson
       </button>

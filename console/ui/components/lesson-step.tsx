@@ -24,6 +24,8 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
+  const isObserved = step.completesOn !== undefined;
+  const confirm = lessons.confirm.bind(lessons, step);
   return (
     <section aria-live="polite">
       <p>{markdown(instruction)}</p>
@@ -33,7 +35,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         <LessonCommand
           text={lessons.commandLine(command)}
           terminal={keepsRunning ? 'second' : 'first'}
-          onRun={() => embedder.value?.showConsole()}
+          {...(isObserved ? { onRun: () => embedder.value?.showConsole() } : { onEnd: confirm })}
         />
       )}
       {control && !mayControl && (
@@ -46,6 +48,11 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         {control && mayControl && !isAsking && (
           <button type="button" onClick={() => void app.sendCommand(control)}>
             Run it from here
+          </button>
+        )}
+        {!isObserved && !isAsking && (
+          <button type="button" onClick={confirm}>
+            I have typed it
           </button>
         )}
         <button type="button" onClick={lessons.skip}>

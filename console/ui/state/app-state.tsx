@@ -1,6 +1,6 @@
 // The UI's state as signals: the received events, the playback position and the viewer's selection.
 import { computed, signal } from '@preact/signals';
-import type { Breakpoint, ConsoleEvent, ControlCommand } from '../../events.js';
+import type { Breakpoint, ConsoleEvent, ControlCommand, MonitorQuery } from '../../events.js';
 import { PlaybackScheduler } from '../playback/scheduler.js';
 import { initialRows } from '../view-model/key-rows.js';
 import { layoutFor } from '../view-model/timeline-layout.js';
@@ -81,9 +81,19 @@ export class AppState {
   /** The number of Raft logs to draw. It is zero for an external etcd. */
   readonly #memberCount = signal(3);
 
+  /** The table that the open lesson shows below the diagram. */
+  readonly monitor = signal<MonitorQuery | undefined>(undefined);
+  /** In screen pixels. The height fits a title, the headings and three rows. */
+  readonly monitorSize = computed(() => {
+    const { width } = this.window.value;
+    const fontSize = this.isProjector.value || width > 1000 ? 17 : 13;
+    return { width, fontSize, height: this.monitor.value ? 8.2 * fontSize : 0 };
+  });
+
   readonly layout = computed(() =>
     layoutFor({
-      ...this.window.value,
+      width: this.window.value.width,
+      height: this.window.value.height - this.monitorSize.value.height,
       memberCount: this.hidesLog.value ? 0 : this.#memberCount.value,
       isProjector: this.isProjector.value,
       isKeyBrowserOpen: this.keyFilter.value !== undefined,

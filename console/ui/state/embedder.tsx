@@ -2,8 +2,11 @@
 import { signal } from '@preact/signals';
 
 export interface Embedder {
-  /** Shows a terminal and runs the command there. The second one is for commands that keep running. */
-  runCommand(command: string, terminal: 'first' | 'second'): void;
+  /**
+   * Shows a terminal and runs the command there, until it ends. The second terminal is for commands
+   * that keep running.
+   */
+  runCommand(command: string, terminal: 'first' | 'second'): Promise<unknown>;
   /** Scrolls to the console, if the page is too small to show it beside the lesson. */
   showConsole(): void;
   /** Presses Ctrl-C in a terminal. */

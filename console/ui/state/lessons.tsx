@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import type { Challenge } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
-import type { Lesson } from '../../lessons/lesson.js';
+import type { Lesson, LessonStep } from '../../lessons/lesson.js';
 import { course, lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
@@ -261,6 +261,12 @@ export class LessonsState {
 
   predict(choice: number): void {
     this.#update({ choice });
+  }
+
+  confirm(step: LessonStep): void {
+    const progress = (this.current.value ?? this.#suspended)?.progress;
+    progress?.confirm(step);
+    if (this.unrevealed.value.length === 0) this.#update(progress?.position ?? {});
   }
 
   readonly skip = (): void => {

@@ -1,0 +1,83 @@
+import type { Lesson } from './lesson.js';
+import { links } from './links.js';
+
+const findId = '$(etcdctl member list | grep member-3 | cut -d, -f1)';
+
+export const replaceAMember: Lesson = {
+  title: 'Replace a member',
+  minutes: 6,
+  focus: 'raft',
+  goal: 'Replace a member whose machine is lost, without losing the quorum.',
+  introduction: `A member that has lost its disk has forgotten its log and its votes, so it must join as a [new member](${links.reconfiguration}). The table at the bottom of the console shows the member list. This lesson needs etcd’s client, \`etcdctl\`.`,
+  needs: 'members',
+  monitor: { type: 'members' },
+  steps: [
+    {
+      instruction:
+        'Save the peer URL of `member-3`, the address at which the others reach it, in a shell variable.',
+      command: "url=$(etcdctl member list | grep member-3 | cut -d, -f4 | tr -d ' ')",
+      explanation: 'Its replacement will take the same address.',
+    },
+    {
+      instruction: 'Kill the member, and assume that its disk is gone.',
+      command: 'frontdesk learn kill member-3',
+      completesOn: { type: 'member', state: 'down', unhealthy: 1 },
+      explanation:
+        'It is still on the list. A quorum is a majority of the listed voters, whether they run or not.',
+    },
+    {
+      instruction: 'Try to add a new member first.',
+      prediction: {
+        question: 'How many members would a quorum then need?',
+        choices: ['Two of four.', 'Three of four.'],
+        answer: 1,
+      },
+      command: 'etcdctl member add member-4 --peer-urls=http://127.0.0.1:2384',
+      explanation:
+        'Only two voters run, so the cluster would stop until the new one had joined. After a typo in its URL, there would be no quorum to undo the change. That is why the store refuses with `unhealthy cluster`.',
+    },
+    {
+      instruction:
+        'Remove the lost member instead. The part in parentheses finds its ID, which you can also copy from the table.',
+      command: `etcdctl member remove ${findId}`,
+      completesOn: { type: 'membership', voters: 2, learners: 0 },
+      explanation:
+        'The change was committed through the log, like a write. A quorum is now two of two, and both run.',
+    },
+    {
+      instruction:
+        'Add the replacement as a learner: a member that receives the log, but has no vote. If the cluster has only just started, wait five seconds.',
+      command: 'etcdctl member add member-3 --learner --peer-urls=$url',
+      completesOn: { type: 'membership', learners: 1 },
+      explanation:
+        'It has a new ID. The quorum is still two of two, so a learner that never starts does no harm, and you can remove it again.',
+    },
+    {
+      instruction: 'Start the new member, with an empty disk.',
+      command: 'frontdesk learn heal member-3',
+      completesOn: { type: 'membership', learners: 1, unstarted: 0 },
+      explanation: 'The leader has sent it all the data. In a large cluster, that takes minutes.',
+    },
+    {
+      instruction: 'Write while it is a learner.',
+      command: 'kubectl create configmap two-voters',
+      completesOn: { type: 'put', plural: 'configmaps' },
+      explanation:
+        'The learner gets the entry too, but its acknowledgment does not count. The commit needed both voters.',
+    },
+    {
+      instruction:
+        'Promote it to a voter. The leader refuses that until the learner has caught up.',
+      command: `etcdctl member promote ${findId}`,
+      completesOn: { type: 'membership', voters: 3, learners: 0 },
+      explanation: 'A quorum is two of three, so the cluster tolerates a failure again.',
+    },
+  ],
+  recap:
+    'Remove the failed member first, because adding a voter first raises the quorum before the new member can help. Then add a learner, start it, and promote it. Each change needs a quorum. If that is lost for good, restore a backup.',
+  realCluster:
+    'Run `etcdctl member remove ID` and `etcdctl member add NAME --learner --peer-urls=URL`. Start etcd with an empty data directory and the variables that this prints, and run `etcdctl member promote ID`.',
+  cleanup: 'kubectl delete configmap two-voters --ignore-not-found',
+  abort: 'frontdesk learn heal',
+  undo: [{ type: 'heal', member: 'all' }],
+};
