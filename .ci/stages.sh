@@ -95,7 +95,7 @@ stage_browser() {
   command -v firefox >/dev/null || need_packages firefox-esr
   need_packages etcdctl
   npm run --silent playground
-  run_tests $browser_tests
+  TEST_ALL_LESSONS=1 run_tests $browser_tests
 }
 
 # The language server in Neovim, and the extension in VS Code.

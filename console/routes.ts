@@ -15,6 +15,7 @@ import { pageOfRequests } from './request-table.js';
 import { packReport } from './report/packed-report.js';
 import type { Report } from './report/report-types.js';
 import type { ChallengeResult } from './lessons/challenges/challenge.js';
+import type { MonitorTable } from './api-types.js';
 import { PerfettoFile } from './perfetto.js';
 import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';

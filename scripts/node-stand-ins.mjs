@@ -80,6 +80,9 @@ const nodeOnlyFiles = [
   'apiserver/http/response/write-response',
 ];
 
+/** The store loads these on demand, for sockets and data directories. Leaving them out saves space. */
+const omittedModules = /\/(?:etcd-api\.js|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
+
 /** Returns the path of a module's stand-in, which may not exist. */
 const standInOf = (/** @type {string} */ name) =>
   fromRoot('playground/node', `${name.replace(/^node:/, '')}.ts`);
@@ -88,6 +91,9 @@ const standInOf = (/** @type {string} */ name) =>
 export const nodeStandIns = {
   name: 'node-stand-ins',
   setup(build) {
+    build.onResolve({ filter: omittedModules }, ({ path, kind }) =>
+      kind === 'dynamic-import' ? { path, namespace: 'node-only' } : undefined,
+    );
     build.onResolve({ filter: /^[^.]/ }, ({ path: name, importer: importerPath, kind }) => {
       const importer = relative(root, importerPath).replaceAll('\\', '/');
       // A stand-in imports the npm package that has the name of its module.

@@ -62,7 +62,7 @@ export const tierTable = [
     reason: 'They follow whole guides, lessons and installations.',
     patterns: [
       'browser/{debugger,lessons,playground-*,report}.long',
-      'cli/{command-help,learn}.long',
+      'cli/{command-help,learn,learn-membership}.long',
       'console/lessons/{challenges,walk}.long',
       'docs/{alerts,guides,hung-disk,recovery}.long',
       'e2e/{install,package}.long',

@@ -38,7 +38,7 @@ export const isTheStoreHealthy: Lesson = {
       instruction: 'Restore the quota.',
       command: 'frontdesk learn heal',
       completesOn: { type: 'executed', command: 'heal' },
-      explanation: 'The alert has ended.',
+      explanation: 'The database is far below its quota again.',
     },
     {
       instruction: 'Start the scheduler and the simulated kubelet, so that a Pod can run.',

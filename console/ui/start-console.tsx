@@ -28,6 +28,8 @@ export interface ConsoleState {
 
 export function Page({ app, lessons }: ConsoleState) {
   const { width, height, scale, isNarrow } = app.layout.value;
+  // An embedding page has a main landmark of its own.
+  const Root = embedder.value === undefined ? 'main' : 'div';
   const style = {
     width: `${width}px`,
     height: `${height}px`,
@@ -35,7 +37,7 @@ export function Page({ app, lessons }: ConsoleState) {
   };
   return (
     <>
-      <main style={style}>
+      <Root class="console-page" style={style}>
         <ViewTabs app={app} />
         <CurrentView app={app} lessons={lessons} />
         <CaptionArea app={app} />
@@ -44,7 +46,7 @@ export function Page({ app, lessons }: ConsoleState) {
         <ErrorBanner app={app} />
         <Legend app={app} />
         <PlaybackBar app={app} lessons={lessons} />
-      </main>
+      </Root>
       {app.monitor.value && (
         <Monitor query={app.monitor.value} style={inPixels(app.monitorSize.value)} />
       )}

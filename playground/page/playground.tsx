@@ -26,7 +26,7 @@ export function Playground({ state }: StateProps) {
   return (
     <div id="playground" class={state.console.app.isProjector.value ? 'large-text' : ''}>
       <Header state={state} />
-      <div
+      <main
         id="panes"
         style={{ '--left': `${leftPercent.value}%`, '--top': `${topPercent.value}%` }}
       >
@@ -37,7 +37,7 @@ export function Playground({ state }: StateProps) {
         </div>
         <Splitter label="Width of the editor" orientation="vertical" percent={leftPercent} />
         <ConsolePane state={state} />
-      </div>
+      </main>
       <footer>
         <button id="back-to-lesson" type="button" onClick={showLesson}>
           ↑ Back to the lesson and its output

@@ -59,7 +59,7 @@ function inspectConsole() {
     const shape = element.previousElementSibling;
     if (shape?.matches('rect.cell, .marker rect')) own.push(shape);
     if (own.some((each) => !contains(boxOf(each), box))) return true;
-    if (element.closest('.key'))
+    if (element.closest('.key-label'))
       return regions.length > 0 && !regions.some((it) => contains(it, box));
     // The marker of a request moves across the borders.
     if (element.closest('.marker')) return false;
@@ -83,7 +83,7 @@ function inspectConsole() {
   });
 }
 
-export const screenSizes = [
+const screenSizes = [
   { width: 1920, height: 1080 },
   { width: 1280, height: 720 },
 ];

@@ -4,16 +4,18 @@ import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, it, useConsolePage } from './console-page.js';
+import { findLayoutFaults } from './layout-faults.js';
 
 describeWithBrowser('the lessons in the console', (executablePath) => {
   const ui = useConsolePage(executablePath);
   let steps = [];
   let completed = 0;
+  const layoutFaults = [];
 
   async function open(number: number): Promise<void> {
     ui.learn.interrupt();
     if (steps.length > 0) await ui.page.getByRole('button', { name: 'All lessons' }).click();
-    await ui.page.getByRole('button', { name: `${number}. ${lessons[number - 1].title}` }).click();
+    await ui.page.getByRole('button', { name: lessons[number - 1].title }).click();
     steps = lessons[number - 1].steps;
     completed = 0;
   }
@@ -22,13 +24,17 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   async function runThrough(step: number): Promise<string> {
     let output = '';
     while (completed < step) {
-      const { command, keepsRunning } = steps[completed++];
+      const { command, keepsRunning, completesOn } = steps[completed++];
       const running = ui.learn.run(command);
       if (!keepsRunning) output = await running;
+      if (!completesOn) await ui.page.getByRole('button', { name: 'I have typed it' }).click();
       await ui.page
         .locator('#lessons .done')
         .nth(completed - 1)
         .waitFor();
+      layoutFaults.push(
+        ...(await findLayoutFaults(ui.page)).map((fault) => `${command}: ${fault}`),
+      );
     }
     return output;
   }
@@ -236,21 +242,35 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   it('lesson 10 shows surplus Pods before the late event, and one Pod after the fix', async () => {
     await open(10);
-    await runThrough(2);
+    expect(await runThrough(5)).toContain('AlreadyExists');
+    await runThrough(6);
     const actions = await ui.page
       .locator('.action')
       .evaluateAll((all) => all.map((each) => each.ariaLabel));
     expect(actions.join(' ')).toMatch(
-      /(kubectl creates a Pod\. ){3}The watch event arrives [\d.]+ s late/,
+      /(kubectl creates a Pod\. ){4}.*The watch event arrives [\d.]+ s late/,
     );
     await ui.page.locator('.action').nth(1).hover();
     expect(await textOf('.cache')).toContain('stale: 2 missing');
     await ui.screenshot('lesson-10-naive');
     await ui.page.mouse.move(0, 0);
-    expect(await runThrough(3)).toContain('AlreadyExists');
     expect((await ui.learn.run('kubectl get pods -o name')).match(/fixed/g)).toHaveLength(1);
     await ui.page.getByLabel('kubectl gets 409 Conflict.').first().waitFor();
     await ui.screenshot('lesson-10-fixed');
+  });
+
+  it('lesson 18 draws the replacement as a learner, which does not count', async () => {
+    await open(18);
+    await runThrough(7);
+    await ui.expectHeadline('Committed when 2 of 2 members had it.');
+    expect(await textOf('[data-member=member-3] .role')).toContain('learner');
+    await ui.screenshot('lesson-18');
+    await runThrough(8);
+    await ui.expectHeadline('member-3 is promoted to a voter.');
+  });
+
+  it('kept all text in its box and uncovered, beside the drawer', async () => {
+    expect(layoutFaults).toEqual([]);
   });
 
   it('shows the commands with frontdesk for a learner without kubectl, whose write it holds', async () => {
@@ -258,7 +278,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.learn.run(lessons[9].cleanup);
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
     await ui.page.getByLabel('I have no kubectl').check();
-    await ui.page.getByRole('button', { name: `5. ${lessons[4].title}` }).click();
+    await ui.page.getByRole('button', { name: lessons[4].title }).click();
     // An earlier test has taken this lesson, so the console first offers to undo it.
     await ui.page.getByRole('button', { name: 'Start the lesson' }).click();
     await ui.page.getByRole('button', { name: 'Run it from here' }).click();

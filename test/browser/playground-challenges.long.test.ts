@@ -58,13 +58,13 @@ describeWithBrowser('the challenges in the playground', (executablePath) => {
     expect(await readFile(await (await download).path(), 'utf8')).toBe(repaired);
   });
 
-  for (const [index, { title, hints, solution, cleanup, members }] of challenges.entries()) {
+  for (const [index, { title, hints, solution, cleanup, members = 3 }] of challenges.entries()) {
     const number = index + 1;
 
     it(`challenge ${number} rejects doing nothing, and each mistake`, async () => {
       await ui.page.goto(`${playgroundUrl}#challenge=${number}`);
       await ui.page.getByRole('heading', { name: title }).waitFor();
-      if (members !== undefined) {
+      if ((await ui.button(`${members} members`).getAttribute('aria-pressed')) !== 'true') {
         await ui.button(`Start ${members} members`).click();
         await ui.button('Set up').waitFor();
         await ui.untilReady();

@@ -1,6 +1,7 @@
-// Plays one lesson and one challenge in an installed Firefox.
+// Plays some lessons and challenges in an installed Firefox.
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { whatIsStored } from '../../console/lessons/1-what-is-stored.js';
+import { lessons } from '../../console/lessons/lessons.js';
 import { findBrowser } from '../support/programs/describe-with-browser.js';
 import { playInFirefox } from './firefox.js';
 import { buildPlayground, playgroundUrl } from './playground-page.js';
@@ -31,6 +32,29 @@ async function play(page, steps) {
   return { terminal, answer: await page.textOf('.feedback .answer') };
 }
 
+async function playToEnd(page, steps) {
+  await page.textOf('#console:not(:has(#cluster-status)) #monitor', 'member-3');
+  for (const [n, { prediction }] of steps.entries()) {
+    await page.textOf('#lessons nav', `step ${n + 1} of`);
+    if (prediction) await page.click('.prediction button');
+    await page.click('[aria-live] .run');
+  }
+  return page.textOf('#lessons nav span', 'finished');
+}
+
+async function solveSickCluster(page) {
+  await page.textOf('#console:not(:has(#cluster-status)) #monitor', 'member-3');
+  await page.click('button', 'Set up');
+  await page.textOf('.xterm-rows', 'is set up');
+  await page.click('button', 'Show a solution');
+  for (const output of ['Healing', 'Compacted', 'NOSPACE', 'no alarm', 'all-clear created']) {
+    await page.click('.feedback .run');
+    await page.textOf('.xterm-rows', output);
+  }
+  await page.click('.check');
+  return page.textOf('.feedback .answer');
+}
+
 describeWithFirefox('the playground in Firefox, if that is in the PATH', () => {
   beforeAll(() => buildPlayground(), timeoutMs);
 
@@ -42,6 +66,26 @@ describeWithFirefox('the playground in Firefox, if that is in the PATH', () => {
         terminal: expect.stringMatching(/day:\smonday/),
         answer: '✓ Solved',
       });
+    },
+    timeoutMs,
+  );
+
+  it.each([17, 18])(
+    'plays lesson %i',
+    async (number) => {
+      const url = new URL(`#lesson=${number}`, playgroundUrl);
+      expect(await playInFirefox(executablePath, url, playToEnd, lessons[number - 1].steps)).toBe(
+        'finished',
+      );
+    },
+    timeoutMs,
+  );
+
+  it(
+    'accepts the solution of challenge 8',
+    async () => {
+      const url = new URL('#challenge=8', playgroundUrl);
+      expect(await playInFirefox(executablePath, url, solveSickCluster)).toBe('✓ Solved');
     },
     timeoutMs,
   );

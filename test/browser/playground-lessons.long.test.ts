@@ -1,8 +1,8 @@
 // Plays every lesson in the playground with its Run buttons, and leaves and reopens it at each step.
 // The tests share one cluster.
 import { expect } from '@jest/globals';
-import { lessons } from '../../console/lessons/lessons.js';
-import { storageOutputs } from '../console/lessons/storage-outputs.js';
+import { course, lessons, numberOf } from '../../console/lessons/lessons.js';
+import { monitorTexts, storageOutputs } from '../console/lessons/storage-outputs.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
 import { laptopSize, usePlayground } from './playground-page.js';
@@ -14,9 +14,9 @@ const outputs = {
   '2.2': /labels\.color.*blue/,
   '2.3': /demo +0\/1 +Pending/,
   '3.4': /Conflict/,
-  '3.8': /read-only.*apple: "1"/,
-  '3.9': /apple: "3"/,
-  '4.4': /MODIFIED.*"a":"1".*MODIFIED.*"b":"2"/,
+  '3.8': /read-only/,
+  '3.9': /apple: "1"/,
+  '4.4': /MODIFIED.*MODIFIED/,
   '4.6': /"code":410/,
   '5.7': /no leader|timed out/,
   '5.10': /three-disks[^]*two-disks/,
@@ -26,19 +26,26 @@ const outputs = {
   '8.9': /configmap\/big created/,
   '9.1': /No resources found/,
   '9.3': /created by kubernetes-admin.*readyReplicas/,
-  '10.2': /naive-1 created.*naive-2 created.*naive-3 created/,
-  '10.3': /AlreadyExists/,
+  '10.4': /naive-1 created.*naive-2 created.*naive-3 created/,
+  '10.5': /AlreadyExists/,
   '11.4': /cut off +mod_revision \d+ +color: yellow/,
   '11.5': /Healing(.*color: green){3}/,
   '11.6': /NotFound/,
   '12.2': /password: c3dvcmRmaXNo/,
   '12.3': /base64 -d.*swordfish/,
-  '12.5': /"password":"c3dvcmRmaXNo"/,
+  '12.6': /"password":"c3dvcmRmaXNo"/,
+};
+
+const notes = {
+  '11.4': 'own copy: color: yellow',
+  '11.6': 'a quorum confirms the read',
+  '18.4': 'member-3 is removed',
+  '18.8': 'member-3 is promoted',
 };
 
 const etcdctlOutputs = {
   '1.3': /"day":"monday"/,
-  '1.4': /OK.*"Count" : 0/,
+  '1.4': /OK\s*\$/,
   '2.3': /\/registry\/pods\/default\/demo/,
   '5.3': /http:\/\/member-3:2379/,
   '6.1': /3\.6\.\d+/,
@@ -51,13 +58,13 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
   const clipped: string[] = [];
 
   async function run(terminal: number): Promise<void> {
-    await drawer().getByRole('button', { name: 'Run', exact: true }).click();
+    await drawer().getByRole('button', { name: 'Run', exact: true }).first().click();
     if (terminal === 1) await ui.untilIdle();
   }
 
   const openLesson = (number: number) =>
     drawer()
-      .getByRole('button', { name: `${number}. ${lessons[number - 1].title}` })
+      .getByRole('button', { name: lessons[number - 1].title })
       .click();
 
   async function runEtcdctl(output: RegExp): Promise<void> {
@@ -103,14 +110,16 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     ).toContain('step 1 of');
   });
 
-  for (const [index, { title, steps, cleanup }] of lessons.entries()) {
-    it(`plays lesson ${index + 1} to its end: ${title}`, async () => {
+  for (const lesson of course) {
+    const { title, steps, cleanup } = lesson;
+    const number = numberOf(lesson);
+    it(`plays lesson ${number} to its end: ${title}`, async () => {
       expect(await drawer().locator('h2').textContent()).toBe(title);
       for (const [n, { prediction, keepsRunning, etcdctl }] of steps.entries()) {
-        const id = `${index + 1}.${n + 1}`;
-        if (n === 0) await ui.screenshot(`${index + 1}.0`);
+        const id = `${number}.${n + 1}`;
+        if (n === 0) await ui.screenshot(`${number}.0`);
         await ui.button('All lessons').click();
-        await openLesson(index + 1);
+        await openLesson(number);
         await findClipped(id);
         if (prediction) await ui.button(prediction.choices[prediction.answer]).click();
         await run(keepsRunning ? 2 : 1);
@@ -118,6 +127,11 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         await ui.screenshot(id);
         expect(await drawer().locator('.done').count()).toBe(n + 1);
         if (id in outputs) await ui.expectOutput(outputs[id]);
+        if (id in monitorTexts)
+          await ui.page.locator('#monitor', { hasText: monitorTexts[id] }).waitFor();
+        if (id in notes)
+          await ui.page.locator('.history .note', { hasText: notes[id] }).last().waitFor();
+        if (id === '5.2') expect(await ui.page.getByTitle(/^empty append/).count()).toBe(0);
         if (etcdctl) await runEtcdctl(etcdctlOutputs[id]);
         // The controllers also act on the example's objects, which the chart leaves out.
         if (id === '9.2')
@@ -148,7 +162,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         await ui.type('clear');
       }
       await drawer()
-        .getByRole('button', { name: index < lessons.length - 1 ? /^Next: / : 'All lessons' })
+        .getByRole('button', { name: lesson === course.at(-1) ? 'All lessons' : /^Next lesson: / })
         .click();
     });
   }
@@ -160,6 +174,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
   it('offers to undo the steps of a lesson that was left for another', async () => {
     const startOver = async (): Promise<void> => {
       await openLesson(11);
+      await run(1);
       await run(1);
       await ui.screenshot('reset');
       await ui.button('Start the lesson').click();

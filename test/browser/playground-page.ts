@@ -87,6 +87,17 @@ export class PlaygroundPage {
     await tab.and(this.page.locator('[data-busy="false"]')).waitFor();
   }
 
+  /** Runs the open lesson's step with this index, and waits for its result. */
+  async runStep(index: number): Promise<void> {
+    const step = this.page.locator('#lessons section[aria-live]');
+    await step.waitFor();
+    const choice = step.locator('.prediction button').first();
+    if (await choice.isVisible()) await choice.click();
+    await step.locator('.command button').click();
+    await this.page.locator('#lessons .done').nth(index).waitFor();
+    await this.untilIdle();
+  }
+
   /** Saves the page, if CONSOLE_SCREENSHOTS names a directory. */
   async screenshot(name: string): Promise<void> {
     const directory = process.env['CONSOLE_SCREENSHOTS'];

@@ -149,7 +149,7 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.open('#lesson=6');
     await ui.page.getByRole('heading', { name: 'Leader election' }).waitFor();
     await ui.page.goto(`${playgroundUrl}#lesson=99`);
-    await ui.page.getByRole('status').filter({ hasText: 'there are 1 to 16' }).waitFor();
+    await ui.page.getByRole('status').filter({ hasText: 'there are 1 to 18' }).waitFor();
     await ui.button('Copy link').click();
     await ui.page.waitForURL(/#lesson=6$/);
   });

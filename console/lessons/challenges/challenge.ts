@@ -2,7 +2,6 @@
 // solution. They describe the cluster and its requests, so any commands that meet them count.
 import type { ControlCommand } from '../../events.js';
 import type { Lesson } from '../lesson.js';
-import { lessons } from '../lessons.js';
 
 export interface Challenge extends Pick<
   Lesson,
@@ -96,6 +95,3 @@ export const configMap = (name: string, namespace = 'default'): ObjectRef => ({
   namespace,
   name,
 });
-
-export const describeLessons = ({ lessons: numbers }: Challenge): string =>
-  numbers.map((number) => `“${lessons[number - 1]?.title ?? ''}”`).join(' and ');

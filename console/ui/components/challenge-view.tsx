@@ -1,16 +1,13 @@
 // A challenge in the lesson drawer: its goal, its setup command, the check, hints and a solution.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import {
-  describeLessons,
-  type Challenge,
-  type ChallengeResult,
-} from '../../lessons/challenges/challenge.js';
+import type { Challenge, ChallengeResult } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import { embedder } from '../state/embedder.js';
 import type { LessonsState } from '../state/lessons.js';
 import { server } from '../state/server-connection.js';
 import { LessonCommand } from './lesson-command.js';
 import { markdown, withInlineCode } from './lesson-step.js';
+import { lessons as allLessons } from '../../lessons/lessons.js';
 
 interface ChallengeProps {
   readonly lessons: LessonsState;
@@ -23,6 +20,9 @@ type Feedback =
   | { readonly type: 'none' | 'checking' | 'solution' }
   | { readonly type: 'hints'; readonly count: number }
   | { readonly type: 'error'; readonly message: string };
+
+const describeLessons = ({ lessons }: Challenge): string =>
+  lessons.map((number) => `“${allLessons[number - 1]?.title ?? ''}”`).join(' and ');
 
 async function requestCheck(number: number): Promise<Feedback> {
   const response = await server.fetch(`challenge?number=${number}`).catch(() => undefined);

@@ -65,7 +65,7 @@ export function KeyLabel({
     (each) => widthOf(each, size, 400) <= width - widthOf(name, size),
   );
   return (
-    <text class="clickable key" x={x} y={y} font-size={size} onClick={app.keyOpener(text)}>
+    <text class="clickable key-label" x={x} y={y} font-size={size} onClick={app.keyOpener(text)}>
       {app.keyBrowser.highlightedKey.value === text && <tspan class="active">{'› '}</tspan>}
       <tspan class="muted">{fitting}</tspan>
       <tspan class={`strong ${tone}`}>{name}</tspan>

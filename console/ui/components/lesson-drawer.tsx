@@ -184,6 +184,12 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
         </div>
       ))}
     </div>
+    <ChallengeList lessons={lessons} />
+  </>
+);
+
+const ChallengeList = ({ lessons }: { readonly lessons: LessonsState }) => (
+  <>
     <h3>Challenges: choose the commands yourself</h3>
     <ol id="challenges">
       {challenges.map(({ title }, n) => (

@@ -23,6 +23,7 @@ import {
 } from './raft-steps.js';
 import { describeStateChange } from './state-notes.js';
 import { isOvertaken, moveLaterNotesBelow } from './step-order.js';
+import { membersAt } from '../view-model/members.js';
 
 /** Messages of one type and sender within this time were sent together, to different members. */
 const broadcastMs = 5;
@@ -157,8 +158,12 @@ export class MessageNarrator {
     this.#memberStates.set(member, state);
     if (state === before || (!this.notesPartitions && [state, before].includes('cut off'))) return;
     if (state === 'paused') this.#holdFlightsTo(member, at);
+    const view = membersAt(this.#eventStore, at).find(({ name }) => name === member);
     const fault = faultNotes[state];
-    if (fault) this.#addNote(state === 'starting' ? 'recovery' : 'fault', member, fault);
+    if (view?.membership === 'removed') return;
+    if (view?.isUnstarted === true && state === 'starting')
+      this.#addNote('recovery', member, 'starts with an empty disk');
+    else if (fault) this.#addNote(state === 'starting' ? 'recovery' : 'fault', member, fault);
     else if (before === 'cut off') this.#addNote('recovery', member, 'is connected again');
     else if (before === 'paused') this.#addNote('recovery', member, 'resumes');
   }

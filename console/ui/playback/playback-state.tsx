@@ -31,7 +31,12 @@ export class PlaybackState {
    */
   run(schedule: Schedule, seconds: number, catchesUp: boolean): boolean {
     const mode = { speed: this.speed.value, isLive: catchesUp && this.isLive.value };
-    const next = advancePlayback(schedule, this.#exactTime, seconds, mode);
+    // Live playback in real time could never make up for a slow frame, so it stays at the end.
+    const staysAtEnd =
+      this.isLive.value && mode.speed.relativeTo === 'real' && mode.speed.factor === 1;
+    const next = staysAtEnd
+      ? schedule.end
+      : advancePlayback(schedule, this.#exactTime, seconds, mode);
     if (next >= this.#stopAt) {
       this.#seek(this.#stopAt);
       this.#stopAt = Infinity;

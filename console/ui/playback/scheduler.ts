@@ -178,8 +178,9 @@ export class PlaybackScheduler {
     // A restore forms a new cluster, whose log starts again.
     if (before === undefined || event.applied < before.applied) return;
     for (const change of listMembershipChanges(before.members, event.members)) {
+      this.#cursor.announce({ scene: 'membership', change }, 0);
       this.messageNarrator.onMembershipChange(change);
-      this.#cursor.announce({ scene: 'membership', change }, announcementSeconds);
+      this.#cursor.showFor(announcementSeconds);
     }
   }
 
@@ -207,8 +208,9 @@ export class PlaybackScheduler {
         announce({ scene: 'restored', restore: event });
         return;
       case 'copies-read':
+        this.#cursor.announce({ scene: 'copies read', copies: event.copies }, 0);
         this.messageNarrator.onCopiesRead(event);
-        announce({ scene: 'copies read', copies: event.copies });
+        this.#cursor.showFor(announcementSeconds);
     }
   }
 

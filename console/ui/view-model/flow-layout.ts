@@ -35,7 +35,8 @@ export function computeFlowLayout(layout: Layout) {
     count > 3 ? 60 : isNarrow ? 92 : Math.round(lerp(88, 112, clamp((height - 720) / 180)));
   const top = isNarrow ? 250 : Math.round(lerp(226, 266, clamp((height - 720) / 180)));
   const y = top + (memberSpacing * Math.max(2, count - 1)) / 2;
-  const logFrom = pad + inner * (count === 0 ? 0.66 : 0.465);
+  const tableX = pad + inner * 0.465;
+  const logFrom = count === 0 ? pad + inner * 0.66 : tableX;
   const logTo = pad + inner * 0.705;
   const entrySize = count > 3 ? 26 : 34;
   const stops = Object.fromEntries(
@@ -68,10 +69,10 @@ export function computeFlowLayout(layout: Layout) {
     commandY: isNarrow ? 216 : y - 112,
     panel: {
       top: below,
-      width: isNarrow ? layout.width - 2 * pad : logFrom - pad - 24,
+      width: isNarrow ? layout.width - 2 * pad : tableX - pad - 24,
       height: barY - 36 - below,
     },
-    table: { x: logFrom, y: tableY, rows: Math.max(0, Math.floor((barY - 36 - tableY) / 26)) },
+    table: { x: tableX, y: tableY, rows: Math.max(0, Math.floor((barY - 36 - tableY) / 26)) },
   };
 }
 

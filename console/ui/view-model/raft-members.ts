@@ -6,7 +6,7 @@ import type { Flight } from '../playback/raft-steps.js';
 import { currentOf } from '../playback/schedule.js';
 import type { EventStore } from '../state/event-store.js';
 import type { EntryState, Frame, PlaybackData } from './frame.js';
-import { isResponsive, isVoter, membersAt, type MemberView } from './members.js';
+import { isResponsive, isVoter, leaderOf, membersAt, type MemberView } from './members.js';
 import { findConflict, lastIndexOf, lastTermOf, termAt } from './raft-log.js';
 import { listArrived } from './raft-rows.js';
 
@@ -120,7 +120,15 @@ export function raftMembersAt(
         !listed.some(({ name }) => name === member.name),
     );
     const reported = isReplaced ? undefined : report?.state;
-    return { member, reported, raft: reported ?? deriveState(eventStore, member, realTime) };
+    const raft = reported ?? deriveState(eventStore, member, realTime);
+    if (!isReplaced) return { member, reported, raft };
+    // A learner reports nothing, so its log is known only from what it has acknowledged to the leader.
+    const leaders = schedule.raftStates.get(leaderOf(members)?.name ?? '') ?? [];
+    const { term, commit, log } = currentOf(leaders, playbackTime)?.state ?? raft;
+    const acknowledged = log
+      .filter(({ first }) => first <= member.saved)
+      .map((run) => ({ ...run, last: Math.min(run.last, member.saved) }));
+    return { member, reported, raft: { ...raft, term, commit, log: acknowledged } };
   });
   // The most up-to-date log, in the order of Raft §5.4.1.
   const [newest = []] = known

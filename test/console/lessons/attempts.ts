@@ -42,6 +42,16 @@ export const wrongAttempts: Record<number, [command: string, unmet: string][]> =
     ['frontdesk learn restore challenge-6-tue.db', 'no copy'],
   ],
   7: [['kubectl create configmap which-side --from-literal=members=3', 'exactly one follower']],
+  8: [
+    [
+      'frontdesk learn heal; frontdesk learn disarm; kubectl create configmap all-clear',
+      'quota was raised',
+    ],
+    [
+      'frontdesk learn heal member-2; sleep 4; frontdesk learn disarm; kubectl create configmap all-clear',
+      'next outage',
+    ],
+  ],
 };
 
 export const otherSolutions: Record<number, string> = {

@@ -7,6 +7,7 @@ import { wrongAttempts } from './attempts.js';
 
 const timeoutMs = 180_000;
 
+let memberCount = 3;
 let learn: LearnProcess;
 beforeAll(async () => {
   learn = await LearnProcess.start();
@@ -18,7 +19,7 @@ const check = () => learn.run('frontdesk learn check; echo "code=$?"');
 it(
   'rejects an unknown challenge, and a check before any setup',
   async () => {
-    expect(await learn.run('frontdesk learn challenge 8')).toContain('a challenge from 1 to 7');
+    expect(await learn.run('frontdesk learn challenge 9')).toContain('a challenge from 1 to 8');
     expect(await learn.run('frontdesk learn challenge 7')).toContain('five members');
     expect(await check()).toMatch(/no challenge is set up.*\ncode=1/);
   },
@@ -52,8 +53,9 @@ it(
 
 it.each(challenges.map((challenge, index) => [index + 1, challenge] as const))(
   'challenge %i rejects a mistake, and accepts its solution after a reset',
-  async (number, { solution, cleanup, counter, members }) => {
-    if (members !== undefined) {
+  async (number, { solution, cleanup, counter, members = 3 }) => {
+    if (members !== memberCount) {
+      memberCount = members;
       await learn.stop();
       learn = await LearnProcess.start([`--members=${members}`]);
     }

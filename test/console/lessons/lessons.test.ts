@@ -24,3 +24,18 @@ it.each([
   for (const { title, undo } of matching)
     expect({ title, undo }).toEqual({ title, undo: expect.arrayContaining([command]) });
 });
+
+it('no command of a lesson is longer than 100 characters', () => {
+  const commands = lessons.flatMap(({ steps, abort, cleanup }) => [
+    abort,
+    cleanup,
+    ...steps.flatMap(({ command, etcdctl }) => [command, etcdctl?.command]),
+  ]);
+  expect(commands.filter((command) => command?.length > 100)).toEqual([]);
+});
+
+it('at most a quarter of the steps have a list, a pipe or a command substitution', () => {
+  const steps = lessons.flatMap((lesson) => lesson.steps);
+  const compound = steps.filter(({ command }) => /&&|[;|]|\$\(/.test(command));
+  expect(compound.length).toBeLessThanOrEqual(steps.length / 4);
+});

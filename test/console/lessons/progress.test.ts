@@ -133,3 +133,15 @@ it('credits a command that was run while the previous step was still completing'
   progress.handleAction({ type: 'member', at: 2, unhealthy: 0 });
   expect(progress.position).toEqual({ step: 2, skipped: [], since: 2 });
 });
+
+it('a step that cannot be observed ends when it is confirmed, or when the next one is done', () => {
+  const steps = [{}, {}, { completesOn: { type: 'snapshot' } }, { completesOn: { type: 'held' } }];
+  const progress = LessonProgress.begin({ steps }, 0);
+  progress.confirm(steps[0]);
+  progress.confirm(steps[0]);
+  progress.handleAction({ type: 'held', at: 1 });
+  expect(progress.position.step).toBe(1);
+  progress.handleAction({ type: 'snapshot', at: 2 });
+  progress.confirm(steps[3]);
+  expect(progress.position).toMatchObject({ step: 3, skipped: [] });
+});

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
-import { resetCommandOf } from '../../../console/lessons/lesson.js';
+import { resetCommandsOf } from '../../../console/lessons/lesson.js';
 import { lessons, numberOf } from '../../../console/lessons/lessons.js';
 import { LessonProgress } from '../../../console/lessons/progress.js';
 import { ActionDetector } from '../../../console/lessons/action-detector.js';
@@ -30,7 +30,11 @@ function stop() {
 beforeAll(() => start(), timeoutMs);
 afterAll(stop, timeoutMs);
 
-it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
+const playable = lessons.filter(
+  ({ steps }) => hasEtcdctl || !steps.some(({ command }) => command.includes('etcdctl')),
+);
+
+it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
   '%s',
   async (_, lesson) => {
     expect(lesson.steps.filter(({ prediction }) => prediction)).toHaveLength(1);
@@ -48,6 +52,7 @@ it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
       const output = learn.run(command);
       if (!keepsRunning)
         expect(await output).toMatch(storageOutputs[`${numberOf(lesson)}.${n + 1}`] ?? '');
+      progress.confirm(lesson.steps[n]);
       await stream.until(() => completedSteps() > n);
       if (etcdctl && hasEtcdctl)
         expect(await learn.run(`${etcdctl.command} && echo OK`)).toMatch(/\S\s+OK\n$/);
@@ -64,7 +69,7 @@ it(
   async () => {
     const { steps } = lessons[2];
     for (const { command } of steps.slice(0, -1)) await learn.run(command);
-    await learn.run(resetCommandOf(lessons[2]));
+    await learn.run(resetCommandsOf(lessons[2]).join('\n'));
     expect(await learn.run(steps[0].command)).toBe('configmap/price created\n');
   },
   timeoutMs,

@@ -40,15 +40,15 @@ export class LearnProcess {
     throw new Error(`frontdesk learn ended: ${output}`);
   }
 
-  /** Resolves to the command's output. `rv` and KUBECONFIG persist, as in one terminal. */
+  /** Resolves to the command's output. The lessons' variables persist, as in one terminal. */
   async run(command: string): Promise<string> {
     const script = [
       'shopt -s expand_aliases',
       this.#setup,
       '[ -f ~/variables ] && . ~/variables',
-      'before="$rv $KUBECONFIG"',
+      'before="$rv $uid $owner $url $KUBECONFIG"',
       command,
-      '[ "$before" = "$rv $KUBECONFIG" ] || declare -p rv KUBECONFIG > ~/variables 2> /dev/null',
+      '[ "$before" = "$rv $uid $owner $url $KUBECONFIG" ] || declare -p rv uid owner url KUBECONFIG > ~/variables 2> /dev/null',
     ];
     const PATH = `${dirname(await findProgram('kubectl'))}${delimiter}${process.env['PATH']}`;
     const env = { ...process.env, HOME: this.#home, PATH };

@@ -93,7 +93,7 @@ function Regions({ flow, frame }: FlowContext) {
       {table.rows > 1 && (
         <Region
           title="Key-value store"
-          left={logFrom - 8}
+          left={table.x - 8}
           indent={14}
           right={width - pad + 12}
           top={table.y - titleOffset}
