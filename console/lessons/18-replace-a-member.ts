@@ -46,7 +46,7 @@ export const replaceAMember: Lesson = {
     },
     {
       instruction:
-        'Add the replacement as a learner: a member that receives the log, but has no vote. If the cluster has only just started, wait five seconds.',
+        'Add the replacement as a learner: a member that receives the log, but has no vote. If that is refused, repeat it after five seconds.',
       command: 'etcdctl member add member-3 --learner --peer-urls=$url',
       completesOn: { type: 'membership', learners: 1 },
       explanation:

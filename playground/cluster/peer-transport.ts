@@ -16,6 +16,8 @@ import type { PeerCall, PeerResult, SupervisorApi } from './protocol.js';
 
 /** A paused peer never answers. */
 const callTimeoutMs = 10_000;
+/** The store adds a member only if the links are this old. The links between workers never flap. */
+const initialLinkAgeMs = 5000;
 
 export class PeerTransport implements Transport {
   readonly #supervisor: Channel<SupervisorApi>;
@@ -48,8 +50,10 @@ export class PeerTransport implements Transport {
   }
 
   setReachable(urls: readonly string[]): void {
-    const now = this.#clock.monotonic();
-    this.#reachableSince = new Map(urls.map((url) => [url, this.#reachableSince.get(url) ?? now]));
+    const since = this.#clock.monotonic() - initialLinkAgeMs;
+    this.#reachableSince = new Map(
+      urls.map((url) => [url, this.#reachableSince.get(url) ?? since]),
+    );
   }
 
   activeSince(member: MemberId): number | undefined {

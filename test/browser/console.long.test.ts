@@ -130,19 +130,19 @@ describeWithBrowser('the console', (executablePath) => {
   });
 
   const openLesson = (number: number) =>
-    page.getByRole('button', { name: `${number}. ${lessons[number - 1].title}` }).click();
+    page.getByRole('button', { name: lessons[number - 1].title }).click();
 
-  async function leaveAfterTwoSteps(number: number): Promise<void> {
+  async function leaveAfterSteps(number: number, count: number): Promise<void> {
     await openLesson(number);
-    for (const { command } of lessons[number - 1].steps.slice(0, 2)) await learn.run(command);
-    await page.getByText('step 3 of').waitFor();
+    for (const { command } of lessons[number - 1].steps.slice(0, count)) await learn.run(command);
+    await page.getByText(`step ${count + 1} of`).waitFor();
     await page.getByRole('button', { name: 'All lessons' }).click();
   }
 
   it('restores the quota when the learner leaves lesson 15 for another lesson', async () => {
     if (!(await page.locator('#lessons').isVisible()))
       await page.getByRole('button', { name: 'Lessons', exact: true }).click();
-    await leaveAfterTwoSteps(15);
+    await leaveAfterSteps(15, 4);
     expect(await create('while-full')).toContain('space exceeded');
     await openLesson(1);
     await until(async () => (await create('after-full')).includes('created'), 60_000);
@@ -163,7 +163,7 @@ describeWithBrowser('the console', (executablePath) => {
   });
 
   it('stops encryption when the learner leaves lesson 16, also after a reload', async () => {
-    await leaveAfterTwoSteps(16);
+    await leaveAfterSteps(16, 3);
     await page.reload();
     await Promise.all([page.waitForResponse('**/commands'), openLesson(12)]);
     await learn.run('kubectl create secret generic plain --from-literal=pin=314159');

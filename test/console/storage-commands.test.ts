@@ -94,3 +94,23 @@ it('the console of an ordinary server neither replaces its keys nor prints store
   await expect(run('stop-encryption')).rejects.toThrow('only frontdesk learn');
   await expect(backend.execute({ type: 'bytes', key })).rejects.toThrow('only frontdesk learn');
 });
+
+it('the monitor shows stored bytes only in a cluster for learning', async () => {
+  const { backend } = await start({ isLearn: false });
+  await expect(backend.routeDeps.readMonitor({ type: 'bytes', key })).rejects.toThrow(
+    'only frontdesk learn',
+  );
+});
+
+it('the monitor marks the WAL syncs of a slow disk', async () => {
+  const { running, backend } = await start();
+  const readRow = async () => (await backend.routeDeps.readMonitor({ type: 'health' })).rows[0];
+  await backend.execute({ type: 'fault', member: running.server.link.name, fault: 'slow disk' });
+  await running.post(configmaps, { metadata: { name: 'a' } });
+  await readRow();
+  await running.post(configmaps, { metadata: { name: 'b' } });
+  expect((await readRow()).slice(1, 3)).toEqual([
+    '1',
+    { alert: expect.stringMatching(/^\d{3,} ms$/) },
+  ]);
+});

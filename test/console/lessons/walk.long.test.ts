@@ -49,6 +49,8 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
     };
     for (const [n, { command, keepsRunning, etcdctl }] of lesson.steps.entries()) {
       expect({ command, step: completedSteps() }).toEqual({ command, step: n });
+      // The leader adds a member only when the voters have been connected for five seconds.
+      if (command.includes('--learner')) await learn.run('sleep 5');
       const output = learn.run(command);
       if (!keepsRunning)
         expect(await output).toMatch(storageOutputs[`${numberOf(lesson)}.${n + 1}`] ?? '');

@@ -152,7 +152,13 @@ export class ObservedCluster {
         commitIndex: replica.commitIndex,
         appliedIndex: replica.appliedIndex,
       });
-      const node = { raftStatus, nameOf, header: () => ({ revision: 1 }) };
+      const knownMembers = this.cluster.initialMembers.map((each) => ({
+        id: each,
+        name: nameOf(each),
+        peerUrls: [],
+        isLearner: false,
+      }));
+      const node = { raftStatus, knownMembers, nameOf, header: () => ({ revision: 1 }) };
       this.setState(id, faultInjector.isPartitioned ? 'cut off' : 'running');
       const trace = new Trace(clock);
       new Recorder({ name: nameOf(id), clock, trace, node, faultInjector, nameOf }, report);
