@@ -82,14 +82,14 @@ function membersTable(members: readonly ListedMember[]): MonitorTable {
   const voterCount = members.filter(({ isLearner }) => !isLearner).length;
   return {
     title: `Member list: ${pluralize(voterCount, 'voter')}, so a quorum is ${Math.floor(voterCount / 2) + 1}`,
-    columns: ['name', 'ID', 'peer URL', 'role'],
+    columns: ['name', 'role', 'ID', 'peer URL'],
     rows: members
       .toSorted((one, other) => one.name.localeCompare(other.name))
       .map(({ name, id, peerUrl, isLearner, hasStarted }) => [
         name,
+        `${isLearner ? 'learner' : 'voter'}${hasStarted ? '' : ', unstarted'}`,
         id,
         peerUrl,
-        `${isLearner ? 'learner' : 'voter'}${hasStarted ? '' : ', unstarted'}`,
       ]),
   };
 }

@@ -20,7 +20,7 @@ export const staleCaches: Lesson = {
     {
       instruction: 'Stop the built-in controllers.',
       command: 'frontdesk learn stop-controllers',
-      completesOn: { type: 'executed', command: 'controllers' },
+      // Leaving the previous lesson sends the same command, which must not complete this step.
       explanation: 'Only your controller will write.',
     },
     {

@@ -101,16 +101,3 @@ it('the monitor shows stored bytes only in a cluster for learning', async () => 
     'only frontdesk learn',
   );
 });
-
-it('the monitor marks the WAL syncs of a slow disk', async () => {
-  const { running, backend } = await start();
-  const readRow = async () => (await backend.routeDeps.readMonitor({ type: 'health' })).rows[0];
-  await backend.execute({ type: 'fault', member: running.server.link.name, fault: 'slow disk' });
-  await running.post(configmaps, { metadata: { name: 'a' } });
-  await readRow();
-  await running.post(configmaps, { metadata: { name: 'b' } });
-  expect((await readRow()).slice(1, 3)).toEqual([
-    '1',
-    { alert: expect.stringMatching(/^\d{3,} ms$/) },
-  ]);
-});

@@ -47,8 +47,11 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
     const results = content.current?.querySelectorAll<HTMLElement>('.done') ?? [];
     content.current?.scrollTo({ top: ([...results].at(-1)?.offsetTop ?? 0) - 8 });
     // In a short window, the question and its choices take priority over the start of that result.
+    const pageTop = window.scrollY;
     if (results.length > 0)
       content.current?.querySelector('.prediction')?.scrollIntoView({ block: 'nearest' });
+    // On a phone, the learner is looking at the picture, further down the page.
+    window.scrollTo({ top: pageTop });
     // The button that had the focus is gone, so the keyboard continues at the new step.
     const isFocusLost = document.activeElement === document.body;
     if (isEmbedded && isFocusLost) content.current?.focus({ preventScroll: true });

@@ -45,7 +45,7 @@ it("completes the naive controller's step although the console's watch is behind
     { type: 'late', at: 4, member, id: 'watch', revision: 1 },
     ...[1, 2, 3].map((n) => put(4 + n, `/registry/pods/default/naive-${n}`)),
   ];
-  expect(countCompletedSteps(lessonOf(staleCaches.steps[1].completesOn), events)).toBe(1);
+  expect(countCompletedSteps(lessonOf(staleCaches.steps[3].completesOn), events)).toBe(1);
 });
 
 describe('a lesson step', () => {

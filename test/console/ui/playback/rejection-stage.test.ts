@@ -90,7 +90,12 @@ it('a 503 from the minority names its member, although the majority has a leader
   }));
   const response = { code: 503, message: 'etcdserver: no leader' };
   const request = { member: 'a', method: 'POST', verb: 'create', path: configmaps, response };
-  expect(rejectionCaption({ request, frame: { members } }).headline).toBe(
+  const voters = members.map((each) => ({
+    ...each,
+    membership: 'voter',
+    voterCount: members.length,
+  }));
+  expect(rejectionCaption({ request, frame: { members: voters } }).headline).toBe(
     'a cannot reach a quorum.',
   );
 });
