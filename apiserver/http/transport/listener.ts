@@ -4,7 +4,6 @@
 import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
 import { setImmediate } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
@@ -21,6 +20,7 @@ import type { HttpResponse } from './types.js';
 import { ConnectionLimit } from './connection-limit.js';
 import { Http2Connections, type RequestListener } from './http2.js';
 import { requestHeaderBytes } from '../request-headers.js';
+import { discardStaleTlsErrors } from './stale-tls-errors.js';
 import { writeReply } from '../response/write-response.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 import type { FailureLog } from '../filters/error-to-status.js';
@@ -140,7 +140,7 @@ export class Listener {
     }
     // This must follow `attach`, which passes only HTTP/1.1 connections to earlier listeners.
     const connections = new ConnectionLimit(server, maxConnections, onConnectionLimit);
-    server.prependListener('secureConnection', clearErrorQueue);
+    discardStaleTlsErrors(server);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('connection', closeIfReserved);
     server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
@@ -269,16 +269,6 @@ export class Listener {
       context.disconnect();
     }
   }
-}
-
-/**
- * A signature that does not verify leaves an entry in OpenSSL's error queue, which Node.js takes for
- * a failure of the next read. Reading the certificate empties the queue, so that authentication
- * decides. The socket stays unauthorized. If the handshake's end arrives later than the certificate,
- * Node.js closes the connection before this runs.
- */
-function clearErrorQueue(socket: TLSSocket): void {
-  if (!socket.authorized) socket.getPeerCertificate();
 }
 
 function createHttpsServer(config: ListenerConfig): Server {
