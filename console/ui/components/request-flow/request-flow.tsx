@@ -117,6 +117,7 @@ function RequestLine({ app, layout, flow, frame }: FlowContext) {
       class="mono clickable"
       x={pad}
       y={flow.commandY}
+      font-size={fontSize}
       onClick={request && app.selector({ type: 'request', id: request.id })}
     >
       {text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text}
