@@ -4,7 +4,7 @@ import { startsTerm } from '../../state/records.js';
 import { describeMembership, type MemberView } from '../../view-model/members.js';
 import type { EntryState } from '../../view-model/frame.js';
 import { bottomOf, cellStateOf, type TimelineContext } from '../context.js';
-import { truncateToWidth } from '../labels.js';
+import { truncateToWidth, widthOf } from '../labels.js';
 import { Cell } from '../shapes.js';
 
 const maxSquareSize = 15;
@@ -38,6 +38,13 @@ function Terms({ layout, frame, x, fade }: TimelineContext) {
   const firstEntries = frame.columns
     .map(({ column }) => column)
     .filter((column, n, columns) => startsTerm(column, columns[n - 1]));
+  // After elections in quick succession, only the last has space for its label.
+  const labelWidth = widthOf(`term ${term} starts `, smallFontSize);
+  const hasSpace = (columnNumber: number): boolean =>
+    firstEntries.every(
+      (other) =>
+        other.columnNumber <= columnNumber || x(other.columnNumber) - x(columnNumber) > labelWidth,
+    );
   return (
     <g font-size={smallFontSize}>
       {term > 0 && <text class="strong" x={right} y={logY}>{`term ${term}`}</text>}
@@ -49,7 +56,7 @@ function Terms({ layout, frame, x, fade }: TimelineContext) {
         >
           <line class="compaction-boundary" y1={logY + 12} y2={bottom + 12} />
           <text class="halo" x={-6} y={bottom + 4} font-size={smallFontSize - 2} text-anchor="end">
-            {`term ${next} starts`}
+            {hasSpace(columnNumber) && `term ${next} starts`}
           </text>
         </g>
       ))}
