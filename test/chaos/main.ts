@@ -24,6 +24,8 @@ const clientCount = 6;
 const controllerPauses = 2;
 /** Much longer than any election. A cluster with a quorum must accept a write within this time. */
 const recoveryTimeoutMs = 30_000;
+/** Three API servers can take this long to start on a busy machine. */
+const connectTimeoutMs = 120_000;
 const statusTimeoutMs = 1_000;
 
 const { values } = parseArgs({
@@ -52,7 +54,7 @@ print(`chaos: ${members.size} members, ${seconds} s, seed ${seed}`);
 const requestTimeoutMs = values.endurance ? 15_000 : 3_000;
 const stores = await Promise.all(
   members.endpoints.map((endpoint) =>
-    connectEtcd({ endpoints: [endpoint], connectTimeoutMs: 30_000, requestTimeoutMs }),
+    connectEtcd({ endpoints: [endpoint], connectTimeoutMs, requestTimeoutMs }),
   ),
 );
 const stop = new AbortController();

@@ -81,6 +81,10 @@ export class Members {
     const layout = { dir, endpoints, peerPorts, apiPorts, serveFlags };
     const members = new Members(layout, () => links, onDeath);
     running.members = members;
+    // An uncaught error must not leave the members running.
+    process.once('exit', () => {
+      for (const child of members.#running) child?.kill('SIGKILL');
+    });
     for (let member = 0; member < size; member++) members.launch(member);
     return members;
   }
