@@ -19,8 +19,9 @@ export const replaceAMember: Lesson = {
       explanation: 'Its replacement will take the same address.',
     },
     {
-      instruction: 'Kill the member, and assume that its disk is gone.',
-      command: 'frontdesk learn kill member-3',
+      instruction:
+        'Kill the member, and assume that its disk is gone. The pause allows for an election, during which a change of the list would time out.',
+      command: 'frontdesk learn kill member-3 && sleep 4',
       completesOn: { type: 'member', state: 'down', unhealthy: 1 },
       explanation:
         'It is still on the list. A quorum is a majority of the listed voters, whether they run or not.',

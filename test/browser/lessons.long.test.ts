@@ -24,9 +24,10 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   async function runThrough(step: number): Promise<string> {
     let output = '';
     while (completed < step) {
-      const { command, keepsRunning, completesOn } = steps[completed++];
+      const { command, keepsRunning, completesOn, prediction } = steps[completed++];
       const running = ui.learn.run(command);
       if (!keepsRunning) output = await running;
+      if (!completesOn && prediction) await ui.page.locator('.prediction button').first().click();
       if (!completesOn) await ui.page.getByRole('button', { name: 'I have typed it' }).click();
       await ui.page
         .locator('#lessons .done')
