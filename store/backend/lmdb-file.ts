@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers';
-import type { Database, RootDatabase, Transaction } from 'lmdb';
+import type { Database, RootDatabase } from 'lmdb';
 import { requireAddressSpace } from './address-space.js';
 import {
   bucketNames,
@@ -126,7 +126,8 @@ export class LmdbFile {
   readonly #isTemporary: boolean;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #buckets: ReadonlyMap<string, Bucket>;
-  readonly #views = new Set<Transaction>();
+  /** Views with no commit between them share one transaction, so that cannot identify them. */
+  readonly #views = new Set<BackendView>();
   /** An upper bound of the keys of each bucket that was written to. */
   readonly #lastKeys = new Map<string, Uint8Array>();
   #sizeBytes: number;
@@ -278,7 +279,6 @@ export class LmdbFile {
   view(onDamage: (error: Error) => void): BackendView {
     this.#root.resetReadTxn();
     const transaction = this.#root.useReadTransaction();
-    this.#views.add(transaction);
     const closing = new AbortController();
     const damaged = (reason: string): Error => {
       const error = new BackendDamagedError(this.#path, reason);
@@ -299,12 +299,13 @@ export class LmdbFile {
         if (mismatch !== undefined) throw damaged(mismatch);
       },
       close: () => {
-        if (!this.#views.delete(transaction)) return;
+        if (!this.#views.delete(view)) return;
         closing.abort();
         transaction.done();
         if (this.#views.size === 0) this.#whenViewsClosed?.();
       },
     };
+    this.#views.add(view);
     return view;
   }
 
