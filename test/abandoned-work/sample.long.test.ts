@@ -11,6 +11,7 @@ const names = [
   'exec, with a backend that is silent',
   'upload of a Put',
   'idle Watch',
+  'Snapshot',
 ];
 
 describeAbandonedWork(

@@ -76,7 +76,9 @@ class MemberProcess {
   }
 
   async etcd(path, body = {}) {
-    const request = { method: 'POST', body: JSON.stringify(body) };
+    // A pooled connection could be to a killed process, or be closed as idle just then.
+    const headers = { Connection: 'close' };
+    const request = { method: 'POST', headers, body: JSON.stringify(body) };
     const response = await fetch(`${this.clientUrl}/v3/${path}`, request);
     if (!response.ok) throw new Error(await response.text());
     return response.json();

@@ -42,12 +42,15 @@ async function damageValue(member) {
 
 beforeEach(() => useFiles({}));
 
-it('after an interrupted backup, the file reuses compacted space', async () => {
+it('after two overlapping backups are interrupted, the file reuses compacted space', async () => {
   const member = await open();
   await fill(member, 5);
-  const chunks = (await member.maintenance.snapshot()).chunks[Symbol.asyncIterator]();
-  await chunks.next();
-  await chunks.return();
+  const { maintenance } = member;
+  for (const snapshot of await Promise.all([maintenance.snapshot(), maintenance.snapshot()])) {
+    const chunks = snapshot.chunks[Symbol.asyncIterator]();
+    await chunks.next();
+    await chunks.return();
+  }
   for (let i = 0; i < 15; i++) {
     await member.store.compact((await put(member, 'large/0', megabyte)).revision);
     await member.maintenance.flush();
