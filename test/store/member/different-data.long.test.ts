@@ -170,8 +170,8 @@ it("a member refuses to start on a copy of another member's directory", async ()
   await expect(nodes.start('c')).rejects.toThrow(message);
 });
 
-it('a record that cannot be decoded fails the startup with the file and the procedure', async () => {
-  await nodes.stop('a');
+it('a record that cannot be decoded fails the startup, until a peer can repair it', async () => {
+  await stopAll();
   await withBackend('a', (backend) => {
     const [{ key }] = backend.scan('key');
     return backend.commit([{ bucket: 'key', key, value: Buffer.alloc(20, 0xff) }]);
@@ -179,6 +179,8 @@ it('a record that cannot be decoded fails the startup with the file and the proc
   await expect(start(['a'])).rejects.toThrow(
     /member\/snap\/db is damaged: a record is invalid .*Recover from a damaged file/,
   );
+  const [a] = await start(names);
+  expect(metricValues(a, 'frontdesk_store_repairs_total')).toEqual([1]);
 });
 
 describe('the hash check', () => {
