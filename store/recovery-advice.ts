@@ -9,6 +9,10 @@ export const damagedWalAdvice =
   `${replaceMember}. Otherwise, restore a snapshot, or the database with ` +
   `frontdesk snapshot restore DATA_DIR/member/snap/db --skip-hash-check. ${guide}`;
 
+export const failedRepairAdvice =
+  'Start or upgrade a member with an intact database, and then start this one again. ' +
+  `If there is none, restore a snapshot. ${guide}`;
+
 const rebuildAdvice =
   `${replaceMember}. Otherwise, stop the member, move the file aside and start it again. ` +
   `If it cannot rebuild the database from its log, restore a snapshot. ${guide}`;
@@ -16,12 +20,10 @@ const rebuildAdvice =
 /** The member cannot run on its database. At startup, consensus/repair.ts may replace it. */
 export class BackendUnusableError extends Error {
   readonly problem: string;
-  readonly advice: string;
 
   constructor(problem: string, advice = damagedDatabaseAdvice, options?: ErrorOptions) {
     super(`${problem}. ${advice}`, options);
     this.problem = problem;
-    this.advice = advice;
   }
 }
 

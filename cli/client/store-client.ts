@@ -1,5 +1,5 @@
 // Calls the routes of apiserver/http/endpoints/store-routes.ts with an administrator's kubeconfig.
-import { ApiClient, ServerError } from '../../client/api-client.js';
+import { ApiClient, RequestTimeoutError, ServerError } from '../../client/api-client.js';
 import { HttpTransport } from '../../client/transport/http-transport.js';
 import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
 import type {
@@ -10,6 +10,8 @@ import type {
 } from '../../store/index.js';
 
 const membersPath = '/store/v1/members';
+const defaultTimeoutMs = 30_000;
+const noTimeout = 0;
 
 /** Each call reads the kubeconfig and connects, so an unused client needs neither. */
 export class StoreClient implements ClusterOperations {
@@ -39,7 +41,10 @@ export class StoreClient implements ClusterOperations {
 
   /** Passes the database and its digest to `save` as they arrive. */
   snapshot<T>(save: (chunks: AsyncIterable<Uint8Array>) => Promise<T>): Promise<T> {
-    return this.#call(async (client) => save(await client.bytes({ path: '/store/v1/snapshot' })));
+    return this.#call(
+      async (client) => save(await client.bytes({ path: '/store/v1/snapshot' })),
+      noTimeout,
+    );
   }
 
   async #change(method: string, query: URLSearchParams): Promise<ChangeOutcome> {
@@ -54,16 +59,26 @@ export class StoreClient implements ClusterOperations {
     }
   }
 
-  async #call<T>(send: (client: ApiClient) => Promise<T>): Promise<T> {
+  async #call<T>(
+    send: (client: ApiClient) => Promise<T>,
+    requestTimeoutMs = defaultTimeoutMs,
+  ): Promise<T> {
     const config = await readClientConfig(this.#kubeconfig);
     const transport = await HttpTransport.open(config);
-    const client = new ApiClient(transport, { namespace: config.namespace, signal: this.#signal });
+    const client = new ApiClient(transport, {
+      namespace: config.namespace,
+      signal: this.#signal,
+      requestTimeoutMs,
+    });
     try {
       return await send(client);
     } catch (cause) {
+      const server = `the server at ${config.cluster.server}`;
+      if (cause instanceof RequestTimeoutError)
+        throw new Error(`${server} did not respond within ${requestTimeoutMs / 1000} s`, { cause });
       if (!(cause instanceof ServerError) || cause.code !== 404) throw cause;
       throw new Error(
-        `the server at ${config.cluster.server} does not offer this. If it is frontdesk 0.9.0 or earlier, ` +
+        `${server} offers no access to its store's members and snapshots. If it is frontdesk 0.9.0 or earlier, ` +
           'upgrade it first. For any other Kubernetes cluster, use etcdctl',
         { cause },
       );

@@ -80,7 +80,7 @@ export const clusterFlags = {
   name: {
     value: 'NAME',
     default: 'default',
-    help: 'Name of this member in --initial-cluster.',
+    help: 'Name of this member, which must be unique in its cluster.',
     parse: nonEmpty,
   },
   'listen-peer-urls': {

@@ -55,6 +55,7 @@ export const logMessages = {
   'rebuilding the database from the write-ahead log': 'warn',
   'repairing the database from another member': 'warn',
   'repaired the database: check the disk': 'warn',
+  '--join has no effect: this server is a cluster of its own': 'warn',
   'failed to defragment': 'error',
   'this member cannot serve': 'error',
   'this member can serve again': 'info',

@@ -102,7 +102,11 @@ export async function startServer(
     const removed = openedStore.removed.then(() => {
       throw new MemberRemovedError();
     });
-    return await Promise.race([serve(config, context, controllers), openedStore.failed, removed]);
+    const serving = serve(config, context, controllers).catch(async (error: unknown) => {
+      if (!lifetime.signal.aborted) await openedStore.onStartFailed?.();
+      throw error;
+    });
+    return await Promise.race([serving, openedStore.failed, removed]);
   } catch (error) {
     await lifetime.end();
     throw withUrlFlag(error, config);

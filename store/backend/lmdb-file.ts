@@ -126,7 +126,7 @@ export class LmdbFile {
   readonly #isTemporary: boolean;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #buckets: ReadonlyMap<string, Bucket>;
-  /** Views with no commit between them share one transaction, so that cannot identify them. */
+  /** This is not a set of transactions, because views with no commit between them share one. */
   readonly #views = new Set<BackendView>();
   /** An upper bound of the keys of each bucket that was written to. */
   readonly #lastKeys = new Map<string, Uint8Array>();

@@ -152,7 +152,7 @@ function startRaft(
 function checkBackendMatchesWal(applied: number, log: Wal): void {
   if (applied > log.lastIndex) {
     throw new Error(
-      `the database is at entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing from member/wal. ${damagedWalAdvice}`,
+      `the database is at entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing from member/wal. Do not move the database aside, because only it has those entries. ${damagedWalAdvice}`,
     );
   }
   const { index } = log.snapshot();

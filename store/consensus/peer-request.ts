@@ -40,6 +40,8 @@ export type PeerRequest =
       readonly isLearner: boolean;
     }
   | { readonly type: 'member-remove' | 'member-promote'; readonly id: bigint }
+  /** Makes a voter a learner again. Versions up to 0.9.0 fail. */
+  | { readonly type: 'member-demote'; readonly id: bigint }
   | { readonly type: 'member-update'; readonly id: bigint; readonly peerUrls: readonly string[] };
 
 export type PeerReply =

@@ -11,7 +11,7 @@ import { sleep } from '../../runtime/clock.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import type { Backend } from '../backend/backend.js';
 import { StoreError } from '../errors.js';
-import { BackendUnusableError } from '../recovery-advice.js';
+import { BackendUnusableError, failedRepairAdvice } from '../recovery-advice.js';
 import { isSameHistory } from '../state/history-id.js';
 import { Members } from '../state/members.js';
 import { lastMembership } from './force-new-cluster.js';
@@ -78,7 +78,7 @@ export class Repair {
     if (snapshot === undefined) {
       const reasons = [...this.#peers].map(([id, reason]) => `${id.toString(16)}: ${reason}`);
       const problem = `${damage.problem}. No other member could repair it (${reasons.join('; ')})`;
-      throw new BackendUnusableError(problem, damage.advice);
+      throw new BackendUnusableError(problem, failedRepairAdvice);
     }
     const keptPath = await backendStorage.moveAside?.();
     // The Raft core takes a later term from the log, and the commit index from the backend.

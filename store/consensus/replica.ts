@@ -200,6 +200,12 @@ export class Replica {
     return this.#components.raft.progress();
   }
 
+  /** On the leader, returns the time since a follower's last Raft message. Otherwise, it is 0. */
+  silentMs(id: MemberId): number {
+    const progress = this.progress().find(({ member }) => member === id);
+    return (progress?.silentTicks ?? 0) * this.#options.heartbeatMs;
+  }
+
   /**
    * Calls `listener` when the role, leader, term or `isLeading` changes. Returns a function that
    * unsubscribes.

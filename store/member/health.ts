@@ -9,6 +9,7 @@ import { computeRequestTimeoutMs } from '../consensus/limits.js';
 import type { Replica } from '../consensus/replica.js';
 import { StoreError } from '../errors.js';
 import type { HealthProblem } from '../member-api.js';
+import { BackendUnusableError } from '../recovery-advice.js';
 import type { MemberSettings } from './options.js';
 
 const pollIntervalMs = 500;
@@ -126,10 +127,16 @@ export class MemberHealth {
     const cause = this.#findCause();
     if (cause === this.#problem?.cause) return;
     const damage = cause === 'corruption' ? this.#replica.machine.damage : undefined;
-    this.#problem = cause && { cause, reason: damage?.message ?? reasons[cause] };
+    this.#problem = cause && { cause, reason: damage ? this.#explain(damage) : reasons[cause] };
     const { onNotice } = this.#options;
     if (this.#problem) onNotice?.('this member cannot serve', { ...this.#problem });
     else onNotice?.('this member can serve again', {});
+  }
+
+  #explain(damage: Error): string {
+    const canRepair =
+      damage instanceof BackendUnusableError && this.#replica.otherMembers.length > 0;
+    return canRepair ? `${damage.problem}. Restart this member to repair it` : damage.message;
   }
 
   #findCause(): HealthProblem['cause'] | undefined {

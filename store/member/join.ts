@@ -5,7 +5,7 @@
 // 3. It creates its WAL, catches up, and asks for its promotion.
 //
 // After a crash before step 3, the next attempt replaces the learner. After a later one, the member
-// resumes. The quorum changes only with the promotion.
+// resumes. The quorum changes only with the promotion, which a server that fails to start undoes.
 import { sleep, type Clock } from '../../runtime/clock.js';
 import type { ClusterStatus, JoinRequest, JoinTarget } from '../cluster-operations.js';
 import { idleHandlers } from '../consensus/idle-handlers.js';
@@ -58,7 +58,7 @@ export async function addSelfAsLearner(
           ? Promise.resolve({ type: 'members', clusterId, members: [], joiningId: id })
           : idleHandlers.handleRequest(request, from),
     });
-    await checkMembersAreReachable(deps, status, clusterId);
+    await checkHealthyVotersAreReachable(deps, status, clusterId);
     await requestJoin(deps, { id, name: options.name, peerUrls }, clusterId);
   } catch (error) {
     await transport.stop();
@@ -79,7 +79,7 @@ export const listPeers = ({ members }: ClusterStatus): readonly MemberInfo[] =>
       isLearner: role === 'learner',
     }));
 
-async function checkMembersAreReachable(
+async function checkHealthyVotersAreReachable(
   { transport, options }: JoinDeps,
   { members }: ClusterStatus,
   clusterId: bigint,
@@ -89,7 +89,8 @@ async function checkMembersAreReachable(
     const failures = await Promise.all(
       peerUrls.map((url) => probePeerUrl(transport, url, options.electionMs, { clusterId })),
     );
-    if (failures.includes(undefined)) continue;
+    const isReachable = failures.some((failure) => failure === undefined);
+    if (isReachable) continue;
     throw cannotJoin(
       `this member cannot reach member ${name} at ${peerUrls.join()}: ${failures.join('; ')}. ` +
         "Check that member's peer URL, and the peer certificates",
@@ -118,11 +119,19 @@ async function requestJoin(
   }
 }
 
-/** The caller repeats this while it is a learner, because it may lag, or the leader may change. */
-export async function requestPromotion({ replica, forwardToLeader }: MemberDeps): Promise<void> {
+/**
+ * Asks the leader to promote this member, or to undo that. Resolves to the error if it has not
+ * confirmed the change, for example because this member lags or the leader has changed.
+ */
+export async function requestRole(
+  { replica, forwardToLeader }: MemberDeps,
+  type: 'member-promote' | 'member-demote',
+): Promise<StoreError | 'done'> {
   try {
-    await forwardToLeader({ type: 'member-promote', id: replica.identity.memberId });
+    await forwardToLeader({ type, id: replica.identity.memberId });
+    return 'done';
   } catch (error) {
-    if (!(error instanceof StoreError)) throw error;
+    if (error instanceof StoreError) return error;
+    throw error;
   }
 }

@@ -26,7 +26,7 @@ import type { ResetKeyValue } from '../state/command.js';
 import { Cluster } from './cluster.js';
 import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
 import { syncHeapAlarm } from './heap-alarm.js';
-import { requestPromotion } from './join.js';
+import { requestRole } from './join.js';
 import { forwardToLeader } from './leader/forward-to-leader.js';
 import { HashCheck } from './leader/hash-check.js';
 import { Leader } from './leader/leader.js';
@@ -38,7 +38,7 @@ import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
 import { Operations } from './operations.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
 import { reportTaskFailure } from './task-failure.js';
-import { reportMissingTransport, reportNoSpaceAlarm } from './notices.js';
+import { reportMissingTransport, reportNoSpaceAlarm, reportUnusedJoin } from './notices.js';
 import { verifyDaily } from './verify-daily.js';
 
 const promotionPollMs = 100;
@@ -59,6 +59,7 @@ export class Member implements MemberApi {
   readonly #monitor: ClusterMonitor | undefined;
   readonly #release: () => void;
   #snapshots: SnapshotScheduler | undefined;
+  #promotesItself = false;
   #closed: Promise<void> | undefined;
 
   /**
@@ -124,6 +125,7 @@ export class Member implements MemberApi {
     await publishAttributes(deps);
     this.#monitor?.onReady();
     if (!options.transport) return;
+    reportUnusedJoin(deps);
     await reconcilePeerUrls(deps);
     if (transport.checksHistory) backfillHistoryId(deps, signal).catch(options.onFatal);
     void this.#hashCheck.run(signal, reportTaskFailure(options, "compare the members' hashes"));
@@ -134,13 +136,29 @@ export class Member implements MemberApi {
     const { replica, clock, options, onEvent } = this.#deps;
     const { signal } = this.#stopping;
     const id = replica.identity.memberId.toString(16);
-    const reason = `this member is a learner and has caught up: run etcdctl member promote ${id}`;
-    if (!options.join) onEvent({ type: 'not-ready', reason });
+    const reported = new Set<string>();
+    const reportOnce = (reason: string): void => {
+      if (!reported.has(reason)) onEvent({ type: 'not-ready', reason });
+      reported.add(reason);
+    };
+    if (options.join) this.#promotesItself = true;
+    else reportOnce(`this member is a learner and has caught up: run etcdctl member promote ${id}`);
     while (replica.isLearner) {
-      if (options.join) await requestPromotion(this.#deps);
+      const result = options.join ? await requestRole(this.#deps, 'member-promote') : 'done';
+      if (result !== 'done') reportOnce(`waiting for the promotion: ${result.message}`);
       await sleep(clock, promotionPollMs, signal);
       if (signal.aborted) throw new StoreError('stopped');
     }
+  }
+
+  /**
+   * Makes a member that has just joined a learner again. Call it if the program cannot start, because
+   * the exit of a second voter would leave the first without a quorum. The next start rejoins.
+   */
+  async undoPromotion(): Promise<void> {
+    if (!this.#promotesItself) return;
+    const result = await requestRole(this.#deps, 'member-demote');
+    if (result !== 'done') this.#deps.options.onTaskFailed?.('become a learner again', result);
   }
 
   header(): NodeHeader {

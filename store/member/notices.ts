@@ -62,3 +62,11 @@ export function reportMissingTransport({ options, replica, machine }: BaseMember
     restartWith: `--name=${self.name} --listen-peer-urls=${self.peerUrls.join()}`,
   });
 }
+
+/** This is not an error, because the first member of a restored cluster is alone too. */
+export function reportUnusedJoin({ options, replica }: BaseMemberDeps): void {
+  if (!options.join || replica.otherMembers.length > 0) return;
+  options.onNotice?.('--join has no effect: this server is a cluster of its own', {
+    advice: 'to join without this data, move member/ out of the data directory and start again',
+  });
+}

@@ -85,7 +85,11 @@ export class Operations implements ClusterOperations {
     if (!hasQuorum) return noQuorum(members);
     const rest = members.filter((other) => other !== member);
     if (!rest.some(isVoter)) return refuse(`${nameOrId} is the only voter`);
-    if (isVoter(member) && isDependable(member) && countSpareVoters(rest, isDependable) < 0) {
+    // An unhealthy member may still vote, so the quorum must hold by either count.
+    const endsQuorum = [isDependable, isRunning].some(
+      (counts) => counts(member) && countSpareVoters(rest, counts) < 0,
+    );
+    if (isVoter(member) && endsQuorum) {
       const failed = namesOf(rest.filter((other) => isVoter(other) && !isDependable(other)));
       return refuse(`that would end the quorum. First restart or remove ${failed}`);
     }

@@ -25,6 +25,7 @@ type MemberNotice =
   | 'this member cannot serve'
   | 'this member can serve again'
   | 'this cluster member cannot become ready without its peer flags'
+  | '--join has no effect: this server is a cluster of its own'
   | '--force-new-cluster found no data, so the store starts empty';
 
 export interface MemberOptions {

@@ -298,7 +298,7 @@ describeWithEtcd(
     ${takeSnapshot.replace('frontdesk-data', 'a')}
     wait_for_writes 10
     kill_server ''
-    rm -r {a,b,c}/member
+    rm -r a {b,c}/member
     unset FRONTDESK_INITIAL_CLUSTER
     ${restoreCluster}
     ${joinAll}

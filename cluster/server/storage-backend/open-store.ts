@@ -61,6 +61,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     inMemory: config.inMemory ? member : undefined,
     leadership: raftLeadership(member, clock),
     isShared: transport && (async () => (await member.cluster.members(false)).length > 1),
+    onStartFailed: () => member.undoPromotion(),
     failed,
     removed: member.removed,
   };

@@ -31,6 +31,8 @@ export interface OpenStore {
   readonly isShared?: (() => Promise<boolean>) | undefined;
   /** Hands the controllers to another server for good. Only an external etcd needs this step. */
   readonly resign?: () => Promise<void>;
+  /** Called if the server fails to start, while the store is still open. */
+  readonly onStartFailed?: () => Promise<void>;
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /** Resolves when this member was removed from its cluster. */

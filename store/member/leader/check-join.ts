@@ -49,14 +49,12 @@ function checkReplacement(
   { replica, transport, options }: BaseMemberDeps,
   { id, name, peerUrls, isLearner }: MemberInfo,
 ): ChangeOutcome | undefined {
-  // The new member has just answered at this one's URL, and no quorum counts this one.
+  // An interrupted join has left this learner. It is not running, because the new member has its URL.
   if (name === '' && isLearner) return undefined;
-  const silentTicks = replica.progress().find(({ member }) => member === id)?.silentTicks ?? 0;
-  const silentMs = silentTicks * options.heartbeatMs;
   // A member that repairs its database is connected, but sends no Raft messages.
   if (id === replica.identity.memberId || transport.activeSince(id) !== undefined)
     return refuse(`member ${name} is running at ${peerUrls.join()}. Choose another --name`);
-  if (silentMs >= silentElectionTimeouts * options.electionMs) return undefined;
+  if (replica.silentMs(id) >= silentElectionTimeouts * options.electionMs) return undefined;
   return { result: 'postponed', reason: `member ${name} is replaced only if it stays unreachable` };
 }
 

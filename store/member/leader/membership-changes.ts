@@ -42,6 +42,8 @@ export class MembershipChanges {
         return this.#remove(request.id);
       case 'member-promote':
         return this.#promote(request.id);
+      case 'member-demote':
+        return this.#demote(request.id);
       case 'member-update':
         await this.#deps.proposer.write(request, 'member');
         return this.#list();
@@ -106,6 +108,14 @@ export class MembershipChanges {
     return this.#list();
   }
 
+  /** Only a member that is about to exit asks for this, so it cannot harm the quorum. */
+  async #demote(id: bigint): Promise<PeerReply> {
+    await this.#deps.replica.confirmRead();
+    if (!this.#deps.machine.members.get(id)) throw new StoreError('member-not-found');
+    await this.#propose({ type: 'add-learner', member: id, context: noContext });
+    return this.#list();
+  }
+
   async #propose(change: ConfChange): Promise<void> {
     const { replica } = this.#deps;
     try {
@@ -126,12 +136,14 @@ export class MembershipChanges {
   }
 
   #health(): Health {
-    const { replica, transport, clock } = this.#deps;
+    const { replica, transport, clock, options } = this.#deps;
     return {
       self: replica.identity.memberId,
       connectedForMs: (id) => {
         const since = transport.activeSince(id);
-        return since === undefined ? undefined : clock.monotonic() - since;
+        if (since === undefined) return undefined;
+        // A member that repairs its database is connected, but takes no part in a quorum.
+        return replica.silentMs(id) > 2 * options.electionMs ? 0 : clock.monotonic() - since;
       },
     };
   }

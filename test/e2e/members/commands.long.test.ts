@@ -56,7 +56,6 @@ describe('a cluster of three', () => {
     ["another member's URL", () => advertise(b.peerUrl), 'another server listens there'],
     ['an API port as its URL', () => advertise(`http://127.0.0.1:${b.apiPort}`), 'cannot reach'],
     ['a wildcard URL', () => advertise(`http://0.0.0.0:${unusedPort}`), 'peers cannot dial'],
-    ['an API port that is in use', () => `--secure-port=${b.apiPort}`, '--secure-port'],
     ['a missing kubeconfig', () => '--join=missing-file', 'missing-file'],
   ])('a join with %s fails and changes nothing', async (_, flag, message) => {
     await expect(d.start(flag())).rejects.toThrow(message);
@@ -113,6 +112,27 @@ function createCluster() {
   onTestFinished(() => cluster.close());
   return cluster;
 }
+
+it('a second member that fails to start leaves the quorum as it was, and joins later', async () => {
+  const cluster = createCluster();
+  const a = await cluster.start('a');
+  const b = await cluster.define('b');
+  for (const flag of [`--secure-port=${a.apiPort}`, '--audit-policy-file=missing-file']) {
+    await expect(b.start(flag)).rejects.toThrow(flag.split('=')[0]);
+    const members = [{ role: 'leader' }, { role: 'learner' }];
+    expect(await a.listMembers()).toMatchObject({ hasQuorum: true, members });
+    await a.etcd('kv/put', { key: btoa(flag) });
+  }
+  await b.start();
+  expect((await a.listMembers()).members[1]).toMatchObject({ role: 'follower', state: 'healthy' });
+});
+
+it('--join warns if the data directory is a cluster of its own', async () => {
+  const a = await createCluster().start('a');
+  await a.stop('SIGTERM');
+  await a.start('--join=unused');
+  expect(a.output).toContain('--join has no effect');
+});
 
 it('with --etcd-servers, the commands say to use etcdctl', async () => {
   const cluster = createCluster();

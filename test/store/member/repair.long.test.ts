@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { until } from '../../support/until.js';
 import { changeText } from '../backend/change-file.js';
 import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
 
@@ -78,4 +79,20 @@ it('a signal ends a repair, and the next start finishes it', async () => {
   const options = { signal: stopping.signal, onNotice: () => stopping.abort() };
   await expect(nodes.start('c', options)).rejects.toMatchObject({ code: 'stopped' });
   expect(await valueOf(await nodes.start('c'), 'limit')).toBe('amount-1000');
+});
+
+it('no removal counts on a member that is still repairing itself', async () => {
+  for (const name of ['a', 'b', 'c']) flipBit(pathOf(name));
+  const repair = nodes.start('c').catch((error) => error);
+  const { operations } = nodes.member('a');
+  await until(async () => {
+    const { members } = await operations.status();
+    return members.map(({ state }) => state).join() === 'unhealthy,unhealthy,repairing';
+  });
+  expect(nodes.member('b').healthProblem.reason).toContain('Restart this member to repair it');
+  // The damaged members hand the leadership back and forth, which postpones a change.
+  let outcome;
+  await until(async () => (outcome = await operations.remove('b')).result !== 'postponed');
+  expect(outcome.reason).toContain('that would end the quorum');
+  expect((await repair).message).toContain('Start or upgrade a member');
 });
