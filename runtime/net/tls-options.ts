@@ -43,8 +43,9 @@ export const serverTlsOptions = (settings: TlsSettings): SecureContextOptions =>
   ...clientTlsOptions(settings),
   ecdhCurve: keyExchangeGroups(),
   // A resumed session lacks the intermediate CAs that the client presented, and authentication
-  // and revocation checks need them.
-  secureOptions: constants.SSL_OP_NO_TICKET,
+  // and revocation checks need them. During a renegotiation, which Go refuses too, a socket shows a
+  // new certificate before the client has proved that it has the key.
+  secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
 });
 
 interface ServerInternals {

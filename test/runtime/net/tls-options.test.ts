@@ -1,7 +1,9 @@
 // Trust in intermediate CAs between the etcd client and the etcd server.
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { connectivityState } from '@grpc/grpc-js';
+import { once } from 'node:events';
 import { createServer } from 'node:http2';
+import { connect } from 'node:tls';
 import { systemClock } from '../../../runtime/clock.js';
 import { Endpoint } from '../../../store/etcd-client/endpoint.js';
 import { listenTo } from '../../../runtime/net/listen.js';
@@ -12,6 +14,7 @@ import {
   sibling,
   team,
 } from '../../support/certificates/ca-hierarchy.js';
+import { TestServer } from '../../support/servers/running-server.js';
 
 const cleanups = [];
 afterEach(async () => {
@@ -75,5 +78,33 @@ describe('an etcd client that trusts an intermediate CA', () => {
     const url = await listen(server, root.certificate);
     const { cert, key } = clientOf(root);
     expect(await connects(url, team.certificate, cert, key)).toBe(isAccepted);
+  });
+});
+
+describe('a TLS 1.2 renegotiation', () => {
+  async function renegotiate(url, options) {
+    const { hostname: host, port } = new URL(url);
+    const socket = connect({ host, port, maxVersion: 'TLSv1.2', ...options }).resume();
+    await once(socket, 'secureConnect');
+    const result = await new Promise((resolve) => {
+      socket.on('error', ({ message }) => resolve(message));
+      socket.renegotiate({}, (error) => resolve(error?.message ?? 'renegotiated'));
+    });
+    socket.destroy();
+    return result;
+  }
+
+  it('is refused by the API server', async () => {
+    const api = await TestServer.start();
+    cleanups.push(() => api.stop());
+    expect(await renegotiate(api.server.url, { ca: api.authority })).toContain('no renegotiation');
+  });
+
+  it("is refused by the store's listeners", async () => {
+    const url = await listen(serverOf(root), root.certificate);
+    const { cert, key } = clientOf(root);
+    expect(await renegotiate(url, { ca: root.certificate, cert, key })).toContain(
+      'no renegotiation',
+    );
   });
 });
