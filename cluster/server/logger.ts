@@ -13,7 +13,7 @@ export const logMessages = {
   'audit policy has errors': 'warn',
   'users of --token-auth-file have no role': 'warn',
   'front proxy must remove identity headers': 'warn',
-  'front proxy cannot name users': 'warn',
+  'front proxy has no username header': 'warn',
   'test controls are enabled': 'warn',
   'rule never matched': 'warn',
   'API warning returned to client': 'warn',

@@ -190,7 +190,7 @@ class QuotaController {
 const lacksUsage = ({ specNames, used }: Quota): boolean =>
   specNames.some((name) => !used.has(name));
 
-/** The spelling counts, because 100M + 512Mi - 100M leaves `536870912` where a count has `512Mi`. */
+/** Compares formatted quantities, because 100M + 512Mi - 100M gives `536870912` instead of `512Mi`. */
 const isUsageUnchanged = (quota: Quota, used: UsageList): boolean =>
   quota.used.size === used.size &&
   [...used].every(([name, counted]) => {

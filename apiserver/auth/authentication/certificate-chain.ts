@@ -10,7 +10,7 @@ type Chain = readonly X509Certificate[];
 
 const maxChainLength = 8;
 
-/** Returns the client's certificate and its supposed issuers. None of them is verified. */
+/** Returns the client's certificate and its presented issuers. None of them is verified. */
 export function presentedChainOf(socket: TLSSocket): Chain {
   const chain: X509Certificate[] = [];
   // Node.js returns an empty object, or nothing, where there is no certificate.
@@ -46,7 +46,7 @@ export function chainsToBundle(
   });
 }
 
-/** Starts at the issuer, so that no signature is checked with a key that a stranger has chosen. */
+/** Starts at the issuer, so that no signature is checked with an untrusted public key. */
 function descendsFrom(chain: Chain, issuer: X509Certificate): boolean {
   const last = chain.at(-1);
   if (last === undefined || !isSignedBy(last, issuer)) return false;

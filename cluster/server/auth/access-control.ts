@@ -76,6 +76,6 @@ function createFrontProxy(
       headers: 'X-Remote-User, X-Remote-Uid, X-Remote-Group, X-Remote-Extra-*',
     });
   if (frontProxy.userHeaders.length === 0)
-    log('front proxy cannot name users', { missingFlag: '--requestheader-username-headers' });
+    log('front proxy has no username header', { missingFlag: '--requestheader-username-headers' });
   return new FrontProxy(frontProxy);
 }

@@ -93,9 +93,17 @@ it.each([
     { username: 'guest', groups: ['system:authenticated'] },
     [],
   ],
-  [{ requestheaderGroupHeaders: ['X-Remote-Group'] }, undefined, ['front proxy cannot name users']],
-  [{ requestheaderUidHeaders: ['X-Remote-Uid'] }, undefined, ['front proxy cannot name users']],
-  [{ requestheaderExtraHeadersPrefix: [] }, undefined, ['front proxy cannot name users']],
+  [
+    { requestheaderGroupHeaders: ['X-Remote-Group'] },
+    undefined,
+    ['front proxy has no username header'],
+  ],
+  [
+    { requestheaderUidHeaders: ['X-Remote-Uid'] },
+    undefined,
+    ['front proxy has no username header'],
+  ],
+  [{ requestheaderExtraHeadersPrefix: [] }, undefined, ['front proxy has no username header']],
   [
     {},
     expect.objectContaining({ username: 'ada', uid: '7' }),
