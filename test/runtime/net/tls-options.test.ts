@@ -23,8 +23,9 @@ afterEach(async () => {
 
 const bytes = (pem) => Buffer.from(pem);
 
-async function listen(server, trustedCa) {
-  const http2 = createServer();
+const serveHttp2 = (socket) => createServer().emit('connection', socket);
+
+async function listen(server, trustedCa, serve = serveHttp2) {
   const listening = await listenTo(['https://127.0.0.1:0'], {
     tls: {
       cert: bytes(server.chain),
@@ -33,7 +34,7 @@ async function listen(server, trustedCa) {
       clientCertAuth: true,
     },
     protocols: ['h2'],
-    serve: (socket) => http2.emit('connection', socket),
+    serve,
   });
   cleanups.push(() => {
     listening.destroy();
@@ -86,8 +87,11 @@ describe('a TLS 1.2 renegotiation', () => {
     const { hostname: host, port } = new URL(url);
     const socket = connect({ host, port, maxVersion: 'TLSv1.2', ...options }).resume();
     await once(socket, 'secureConnect');
+    // The event is emitted from within OpenSSL's first handshake.
+    await new Promise(setImmediate);
     const result = await new Promise((resolve) => {
       socket.on('error', ({ message }) => resolve(message));
+      socket.on('close', () => resolve('closed'));
       socket.renegotiate({}, (error) => resolve(error?.message ?? 'renegotiated'));
     });
     socket.destroy();
@@ -101,7 +105,9 @@ describe('a TLS 1.2 renegotiation', () => {
   });
 
   it("is refused by the store's listeners", async () => {
-    const url = await listen(serverOf(root), root.certificate);
+    // An HTTP/2 server would send its settings in the middle of the handshake.
+    const readOnly = (socket) => socket.on('error', () => undefined).resume();
+    const url = await listen(serverOf(root), root.certificate, readOnly);
     const { cert, key } = clientOf(root);
     expect(await renegotiate(url, { ca: root.certificate, cert, key })).toContain(
       'no renegotiation',
