@@ -9,8 +9,12 @@ export const damagedWalAdvice =
   `${replaceMember}. Otherwise, restore a snapshot, or the database with ` +
   `frontdesk snapshot restore DATA_DIR/member/snap/db --skip-hash-check. ${guide}`;
 
+export const upgradeWarning =
+  'While one of three members is down, writes stop during the restart of another';
+
 export const failedRepairAdvice =
   'Start or upgrade a member with an intact database, and then start this one again. ' +
+  `${upgradeWarning}. ` +
   `If there is none, restore a snapshot. ${guide}`;
 
 const rebuildAdvice =

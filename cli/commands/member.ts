@@ -20,6 +20,7 @@ const output = {
 export const flagsBySubcommand = { list: { kubeconfig, output }, remove: { kubeconfig } };
 
 export async function member(argv: readonly string[]): Promise<number> {
+  if (argv[0] === 'add') throw new UsageError('start the new member with frontdesk serve --join');
   const [subcommand, args] = chooseSubcommand('member', flagsBySubcommand, argv);
   await (subcommand === 'list' ? list(args) : remove(args));
   return 0;
@@ -65,7 +66,8 @@ const formatRow = (it: MemberStatus): readonly string[] => [
 ];
 
 function formatTolerance({ hasQuorum, failureTolerance }: ClusterStatus): string {
-  if (!hasQuorum) return 'This member sees no quorum with a leader.';
+  if (!hasQuorum)
+    return 'No quorum: this member cannot reach a leader and a majority of the voters.';
   if (failureTolerance === 0) return 'No more members may fail.';
   return `${failureTolerance} more ${failureTolerance === 1 ? 'member' : 'members'} may fail.`;
 }

@@ -1,6 +1,7 @@
 // The parts of `serve --join` that concern the API server. store/member/join.ts has the join itself.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { describeFailure } from '../../client/describe-failure.js';
 import type { Config } from '../../cluster/flags/config.js';
 import type { JoinTarget } from '../../store/index.js';
 import { StoreClient } from '../client/store-client.js';
@@ -13,7 +14,15 @@ export function createJoinTarget(
 ): JoinTarget {
   const client = new StoreClient(kubeconfig, signal);
   return {
-    status: () => client.status(),
+    status: () =>
+      client.status().catch((cause: unknown) => {
+        throw new Error(
+          `cannot join through ${kubeconfig}: ${describeFailure(cause).line} ` +
+            '(--join needs the kubeconfig file of another member that is running. ' +
+            'If that member has been replaced, copy the file again)',
+          { cause },
+        );
+      }),
     async join(request) {
       const outcome = await client.join(request);
       if (outcome.result === 'done') warnOfNewCa(config);

@@ -64,7 +64,7 @@ export async function run(
     // The message starts with the option, `crds` or `objects`.
     if (error instanceof ClusterError) throw new UsageError(`--${error.message}`);
     if (!(error instanceof MemberRemovedError)) throw error;
-    logLine(removedMessage);
+    logLine(removedMessage, { advice: 'to join again, move member/ aside and start with --join' });
     return undefined;
   });
   // A signal arrived, or the member was removed, while the server was waiting for a quorum.

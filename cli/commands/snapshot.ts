@@ -1,12 +1,13 @@
 // `frontdesk snapshot save|status|restore`, compatible with the commands, flags, output and files
 // of etcdctl and etcdutl.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../cluster/flags/config.js';
 import { requireFlag, parseArguments } from '../../runtime/flag-parser.js';
 import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
 import {
   fetchSnapshot,
+  partSuffix,
   restoreBackup,
   saveStream,
   statusOfBackup,
@@ -37,6 +38,8 @@ async function save(argv: readonly string[]): Promise<void> {
   );
   const path = fileArgument(positionals, 'save');
   if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
+  if (existsSync(path) && statSync(path).isDirectory()) throw new Error(`${path} is a directory`);
+  const stopListening = removeOnSignal(path + partSuffix);
   const progress = new ProgressLine(process.stderr);
   progress.update('waiting for the snapshot');
   const write: WriteSnapshot = (chunks) => saveStream(path, showProgress(chunks, progress));
@@ -45,8 +48,19 @@ async function save(argv: readonly string[]): Promise<void> {
     else await fetchFromApiServer(flags.kubeconfig, argv, write);
   } finally {
     progress.stop();
+    stopListening();
   }
   process.stdout.write(`Snapshot saved at ${path}\n`);
+}
+
+/** Deletes the file before a signal ends the process. Returns a function that stops listening. */
+function removeOnSignal(path: string): () => void {
+  const onSignal = (signal: NodeJS.Signals): void => {
+    rmSync(path, { force: true });
+    process.kill(process.pid, signal);
+  };
+  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
+  return () => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
 }
 
 type WriteSnapshot = (chunks: AsyncIterable<Uint8Array>) => Promise<unknown>;

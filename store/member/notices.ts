@@ -67,6 +67,7 @@ export function reportMissingTransport({ options, replica, machine }: BaseMember
 export function reportUnusedJoin({ options, replica }: BaseMemberDeps): void {
   if (!options.join || replica.otherMembers.length > 0) return;
   options.onNotice?.('--join has no effect: this server is a cluster of its own', {
-    advice: 'to join without this data, move member/ out of the data directory and start again',
+    advice:
+      'this is expected after a restore. Otherwise, move member/ aside to join without its data',
   });
 }

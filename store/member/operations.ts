@@ -13,6 +13,7 @@ import {
 import { scaleToElection } from '../consensus/limits.js';
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
+import { upgradeWarning } from '../recovery-advice.js';
 import { healthySinceMs } from './leader/reconfiguration.js';
 import type { BaseMemberDeps, MemberDeps } from './member-deps.js';
 
@@ -47,7 +48,9 @@ export class Operations implements ClusterOperations {
     const { members, hasQuorum } = await this.status();
     const outdated = members.filter(({ state }) => state === 'outdated');
     if (outdated.length > 0)
-      return refuse(`first upgrade the members that run 0.9.0 or earlier: ${namesOf(outdated)}`);
+      return refuse(
+        `first upgrade the members that run 0.9.0 or earlier: ${namesOf(outdated)}. ${upgradeWarning}`,
+      );
     if (!this.#deps.options.transport)
       return refuse('the server listens for no peers: restart it with --listen-peer-urls');
     if (!hasQuorum) return noQuorum(members);

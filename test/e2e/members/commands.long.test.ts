@@ -1,10 +1,13 @@
 // `member list`, `member remove`, `snapshot save --kubeconfig`, and the joins that must be refused.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
 import { freePorts } from '../../support/network/free-ports.js';
+import { program } from '../../support/program.js';
 import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
 import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
 import { until } from '../../support/until.js';
@@ -56,7 +59,7 @@ describe('a cluster of three', () => {
     ["another member's URL", () => advertise(b.peerUrl), 'another server listens there'],
     ['an API port as its URL', () => advertise(`http://127.0.0.1:${b.apiPort}`), 'cannot reach'],
     ['a wildcard URL', () => advertise(`http://0.0.0.0:${unusedPort}`), 'peers cannot dial'],
-    ['a missing kubeconfig', () => '--join=missing-file', 'missing-file'],
+    ['a missing kubeconfig', () => '--join=missing-file', 'cannot join through missing-file'],
   ])('a join with %s fails and changes nothing', async (_, flag, message) => {
     await expect(d.start(flag())).rejects.toThrow(message);
     expect(await idsOf(a)).toEqual(ids);
@@ -132,6 +135,19 @@ it('--join warns if the data directory is a cluster of its own', async () => {
   await a.stop('SIGTERM');
   await a.start('--join=unused');
   expect(a.output).toContain('--join has no effect');
+});
+
+it('an interrupted snapshot save leaves no partial file', async () => {
+  const { root } = createCluster();
+  const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+  await once(silent.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => silent.close());
+  const args = ['snapshot', 'save', 'backup.db', `--endpoints=127.0.0.1:${silent.address().port}`];
+  const child = spawn(process.execPath, [program, ...args], { cwd: root });
+  await until(() => fs.readdirSync(root).length > 0);
+  child.kill('SIGINT');
+  expect(await once(child, 'exit')).toEqual([null, 'SIGINT']);
+  expect(fs.readdirSync(root)).toEqual([]);
 });
 
 it('with --etcd-servers, the commands say to use etcdctl', async () => {
