@@ -93,9 +93,9 @@ export function compileAuditPolicy(policy: JsonObject): AuditPolicy {
     const level = levels.find((name) => name === rule['level']) ?? 'None';
     const omitted = [...policyOmittedStages, ...omittedStages(rule)];
     const omitsManagedFields =
-      rule['omitManagedFields'] === undefined
-        ? policyOmitsManagedFields
-        : getBool(rule, 'omitManagedFields');
+      typeof rule['omitManagedFields'] === 'boolean'
+        ? rule['omitManagedFields']
+        : policyOmitsManagedFields;
     return { matches: compileRule(rule), auditing: { level, omitted, omitsManagedFields } };
   });
   return (user, info) => rules.find(({ matches }) => matches(user, info))?.auditing ?? noAudit;

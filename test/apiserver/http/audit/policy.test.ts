@@ -53,6 +53,8 @@ it.each([
   [undefined, true, true],
   [false, true, true],
   [true, undefined, true],
+  [true, null, true],
+  [false, null, false],
   [true, false, false],
 ])(
   'omitManagedFields of %s in the policy and %s in the rule is %s',
