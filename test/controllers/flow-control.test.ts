@@ -49,6 +49,14 @@ it('restores default APF objects unless a user has opted them out of auto-update
   // Without the annotation, a changed spec marks the object as user-managed.
   await setShares(admin, 'node-high', 42, null);
   await admin.patch(level('exempt'), { spec: { exempt: { nominalConcurrencyShares: 5 } } });
+  // An invalid annotation counts as a missing one.
+  const annotate = (object, value) =>
+    admin.patch(object, { metadata: { annotations: { [autoUpdate]: value } } });
+  await setShares(admin, 'workload-low', 43, 'tt');
+  await annotate(level('global-default'), 'ff');
+  await annotate(level('leader-election'), 'F');
+  await annotate(level('catch-all'), 'false');
+  await admin.create(schemaTo('system', 'mine'));
   await admin.delete(schema('catch-all'));
   await admin.delete(schema('service-accounts'));
   // The annotation is added after the status has been written. A deletion that conflicted with that
@@ -66,6 +74,15 @@ it('restores default APF objects unless a user has opted them out of auto-update
     level('node-high'),
     ({ metadata }) => metadata.annotations?.[autoUpdate] === 'false',
   );
+  const annotations = {
+    'workload-low': 'false',
+    'global-default': 'true',
+    'leader-election': 'F',
+    'catch-all': 'true',
+  };
+  for (const [name, value] of Object.entries(annotations))
+    await until(admin, level(name), ({ metadata }) => metadata.annotations[autoUpdate] === value);
+  expect(await admin.get(schema('mine'))).toMatchObject(schemaTo('system', 'mine'));
   expect(sharesOf(mine)).toBe(42);
   expect(sharesOf(await admin.get(level('system')))).toBe(31);
   expect(await admin.get(level('exempt'))).toMatchObject({

@@ -58,4 +58,25 @@ export const areas = {
     sources: ['client/list-watch', 'client/controller'],
     tests: ['client/{list-watch,controller}/*'],
   },
+  'audit-apf-naming': {
+    sources: [
+      'apiserver/admission/webhooks/audit-annotations.ts',
+      'apiserver/http/audit',
+      'apiserver/http/filters/audit.ts',
+      'apiserver/http/filters/priority-and-fairness.ts',
+      'apiserver/http/flow-control',
+      'apiserver/kinds/flowcontrol',
+      'cluster/server/serving/audit-file.ts',
+      'cluster/server/serving/flow-control.ts',
+      'controllers/crd/naming.ts',
+      'controllers/flow-control',
+    ],
+    tests: [
+      'apiserver/http/{audit,audit/*,filters/audit,filters/priority-and-fairness,flow-control/*}',
+      'apiserver/kinds/priority-level-configuration',
+      'cluster/server/serving/{audit-file,flow-control}',
+      'controllers/{crd/naming,flow-control}',
+      'differential/rules/histories/replays/{audit,flow-control}.long',
+    ],
+  },
 };

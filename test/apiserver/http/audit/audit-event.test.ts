@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { AuditRecord } from '../../../../apiserver/http/audit/audit-event.js';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 import { startCluster } from '../../../../cluster/index.js';
 import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
@@ -188,3 +189,105 @@ it.each([
     expect(Object.keys(JSON.parse(line).annotations ?? {})).toEqual(keys);
   },
 );
+
+describe('AuditRecord', () => {
+  const user = { name: 'ann', uid: '7', groups: ['dev'], extra: { a: ['b'] } };
+  const encode = (value) => Buffer.from(JSON.stringify(value));
+  const layout = { kind: 'List', apiVersion: 'v1', itemStart: 0 };
+  const pageOf = (...items) => ({
+    revision: 5,
+    entries: items.map((item) => ({ bytes: encode(item) })),
+  });
+
+  function eventOf(fill, { method = 'POST', url = '/api/v1/nodes', auditing, ...fields } = {}) {
+    const record = new AuditRecord(
+      { level: 'RequestResponse', ...auditing },
+      parseRequestInfo(method, url, ''),
+    );
+    fill(record);
+    const context = {
+      request: { url, headers: {}, socket: {} },
+      user,
+      userAgent: '',
+      isAuthorized: true,
+      receivedAtMs: 0,
+      clock: { now: () => 0 },
+      ...fields,
+    };
+    const line = record.toLine(context, 'ResponseComplete', {
+      maxObjectChars: Infinity,
+      stamp: String,
+    });
+    expect(line.indexOf('\n')).toBe(line.length - 1);
+    return JSON.parse(line);
+  }
+
+  describe.each([
+    ['a request', (record, body) => record.recordRequest(body), (event) => event.requestObject],
+    [
+      'a response',
+      (record, body) => record.recordResponse(encode(body)),
+      (event) => event.responseObject,
+    ],
+    [
+      'a converted response',
+      (record, body) => record.recordResponse(encode({ metadata: {} }), [encode(body)]),
+      (event) => event.responseObject,
+    ],
+    [
+      'a list',
+      (record, body) => record.recordListResponse(layout, pageOf(body)),
+      (event) => event.responseObject?.items[0],
+    ],
+    [
+      'a converted list',
+      (record, body) =>
+        record.recordListResponse(layout, pageOf(), [encode(body), Buffer.from('\n')]),
+      (event) => event.responseObject,
+    ],
+  ])('%s', (_title, add, read) => {
+    const body = { metadata: { name: 'a', managedFields: [] } };
+    it.each([
+      [{}, body],
+      [{ omitsManagedFields: true }, { metadata: { name: 'a' } }],
+      [{ level: 'Metadata' }, undefined],
+    ])('with %j is logged as %j', (auditing, expected) => {
+      const event = eventOf((record) => add(record, body), { auditing });
+      expect([read(event), event.annotations]).toEqual([expected, undefined]);
+    });
+
+    it('of more than 3.5 MiB is left out', () => {
+      const event = eventOf((record) => add(record, { ...body, data: 'x'.repeat(3.5 * 2 ** 20) }));
+      expect(read(event)?.metadata).toBeUndefined();
+      expect(event.annotations).toEqual({ 'audit.k8s.io/truncated': 'true' });
+    });
+  });
+
+  it.each([
+    ['POST', '', true, { name: 'stored', uid: 'new', resourceVersion: '3' }],
+    ['POST', '', false, {}],
+    [
+      'PUT',
+      '/a/status',
+      true,
+      { name: 'a', uid: 'sent', resourceVersion: '3', subresource: 'status' },
+    ],
+    ['PATCH', '/a', true, { name: 'a' }],
+  ])('%s nodes%s, if authorized (%s), refers to %j', (method, path, isAuthorized, expected) => {
+    function fill(record) {
+      record.recordRequest({ metadata: { uid: 'sent', resourceVersion: '3' } });
+      record.recordResponse(encode({ metadata: { name: 'stored', uid: 'new' } }));
+    }
+    const { objectRef } = eventOf(fill, { method, url: `/api/v1/nodes${path}`, isAuthorized });
+    expect(objectRef).toEqual({ resource: 'nodes', apiVersion: 'v1', ...expected });
+  });
+
+  it('has the whole user, and the constraint of an impersonation', () => {
+    const target = { ...user, name: 'bob', impersonation: { constraint: 'impersonate:user-info' } };
+    expect(eventOf(() => undefined, { impersonator: user, user: target })).toMatchObject({
+      user: { username: 'ann', uid: '7', groups: ['dev'], extra: { a: ['b'] } },
+      impersonatedUser: { username: 'bob' },
+      authenticationMetadata: { impersonationConstraint: 'impersonate:user-info' },
+    });
+  });
+});

@@ -58,3 +58,34 @@ it('gives events within one millisecond increasing timestamps', () => {
     '.006000Z',
   ]);
 });
+
+it('drops and counts events once more than 16 MiB are queued', () => {
+  const log = new AuditLog(new Writable({ decodeStrings: false, write() {} }));
+  const states = Array.from({ length: 4 }, () => {
+    log.write('x'.repeat(8 * 2 ** 20));
+    return [log.maxObjectChars, log.dropped];
+  });
+  expect(states).toEqual([
+    [Infinity, 0],
+    [8192, 0],
+    [8192, 0],
+    [8192, 1],
+  ]);
+});
+
+it('counts the event whose write fails and those after it, and still closes', async () => {
+  const sink = new Writable({ write: (_line, _encoding, done) => done(new Error('disk full')) });
+  const log = new AuditLog(sink);
+  log.write('first');
+  await new Promise((resolve) => sink.on('close', resolve));
+  log.write('second');
+  await log.close();
+  expect(log.dropped).toBe(2);
+});
+
+it('waits only for tracked work that is pending', async () => {
+  const log = new AuditLog(new Writable());
+  await log.track(Promise.resolve('earlier'));
+  void log.track(Promise.resolve('pending'));
+  expect(await log.settled()).toEqual([{ status: 'fulfilled', value: 'pending' }]);
+});

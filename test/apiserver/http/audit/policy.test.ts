@@ -1,5 +1,9 @@
 import { expect, it } from '@jest/globals';
-import { compileAuditPolicy, defaultPolicy } from '../../../../apiserver/http/audit/policy.js';
+import {
+  compileAuditPolicy,
+  defaultPolicy,
+  parseAuditPolicy,
+} from '../../../../apiserver/http/audit/policy.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 
 const ann = { name: 'ann', groups: ['dev', 'ops'] };
@@ -90,4 +94,44 @@ it.each([
 ])('the default policy logs a POST to %s at the level %s', (path, level) => {
   const config = compileAuditPolicy(defaultPolicy)(ann, parseRequestInfo('POST', path, ''));
   expect(config).toEqual({ level, omitted: ['RequestReceived'], omitsManagedFields: false });
+});
+
+const minimalPolicy = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'None' }] };
+
+it('parseAuditPolicy knows every field of a Policy', () => {
+  const omissions = {
+    omitStages: ['ResponseStarted', 'ResponseComplete'],
+    omitManagedFields: true,
+  };
+  const rules = [
+    {
+      level: 'Metadata',
+      users: ['a'],
+      userGroups: ['b'],
+      verbs: ['get'],
+      nonResourceURLs: ['*', '/a*'],
+    },
+    { level: 'Request', namespaces: ['a'], ...core(['pods'], ['p']), ...omissions },
+  ];
+  const source = JSON.stringify({ ...minimalPolicy, metadata: { name: 'a' }, ...omissions, rules });
+  const reports = [];
+  const policy = parseAuditPolicy(source, (fields) => reports.push(fields));
+  expect([policy(ann, requests.pod).level, reports]).toEqual(['Request', []]);
+});
+
+it.each([
+  [{ apiVersion: 'audit.k8s.io/v1beta1' }, 'expected a Policy of audit.k8s.io/v1'],
+  [{ kind: 'Event' }, 'expected a Policy of audit.k8s.io/v1'],
+  [{ rules: [] }, 'the policy has no rules'],
+  [{ rules: [{}] }, 'rules[0].level: Required value'],
+  [{ rules: [{}, 1] }, 'of type PolicyRule'],
+  [{ rules: [{ resources: [1] }] }, 'of type GroupResources'],
+  [{ rules: [core([], ['a'])] }, 'rules[0].resources.resourceNames: Invalid value: ["a"]'],
+  [{ rules: [{ ...core([]), nonResourceURLs: ['/a'] }] }, 'rules cannot apply to both'],
+  [
+    { omitStages: ['All'] },
+    'omitStages[0]: Invalid value: "All": allowed stages are RequestReceived,ResponseStarted,ResponseComplete,Panic',
+  ],
+])('parseAuditPolicy rejects %j', (fields, message) => {
+  expect(() => parseAuditPolicy(JSON.stringify({ ...minimalPolicy, ...fields }))).toThrow(message);
 });

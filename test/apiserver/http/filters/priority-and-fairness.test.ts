@@ -1,7 +1,7 @@
 // Tests how the APF filter acquires and releases seats and tracks in-flight requests.
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
-import { beforeEach, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
 import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
@@ -95,3 +95,77 @@ it.each([
     expect(context.ticket.state).toBe(state);
   },
 );
+
+describe('with one seat and one place in the queue', () => {
+  const tooMany = 'Too many requests, please try again later.';
+  let clock, filter;
+  beforeEach(() => {
+    clock = new SteppedClock(0);
+    filter = priorityAndFairness(fairness, metrics, 60_000);
+    for (const level of fairness.levels)
+      level.shape = { queues: 1, handSize: 1, maxQueueLength: 1 };
+  });
+  function send(fields = {}) {
+    const info = parseRequestInfo('POST', '/api/v1/nodes', '');
+    const context = Object.assign(newRequest(clock), { info }, fields);
+    return { context, admitted: filter(context) };
+  }
+  function finish({ context }) {
+    context.response.emit('close');
+    context.endWork();
+  }
+
+  it('rejects a third request, and runs the second without a deadline after the first', async () => {
+    const [first, second] = [send(), send()];
+    expect(first.admitted).toBeUndefined();
+    expect(send).toThrow(tooMany);
+    expect([metrics.inFlight.mutating, metrics.rejected.mutating]).toEqual([1, 1]);
+    finish(first);
+    await second.admitted;
+    clock.advance(60_000);
+    expect([second.context.ticket.state, metrics.inFlight.mutating]).toEqual(['running', 1]);
+  });
+
+  it.each([
+    [undefined, 15_000],
+    [8000, 2000],
+    [120_000, 15_000],
+  ])('a request with the timeout %s waits for %i ms', async (timeoutMs, waitMs) => {
+    send();
+    const { context, admitted } = send({ timeoutMs });
+    const rejection = admitted.catch((error) => error);
+    clock.advance(waitMs - 1);
+    expect(context.ticket.state).toBe('waiting');
+    clock.advance(1);
+    expect(context.ticket.flow.counts.rejected['time-out']).toBe(1);
+    expect(await rejection).toMatchObject({ code: 429, message: tooMany });
+  });
+
+  it('a client that disconnects leaves the queue', () => {
+    send();
+    const { context } = send();
+    context.beginWork();
+    context.response.emit('close');
+    expect(context.ticket.flow.counts.rejected.cancelled).toBe(1);
+    clock.advance(60_000);
+    expect([metrics.inFlight.mutating, metrics.rejected.mutating]).toEqual([1, 0]);
+  });
+
+  it.each([
+    ['watch=1', 'over', 0],
+    ['', 'running', 1],
+  ])(
+    'once the response to a list with "%s" starts, its ticket is %s',
+    (search, state, inFlight) => {
+      const { context } = send({ info: parseRequestInfo('GET', '/api/v1/pods', search) });
+      expect(context.ticket.state).toBe('running');
+      context.setReply({ code: 200 });
+      expect([context.ticket.state, metrics.inFlight.readOnly]).toEqual([state, inFlight]);
+    },
+  );
+
+  it('an exec needs no seat', () => {
+    send({ info: parseRequestInfo('POST', '/api/v1/namespaces/a/pods/p/exec', '') });
+    expect(fairness.tickets).toEqual([]);
+  });
+});

@@ -166,11 +166,20 @@ it('a deleted priority level reserves no seats, even with a request still runnin
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
-  await levelOfNext('wide');
+  const draining = await levelOfNext('wide');
+  const enterAsRoot = () => fairness.enter(requestBy('root', pods, ['system:masters']), 0);
+  const { counts } = enterAsRoot().flow;
   await fixture.handle('delete', { ...levels, name: 'wide' });
   await levelOfNext('catch-all');
   const others = Array.from({ length: 200 }, () => fairness.enter(requestBy('anna'), 0));
   expect(others.filter(({ state }) => state === 'running')).toHaveLength(200);
+  expect(fairness.levels.filter(({ isQuiescing }) => isQuiescing)).toEqual([draining.level]);
+  expect(enterAsRoot().flow.counts).toBe(counts);
+
+  fairness.leave(draining, 0);
+  await fixture.create({ ...levels, body: wide });
+  expect((await levelOfNext('wide')).level.isQuiescing).toBe(false);
+  expect(fairness.levels).not.toContain(draining.level);
   await fixture.close();
 });
 
@@ -215,4 +224,44 @@ it('shuffle sharding deals distinct queues, deterministically for each flow', ()
   expect(dealHand('global-default\0anna', 128, 6)).toEqual(hand);
   expect(dealHand('global-default\0otto', 128, 6)).not.toEqual(hand);
   expect([...dealHand('all', 5, 5)].sort()).toEqual([0, 1, 2, 3, 4]);
+});
+
+it('shuffle sharding deals every possible hand', () => {
+  const hands = Array.from({ length: 1000 }, (_, flow) => dealHand(`user-${flow}`, 5, 3).join());
+  expect(new Set(hands).size).toBe(5 * 4 * 3);
+});
+
+it.each([
+  ['system:masters', 'global-default'],
+  ['system:nodes', 'system'],
+])('constrained impersonation of a member of %s uses the level %s', (group, expected) => {
+  const request = requestBy('target', pods, [group]);
+  request.user.impersonation = { sender: requestBy('anna').user };
+  expect(open().enter(request, 0).level.name).toBe(expected);
+});
+
+it('a request that matches no FlowSchema uses catch-all', () => {
+  const request = { ...requestBy('anna'), user: { name: 'anna', groups: [] } };
+  const ticket = open().enter(request, 0);
+  expect([classification(ticket), ticket.flow.distinguisher]).toEqual([
+    'catch-all > catch-all',
+    '',
+  ]);
+});
+
+it('webhook calls free at most four times the mutating limit', () => {
+  const fairness = open({ maxMutatingInFlight: 2, isApfEnabled: false });
+  away = 100;
+  for (let count = 0; count < 20; count++) fairness.enter(requestBy('anna', pods, [], 'POST'), 0);
+  expect(fairness.tickets).toHaveLength(2 + 8);
+});
+
+it('leaving twice does not remove another request', () => {
+  const fairness = open();
+  const first = fairness.enter(requestBy('anna'), 0);
+  fairness.leave(first, 0);
+  const second = fairness.enter(requestBy('anna'), 0);
+  fairness.leave(first, 0);
+  expect(fairness.tickets).toEqual([second]);
+  expect(second.flow).toBe(first.flow);
 });

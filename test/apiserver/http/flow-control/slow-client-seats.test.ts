@@ -1,5 +1,5 @@
 // Tests the eviction of slow uploads when other requests are waiting for seats.
-import { beforeEach, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import { slowClientThresholdMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
 import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
@@ -73,4 +73,41 @@ it('does not evict for the same client or for one that holds as many seats', () 
   expect(more.state).toBe('waiting');
   fairness.slowClients.evictFor(more, 10 * slowClientThresholdMs);
   expect(evicted).toEqual([]);
+});
+
+describe('a queued request of anna that needs two seats', () => {
+  const level = { isBelowNominal: true };
+  const ticketOf = (name, fields) => ({
+    level,
+    seats: 1,
+    state: 'running',
+    request: { user: { name, groups: [], extra: {} } },
+    ...fields,
+  });
+
+  it.each([
+    ['the oldest but one', { otto: 4 }, {}, ['otto 2', 'otto 1']],
+    ['from the client with the most', { otto: 4, paul: 5, rita: 4 }, {}, ['paul 3', 'paul 2']],
+    ['nothing from a client with as many', { otto: 3 }, {}, []],
+    ['nothing if her own make up the difference', { otto: 4, anna: 2 }, {}, []],
+    ['from a full level', { otto: 4 }, { level: {} }, ['otto 2', 'otto 1']],
+    ['nothing from a level below its share', { otto: 4 }, { level: { ...level } }, []],
+    ['nothing that is exempt', { otto: 4 }, { level: { isExempt: true } }, []],
+    ['nothing that bypassed the pool', { otto: 4 }, { bypassesPool: true }, []],
+    ['nothing that released its seats', { otto: 4 }, { state: 'over' }, []],
+  ])('evicts %s', (_title, counts, fields, expected) => {
+    const { slowClients } = fairness;
+    const names = [];
+    const endWait = slowClients.add(ticketOf('otto'), 0, () => names.push('ended'));
+    endWait();
+    for (const [name, count] of Object.entries(counts))
+      for (let age = 0; age < count; age++)
+        slowClients.add(ticketOf(name, fields), 10 - age, () => names.push(`${name} ${age}`));
+    // A second call must not remove the wait that has taken the slot.
+    endWait();
+    const queued = ticketOf('anna', { seats: 2, state: 'waiting' });
+    queued.queue = { waiting: [queued] };
+    slowClients.evictFor(queued, 2000);
+    expect(names).toEqual(expected);
+  });
 });

@@ -1,11 +1,15 @@
 // Tests the APF work estimator, which computes seats before a request is decoded.
 import { expect, it } from '@jest/globals';
-import { estimateSeats } from '../../../../apiserver/http/flow-control/work-estimator.js';
+import {
+  estimateSeats,
+  estimateWatchFanOutMs,
+} from '../../../../apiserver/http/flow-control/work-estimator.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
 
 it.each([
   ['', 10],
   ['limit=1', 1],
+  ['a=b&limit=250', 3],
   ['limit=1&labelSelector=a', 10],
   ['limit=1&labelSelecto%72=a', 10],
   ['a=%26limit=1', 10],
@@ -29,4 +33,27 @@ it.each([
   const info = parseRequestInfo('POST', '/api/v1/namespaces/a/pods', '');
   const known = { objects: () => 0, watchers: () => 0 };
   expect(estimateSeats({ info, search: '', bodyBytes }, 100, known)).toBe(seats);
+});
+
+it.each([
+  ['/api/v1/pods', 0, 1],
+  ['/api/v1/pods', 20, 3],
+  ['/api/v1/nodes/a', 100, 1],
+  ['/version', 100, 1],
+])('a GET of %s in a level of %i seats takes %i', (path, nominal, seats) => {
+  const request = { info: parseRequestInfo('GET', path, ''), search: '', bodyBytes: 0 };
+  expect(estimateSeats(request, nominal, { objects: (_info, max) => max })).toBe(seats);
+});
+
+it.each([
+  ['POST', '/api/v1/nodes', 9, 0],
+  ['POST', '/api/v1/nodes', 10, 5],
+  ['PUT', '/api/v1/nodes/a', 11, 10],
+  ['PATCH', '/api/v1/nodes/a', 100, 50],
+  ['DELETE', '/api/v1/nodes/a', 100, 50],
+  ['GET', '/api/v1/nodes/a', 100, 0],
+  ['DELETE', '/version', 100, 0],
+])('%s %s with %i watchers is charged %i ms more', (method, path, count, extraMs) => {
+  const info = parseRequestInfo(method, path, '');
+  expect(estimateWatchFanOutMs(info, { watchers: () => count })).toBe(extraMs);
 });

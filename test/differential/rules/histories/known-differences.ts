@@ -18,6 +18,18 @@ export const knownDifferences = [
   ...raceDifferences,
   ...controllerDifferences,
   ...authenticationDifferences,
+  // kube-apiserver prints an invalid value as its internal Go struct.
+  {
+    input: /^APF default objects/,
+    real: /^spec: Invalid value: \{.*must equal the fixed value$/,
+    ours: /^spec: Invalid value: \{.*\}: spec of '(catch-all'|exempt' except the 'spec.exempt' field) must equal the fixed value$/,
+    when: /must equal the fixed value$/,
+  },
+  {
+    input: /^APF rules.*distinguisherMethod/,
+    real: /Unsupported value: \{"Type":/,
+    ours: /Unsupported value: ".*": supported values: "ByNamespace", "ByUser"$/,
+  },
   // Token and access reviews reach no webhook, as in 1.37.
   { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
   // The rules of a SelfSubjectRulesReview are in no fixed order.

@@ -5,6 +5,7 @@ import { auditTopics } from './topics/audit.js';
 import { builtInPluginTopics } from './topics/built-in-plugins.js';
 import { controllerTopics } from './topics/controllers.js';
 import { certificateTopics } from './topics/certificates.js';
+import { flowControlTopics } from './topics/flow-control.js';
 import { frontProxyTopics } from './topics/front-proxy.js';
 import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
@@ -24,6 +25,7 @@ export const historiesByFile = {
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
   writes: writeTopics,
   races: raceTopics,
+  'flow-control': flowControlTopics,
   controllers: controllerTopics,
   scripts: scriptTopics,
 };

@@ -1,0 +1,3 @@
+import { testRecording } from './test-recording.js';
+
+testRecording('flow-control');
