@@ -15,12 +15,13 @@ const rotation = { maxBytes: Infinity, maxBackups: 0, maxAgeDays: 0, isCompresse
 const open = (audit, context) =>
   openAuditLog({ audit: { rotation, ...audit } }, { clock: systemClock, ...context });
 
-it('shutdown waits for the event of a pending write', async () => {
+it('shutdown waits for the event of a pending write, and then closes the log', async () => {
   const path = join(directory, 'audit.log');
   let stop;
   const log = await open({ path }, { lifetime: { defer: (task) => (stop = task) } });
   void log.track(new Promise((resolve) => setImmediate(resolve)).then(() => log.write('last\n')));
   await stop();
+  log.write('too late\n');
   expect(await readFile(path, 'utf8')).toBe('last\n');
 });
 

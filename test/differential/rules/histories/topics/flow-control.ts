@@ -140,6 +140,11 @@ export const flowControlTopics = [
     title: 'APF default objects',
     async *run(session) {
       for (const kind of kinds) yield* observeDefaults(session, kind);
+      // An update does not report the errors of unchanged fields, so this is a create.
+      const schemas = collectionOf('FlowSchema');
+      const { spec } = await session.setUp('GET', `${schemas}/exempt`);
+      const exempt = { metadata: { name: 'exempt' }, spec };
+      yield session.observe('create exempt again', { method: 'POST', path: schemas, body: exempt });
       for (const [kind, name, body] of patches) {
         const path = `${collectionOf(kind)}/${name}`;
         yield observeWrite(session, [kind, name, body], { method: 'PATCH', path, body });
