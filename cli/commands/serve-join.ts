@@ -36,6 +36,6 @@ function warnOfNewCa({ dataDir = '', servingFiles, kubeconfigPath = '' }: Config
   logLine('this member has a new CA', {
     effect:
       "copied kubeconfigs, including those of --join, and a load balancer's CA file do not trust this member",
-    advice: `once it is ready, copy them again from ${kubeconfigPath}`,
+    advice: `after this start, copy them again from ${kubeconfigPath}`,
   });
 }

@@ -65,7 +65,7 @@ async function interrupt(victimName, hasReachedStep) {
   a.output = '';
   c.launch();
   // Polling can miss a step that leaves no trace.
-  await until(() => hasReachedStep() || c.output.includes('is ready'), 90_000);
+  await until(() => hasReachedStep() || c.output.includes('frontdesk is ready'), 90_000);
   await victim.stop();
   await victim.start();
   if (!(await c.becomesReady())) await c.start();
