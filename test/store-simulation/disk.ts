@@ -244,3 +244,16 @@ export class SimulatedDisk {
 function diskError(code: string, text: string): Error {
   return Object.assign(new Error(`${code}: ${text}`), { code });
 }
+
+/** The error codes of injected disk faults. */
+const diskErrors: readonly string[] = ['EIO', 'ENOSPC'];
+
+export function diskErrorOf(error: unknown): string {
+  let at = error;
+  for (let depth = 0; depth < 5; depth++) {
+    if (typeof at !== 'object' || at === null) return '';
+    if ('code' in at && diskErrors.includes(String(at.code))) return String(at.code);
+    at = 'cause' in at ? at.cause : undefined;
+  }
+  return '';
+}

@@ -9,7 +9,7 @@ import type {
 } from '../../store/consensus/replica-deps.js';
 import type { Transport } from '../../store/consensus/transport.js';
 import { BackendUnusableError } from '../../store/recovery-advice.js';
-import { SimulatedDisk } from './disk.js';
+import { diskErrorOf, SimulatedDisk } from './disk.js';
 import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';
 import { Process, type ClockFault } from './process.js';
@@ -40,9 +40,6 @@ export interface MachineOptions {
     transport: Transport,
   ) => Pick<ReplicaDeps, 'transport' | 'faultInjector'>;
 }
-
-/** The error codes of injected disk faults. */
-const diskErrors: readonly string[] = ['EIO', 'ENOSPC'];
 
 /** How long a halted replica's process lives on, so that a task that it left behind can show. */
 const lingerMs = 5_000;
@@ -229,14 +226,4 @@ export class Machine {
 function notifyOfDeath({ died, onDeath }: Incarnation): void {
   died.abort();
   for (const listener of onDeath) listener();
-}
-
-function diskErrorOf(error: unknown): string {
-  let at = error;
-  for (let depth = 0; depth < 5; depth++) {
-    if (typeof at !== 'object' || at === null) return '';
-    if ('code' in at && diskErrors.includes(String(at.code))) return String(at.code);
-    at = 'cause' in at ? at.cause : undefined;
-  }
-  return '';
 }

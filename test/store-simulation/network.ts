@@ -14,6 +14,7 @@ import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.
 import { StoreError } from '../../store/errors.js';
 import { historiesConflict } from '../../store/state/history-id.js';
 import { messageText } from '../store/consensus/raft/transcript-text.js';
+import { diskErrorOf } from './disk.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 import { asError, type World } from './world.js';
@@ -312,7 +313,10 @@ export class Network {
     timeoutMs: number,
   ): Promise<PeerReply> {
     const handle = ({ handlers }: Endpoint): Promise<PeerReply> =>
-      handlers.handleRequest(request, from);
+      handlers.handleRequest(request, from).catch((error) => {
+        // As in the real transport, a peer's disk error is not the caller's. A bug still fails the run.
+        throw diskErrorOf(error) === '' ? error : new StoreError('timeout');
+      });
     return this.#call(from, to, handle, timeoutMs);
   }
 
