@@ -70,8 +70,9 @@ export class CausalQueue {
   readonly #pending: ConsoleEvent[] = [];
   /** The time up to which each member's own reports have arrived. */
   readonly #reportedUntil = new Map<string, Time>();
-  /** Each member's last start, and when a peer first received a message from it after that. */
-  readonly #starts = new Map<string, { readonly at: Time; heardAt?: Time }>();
+  /** Each member's last start, and until when the queue waits for its first report. */
+  readonly #starts = new Map<string, { readonly at: Time; waitsUntil?: Time }>();
+  #learners: readonly string[] = [];
   /** The time up to which stand-ins have replaced each member's own reports. */
   readonly #replacedUntil = new Map<string, Time>();
   readonly #unreceived = new UnpairedMessages();
@@ -148,8 +149,9 @@ export class CausalQueue {
     const reportedUntil = this.#reportedUntil.get(receipt.from);
     const start = this.#starts.get(receipt.from);
     if (start !== undefined && (reportedUntil ?? 0) < start.at) {
-      start.heardAt ??= receipt.at;
-      return now - start.heardAt < maxStartMs;
+      // A learner becomes ready only after its promotion, so no report is on its way.
+      start.waitsUntil ??= receipt.at + (this.#learners.includes(receipt.from) ? 0 : maxStartMs);
+      return now < start.waitsUntil;
     }
     // A member that has never reported runs without a console.
     const isBehind = (reportedUntil ?? Infinity) < receipt.at + maxSkewMs;
@@ -180,6 +182,8 @@ export class CausalQueue {
   #release(event: ConsoleEvent): OrderedEvent[] {
     if (event.type === 'state' && event.state === 'starting')
       this.#starts.set(event.member, { at: event.at });
+    if (event.type === 'membership')
+      this.#learners = event.members.filter(({ isLearner }) => isLearner).map(({ name }) => name);
     if (event.type === 'received') return this.#pair(event);
     if (event.type === 'raft' && this.#isOverdue(event)) return [{ ...event, isOverdue: true }];
     if (event.type !== 'message') return [event];

@@ -431,3 +431,19 @@ it("a starting member is up from its first message, although a peer's report of 
   const states = [150, 250, 450].map((at) => membersAt(scheduler.eventStore, at)[0].state);
   expect(states).toEqual(['starting', 'running', 'down']);
 });
+
+it.each([
+  ['waits for the report of a starting voter', false],
+  ['does not wait for a starting learner, which reports nothing', true],
+])('playback %s', (_title, isLearner) => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const members = [{ id: '1', name: 'a', peerUrl: '', isLearner, hasStarted: false }];
+  const message = { type: 'append-reply', term: 2, index: 5, rejected: false } as const;
+  scheduler.handleEvents([
+    { type: 'membership', member: 'b', applied: 5, members, at: 50 },
+    { type: 'state', member: 'a', state: 'starting', at: 100 },
+    { type: 'received', member: 'b', from: 'a', message, outcome: 'accepted', at: 200 },
+  ]);
+  scheduler.scheduleUpTo(500);
+  expect(scheduler.hasPendingEvents).toBe(!isLearner);
+});
