@@ -26,7 +26,8 @@ async function endpointsOf(
 ): Promise<readonly string[]> {
   if (flags.cluster !== true) return client.endpoints;
   const { members = [] } = await client.call('members', undefined);
-  return members.flatMap(({ clientURLs = [] }) => clientURLs);
+  // The list is in the order of the IDs, but the console shows the members by name.
+  return members.flatMap(({ clientURLs = [] }) => clientURLs).toSorted();
 }
 
 interface EndpointCall<Result> {

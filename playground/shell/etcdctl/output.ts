@@ -32,19 +32,25 @@ export function formatOutput(output: Output, { format, maxTableWidth }: OutputOp
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** Continues the columns that do not fit in another table below, so that no row wraps. */
+/**
+ * Continues the columns that do not fit in another table below, so that no row wraps. Each table
+ * starts with the first column, which identifies the row.
+ */
 function fitTable({ headings, rows }: Table, maxWidth: number): string {
-  const formatColumns = (from: number, to: number): string =>
-    formatTable(
-      headings.slice(from, to),
-      rows.map((cells) => cells.slice(from, to)),
+  const formatColumns = (from: number, to: number): string => {
+    const isShown = (_cell: string, n: number): boolean => n === 0 || (n >= from && n < to);
+    return formatTable(
+      headings.filter(isShown),
+      rows.map((cells) => cells.filter(isShown)),
     );
+  };
   let text = '';
-  let from = 0;
+  let from = 1;
   while (from < headings.length) {
     let to = headings.length;
     while (to > from + 1 && formatColumns(from, to).indexOf('\n') > maxWidth) to--;
-    text += `${formatColumns(from, to)}\n`;
+    // Two tables share the border between them, because the terminal has few lines.
+    text = `${text.replace(/.*\n$/, '')}${formatColumns(from, to)}\n`;
     from = to;
   }
   return text;
