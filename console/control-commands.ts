@@ -258,21 +258,31 @@ export class ControlCommands {
     );
     for (const member of members) this.#heal(member);
     if (this.#cutLinks.set(members, [...this.#links.keys()], false)) unhealthy.push('the links');
-    if (name === 'all' && this.#cutOffAtWrite !== undefined) {
+    // British English has no comma before "and", like the rest of the output.
+    const list = new Intl.ListFormat('en-GB').format(unhealthy);
+    const confirmations = unhealthy.length > 0 ? [`Healing ${list}.`] : [];
+    if (name === 'all') confirmations.push(...this.#endClusterFaults());
+    if (confirmations.length > 0) return confirmations.join(' ');
+    return name === 'all' ? 'Nothing to heal.' : `Nothing to heal. ${target} has no fault.`;
+  }
+
+  /** Ends the faults that belong to no single member, and returns a confirmation for each. */
+  #endClusterFaults(): string[] {
+    const confirmations: string[] = [];
+    if (this.#cutOffAtWrite !== undefined) {
       this.#disarm('disk');
-      unhealthy.push('the planned cut-off');
+      confirmations.push('Canceled the planned cut-off.');
     }
-    if (this.#isLagging && name === 'all') {
+    if (this.#isLagging) {
       this.#isLagging = false;
       this.#broadcast({ type: 'lag', ms: 0 });
-      unhealthy.push('the watches');
+      confirmations.push('Watch events arrive on time again.');
     }
-    if (this.#isQuotaLowered && name === 'all') {
+    if (this.#isQuotaLowered) {
       this.setQuota(0);
-      unhealthy.push('the quota');
+      confirmations.push('Restored the quota.');
     }
-    if (unhealthy.length === 0 && name !== 'all') return `Nothing to heal. ${target} has no fault.`;
-    return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
+    return confirmations;
   }
 
   #setLink(names: readonly string[], isCut: boolean): string {

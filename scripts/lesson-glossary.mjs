@@ -75,5 +75,6 @@ export const glossary = {
     Replication: 'Copying log entries from the leader to the followers.',
     'Split vote': 'An election in which no candidate gets a quorum. Another follows.',
     Term: 'A numbered period that begins with an election and has at most one leader.',
+    Voter: 'A member that votes in elections and counts toward the quorum, unlike a learner.',
   },
 };

@@ -263,7 +263,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   it('lesson 18 draws the replacement as a learner, which does not count', async () => {
     await open(18);
     await runThrough(7);
-    await ui.expectHeadline('Committed when 2 of 2 members had it.');
+    await ui.expectHeadline('Committed when 2 of 2 voters had it.');
     expect(await textOf('[data-member=member-3] .role')).toContain('learner');
     await ui.screenshot('lesson-18');
     await runThrough(8);

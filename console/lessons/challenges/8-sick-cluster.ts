@@ -47,7 +47,7 @@ export const sickCluster: Challenge = {
     },
     {
       text: 'No database is close to its quota.',
-      failure: 'A member’s metrics still warn of the next outage.',
+      failure: 'A member’s database size is still above 80% of its quota.',
       type: 'has-space',
     },
   ],
@@ -64,7 +64,7 @@ export const sickCluster: Challenge = {
     'kubectl create configmap all-clear',
   ],
   recap:
-    'The full store stopped the writes. The member that was cut off caused no error, and only its metrics showed that the next failure would end the quorum.',
+    'The full store stopped the writes. The member that was cut off stopped none, but one more failure would have ended the quorum. Its `has_leader` metric and `etcdctl endpoint health --cluster` both reveal such a member.',
   cleanup: 'frontdesk learn heal && kubectl delete configmap archive all-clear',
   undo: [{ type: 'heal', member: 'all' }],
 };

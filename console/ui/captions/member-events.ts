@@ -87,7 +87,7 @@ export const memberCaptions: Captions = {
   fault: faultCaption,
   membership: ({ cue, members }) => ({
     headline: `${cue.change ?? ''}.`,
-    description: `The cluster has ${pluralize(countVoters(members), 'voter')}, so a quorum is ${quorumSize(countVoters(members))}. A learner receives the log, but does not count.`,
+    description: `The cluster has ${pluralize(countVoters(members), 'voter')}, so a quorum is ${quorumSize(countVoters(members))}.${members.some(({ membership }) => membership === 'learner') ? ' A learner receives the log, but does not count.' : ''}`,
   }),
   links: ({ members }) => {
     const count = members.flatMap(({ cutPeers }) => cutPeers).length / 2;

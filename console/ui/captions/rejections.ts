@@ -20,6 +20,7 @@ import {
   hasQuorum,
   leaderOf,
   countVoters,
+  describeVoters,
   quorumSize,
 } from '../view-model/members.js';
 
@@ -126,7 +127,7 @@ function explainServerError(context: RequestContext, code: number, message: stri
   if (isRejectedByStore(request) && reachable > 0 && reachable < quorum)
     return [
       `${request.member} cannot reach a quorum.`,
-      `Its side of the partition has ${reachable} of ${countVoters(frame.members)} members, and a quorum is ${quorum}.`,
+      `Its side of the partition has ${reachable} of ${describeVoters(frame.members)}, and a quorum is ${quorum}.`,
     ];
   if (code === 503 && message.includes('no leader'))
     return [

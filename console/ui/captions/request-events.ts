@@ -27,7 +27,7 @@ import {
 } from './requests.js';
 import { rejectionCaption } from './rejections.js';
 import { kindOf, numberWord, pluralize } from './format.js';
-import { leaderOf, countVoters, quorumSize } from '../view-model/members.js';
+import { leaderOf, countVoters, describeVoters, quorumSize } from '../view-model/members.js';
 import { revisionOf } from '../state/entry-revisions.js';
 import { breakpointNames } from '../../events.js';
 
@@ -149,9 +149,13 @@ function committedText({ frame }: RequestContext): Caption {
       description: 'A single member is its own quorum. A cluster of three tolerates one failure.',
     };
   const spare = count - quorumSize(count);
+  const tolerance =
+    spare === 0
+      ? 'If either voter fails, writes stop.'
+      : `A cluster of ${numberWord(count)} tolerates the failure of ${numberWord(spare)} member${spare === 1 ? '' : 's'}.`;
   return {
-    headline: `Committed when ${quorumSize(count)} of ${count} members had it.`,
-    description: `The leader waits for a quorum (a majority) to have the entry on disk, and for no others. A cluster of ${numberWord(count)} tolerates the failure of ${numberWord(spare)} member${spare === 1 ? '' : 's'}.`,
+    headline: `Committed when ${quorumSize(count)} of ${describeVoters(frame.members)} had it.`,
+    description: `The leader waits for a quorum (a majority) to have the entry on disk, and for no others. ${tolerance}`,
   };
 }
 

@@ -1,4 +1,5 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
+import { pluralize } from '../../../runtime/pluralize.js';
 import { peersIn, type ListedMember, type MemberState, type Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import type { MemberRecord, MemberStatus } from '../state/records.js';
@@ -157,6 +158,12 @@ export function countReachable(members: readonly MemberView[], name: string): nu
 export const hasQuorum = (members: readonly MemberView[]): boolean =>
   members.some(({ name }) => countReachable(members, name) >= quorumSize(countVoters(members)));
 
+/** Returns "3 members", or "2 voters" if the picture also has a member without a vote. */
+export function describeVoters(members: readonly MemberView[]): string {
+  const count = countVoters(members);
+  return pluralize(count, count < members.length ? 'voter' : 'member');
+}
+
 /** Returns a clause such as "1 of 3 members is up". */
 export function describeAvailability(members: readonly MemberView[]): string {
   const count = Math.max(0, ...members.map(({ name }) => countReachable(members, name)));
@@ -166,5 +173,5 @@ export function describeAvailability(members: readonly MemberView[]): string {
   )
     ? 'reachable'
     : 'up';
-  return `${count} of ${countVoters(members)} members ${count === 1 ? 'is' : 'are'} ${condition}`;
+  return `${count} of ${describeVoters(members)} ${count === 1 ? 'is' : 'are'} ${condition}`;
 }

@@ -49,7 +49,7 @@ export const wrongAttempts: Record<number, [command: string, unmet: string][]> =
     ],
     [
       'frontdesk learn heal member-2; sleep 4; frontdesk learn disarm; kubectl create configmap all-clear',
-      'next outage',
+      'database size',
     ],
   ],
 };
