@@ -24,6 +24,7 @@ import { describeStoredBytes } from './stored-bytes.js';
 import type { ConsoleStore } from './stored-value.js';
 import { Membership } from './membership.js';
 import { readMonitor } from './monitor.js';
+import { describeStray, isStray } from './lessons/stray-member.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
@@ -216,15 +217,21 @@ export class ConsoleBackend {
   #heal(member: string): string {
     const membership = this.#membership;
     const name = this.#commands.resolveHealTarget(member);
-    if (membership.isRemoved(name))
-      throw new ConsoleRequestError(
-        `${name} was removed from the cluster. Heal all members, or first add it again: etcdctl member add ${name} --learner --peer-urls=${this.#commands.processes.peerUrlOf(name)}`,
-      );
+    if (membership.isRemoved(name)) throw new ConsoleRequestError(this.#explainRemoval(name));
     const confirmation = this.#commands.execute({ type: 'heal', member });
     if (member !== 'all' || membership.isWhole) return confirmation;
     // `await-recovery` reports a failure.
     membership.repair().catch(() => undefined);
     return 'Healing all members and the member list. A removed member joins again with an empty store.';
+  }
+
+  #explainRemoval(name: string): string {
+    const add = `etcdctl member add ${name} --learner --peer-urls=${this.#commands.processes.peerUrlOf(name)}`;
+    const stray = this.#membership.members.find(isStray);
+    const advice = stray
+      ? `${describeStray(stray)} First replace it: etcdctl member remove ${stray.id} && ${add}`
+      : `Heal all members, or first add it again: ${add}`;
+    return `${name} was removed from the cluster. ${advice}`;
   }
 
   /** On any other server, these commands would replace a real quota or real encryption keys. */
@@ -320,8 +327,9 @@ export class ConsoleBackend {
    */
   async #restore(file: string): Promise<string> {
     const recorded = this.#eventBuffer.buffered.flatMap(({ events }) => events);
-    this.#membership.beforeRestore();
-    const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file);
+    const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file, () => {
+      this.#membership.onDataReplaced();
+    });
     const fileName = basename(file);
     const discarded = recorded
       .filter((event) => event.type === 'changed')

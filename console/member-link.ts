@@ -221,8 +221,11 @@ export interface MemberProcesses {
   peerUrlOf(member: string): string;
   /** Sends a read to this member, whichever member leads. */
   range(member: string, query: RangeQuery): Promise<RangeResult>;
-  /** Stops all members and restarts them from the snapshot file. Resolves when they are serving. */
-  restore(file: string): Promise<RestoreResult>;
+  /**
+   * Stops all members and restarts them from the snapshot file. Resolves when they are serving.
+   * @param onReplaced Called before they restart, and never for a file that is rejected.
+   */
+  restore(file: string, onReplaced: () => void): Promise<RestoreResult>;
 }
 
 /** Changes a member's flags so that it joins this cluster, instead of founding one. */

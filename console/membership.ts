@@ -51,7 +51,7 @@ export class Membership {
   }
 
   /** Restored members form a new cluster, whose log starts again. */
-  beforeRestore(): void {
+  onDataReplaced(): void {
     this.#applied = 0;
     this.#stopping.clear();
   }

@@ -90,7 +90,7 @@ const overview = [
     `${subject}:`,
     group.map((lesson) => `- ${linkTo(lesson)}`).join('\n'),
   ]),
-  'The console has the same lessons under *Lessons*, where it detects each step that you complete. The [glossary](glossary.md) defines the terms that the lessons introduce.',
+  'The console has the same lessons under *Lessons*, where it detects most steps. Confirm the others with *I have typed it*; the playground recognizes their commands. The [glossary](glossary.md) defines the terms that the lessons introduce.',
   '## Challenges',
   'A challenge sets up a situation and states a goal, and you choose the commands. Open one under *Lessons*, or append `#challenge=NUMBER` to the address of the console or the playground. The page has hints and a solution.',
   challenges.map(({ title }, i) => `${i + 1}. ${title}`).join('\n'),

@@ -37,11 +37,11 @@ export function createProcessControl(
     async range(name, query) {
       return (await storeOf(getMember(name))).range(query);
     },
-    async restore(file) {
+    async restore(file, onReplaced) {
       if (isRestoring) throw restoringError();
       isRestoring = true;
       try {
-        return await restoreAll(members, store, file);
+        return await restoreAll(members, store, file, onReplaced);
       } finally {
         isRestoring = false;
       }

@@ -16,6 +16,7 @@ export async function restoreAll(
   members: readonly MemberProcess[],
   store: KeyValueStore,
   file: string,
+  onReplaced: () => void,
 ): Promise<RestoreResult> {
   const snapshot = await statusOfBackup(file);
   const { revision } = await store.status();
@@ -47,6 +48,7 @@ export async function restoreAll(
   } finally {
     for (const member of members) await rm(stagingDir(member), { recursive: true, force: true });
   }
+  onReplaced();
   const restoredAtMs = systemClock.now();
   await Promise.all(members.map((member) => member.start()));
   // The client retries this read until a member can serve it.

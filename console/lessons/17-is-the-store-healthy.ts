@@ -51,7 +51,8 @@ export const isTheStoreHealthy: Lesson = {
       instruction: 'The second trouble is a slow disk.',
       command: 'frontdesk learn slow-disk follower',
       completesOn: { type: 'member', state: 'slow disk', unhealthy: 1 },
-      explanation: 'The metric changes with that member’s next write.',
+      explanation:
+        '`wal_fsync` changes with that member’s next write. A server should stay below 10 ms. These members share one computer, where 100 ms is possible without a fault, so the table warns above 200 ms.',
     },
     {
       instruction: 'Start a Pod, which takes several writes.',
@@ -101,7 +102,7 @@ export const isTheStoreHealthy: Lesson = {
   recap:
     'Alert if `etcd_server_has_leader` is 0 or missing, if `etcd_disk_wal_fsync_duration_seconds` rises, and if `etcd_mvcc_db_total_size_in_bytes` passes 80% of the quota. Without a quorum, running Pods keep running, but nothing can change.',
   realCluster:
-    'Run `etcdctl endpoint status --cluster -w table` and `etcdctl endpoint health --cluster`, with `--cacert`, `--cert` and `--key`. On a control plane node of kubeadm, `curl http://127.0.0.1:2381/metrics` prints the metrics. 99% of the WAL syncs should take less than 10 ms.',
+    'Run `etcdctl endpoint status --cluster -w table` and `etcdctl endpoint health --cluster`, with `--cacert`, `--cert` and `--key`. On a control plane node of kubeadm, `curl http://127.0.0.1:2381/metrics` prints the metrics. On a server’s own disk, 99% of the WAL syncs should take less than 10 ms.',
   cleanup:
     'kubectl delete pod/steady cm/load-{1..3} --wait; frontdesk learn stop-controllers; rm -f load.txt',
   abort: 'frontdesk learn heal; frontdesk learn start-controllers',

@@ -24,7 +24,7 @@ export const replaceAMember: Lesson = {
       command: 'frontdesk learn kill member-3 && sleep 4',
       completesOn: { type: 'member', state: 'down', unhealthy: 1 },
       explanation:
-        'It is still on the list. A quorum is a majority of the listed voters, whether they run or not.',
+        'It is still listed as a voter, a member that votes in elections and counts toward commits. A quorum is a majority of the listed voters, whether they run or not.',
     },
     {
       instruction: 'Try to add a new member first.',
@@ -47,9 +47,10 @@ export const replaceAMember: Lesson = {
     },
     {
       instruction:
-        'Add the replacement as a learner: a member that receives the log, but has no vote. If that is refused, repeat it after five seconds.',
+        'Add the replacement as a learner: a member that receives the log, but has no vote. If you get `unhealthy cluster`, repeat it after five seconds.',
       command: 'etcdctl member add member-3 --learner --peer-urls=$url',
-      completesOn: { type: 'membership', learners: 1 },
+      addsLearner: 'member-3',
+      completesOn: { type: 'membership', learners: 1, strays: 0 },
       explanation:
         'It has a new ID. The quorum is still two of two, so a learner that never starts does no harm, and you can remove it again.',
     },
@@ -57,7 +58,8 @@ export const replaceAMember: Lesson = {
       instruction: 'Start the new member, with an empty disk.',
       command: 'frontdesk learn heal member-3',
       completesOn: { type: 'membership', learners: 1, unstarted: 0 },
-      explanation: 'The leader has sent it all the data. In a large cluster, that takes minutes.',
+      explanation:
+        'It refused the leader’s first append, because its empty log lacks the earlier entries. So the leader sent a snapshot of all the data. In a large cluster, that takes minutes.',
     },
     {
       instruction: 'Write while it is a learner.',

@@ -8,6 +8,7 @@ import type {
   StorageAction,
   Time,
 } from '../events.js';
+import { isStray } from './stray-member.js';
 
 export type LessonAction = { readonly at: Time } & (
   | {
@@ -49,6 +50,7 @@ export type LessonAction = { readonly at: Time } & (
       readonly voters: number;
       readonly learners: number;
       readonly unstarted: number;
+      readonly strays: number;
     }
   | { readonly type: 'storage'; readonly action: StorageAction }
   | { readonly type: 'snapshot' }
@@ -66,6 +68,7 @@ const countMembers = ({ at, members }: EventOfType<'membership'>): LessonAction 
   voters: members.filter(({ isLearner }) => !isLearner).length,
   learners: members.filter(({ isLearner }) => isLearner).length,
   unstarted: members.filter(({ hasStarted }) => !hasStarted).length,
+  strays: members.filter(isStray).length,
 });
 
 export class ActionDetector {

@@ -57,9 +57,12 @@ export interface LessonStep {
   readonly control?: ControlCommand;
   /** Set if the command keeps running, so that it needs a terminal of its own. */
   readonly keepsRunning?: true;
+  /** The member that the step adds as a learner. The UI tells how to undo a wrong addition. */
+  readonly addsLearner?: string;
   /**
    * The action that completes the step, or several that must happen in order. If the console cannot
-   * observe the command, the learner confirms it, or simply goes on with the next step.
+   * observe the command, the learner confirms it, or simply goes on with the next step. The
+   * playground also recognizes the command itself.
    */
   readonly completesOn?: ActionMatcher | readonly ActionMatcher[];
   /** A related etcdctl command, which is optional because only the playground includes etcdctl. */

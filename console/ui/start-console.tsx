@@ -17,7 +17,7 @@ import { CaptionArea } from './components/caption.js';
 import { createTimelineContext } from './components/context.js';
 import { inPixels } from './components/shapes.js';
 import { tabsHeight } from './view-model/timeline-layout.js';
-import { embedder, requestedLesson } from './state/embedder.js';
+import { embedder, endedCommand, requestedLesson } from './state/embedder.js';
 import { lessons as allLessons } from '../lessons/lessons.js';
 import { Monitor } from './components/monitor.js';
 
@@ -170,6 +170,11 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
     if (number === undefined) return;
     lessons.select(allLessons[number - 1]?.title);
     requestedLesson.value = undefined;
+  });
+  endedCommand.subscribe((line) => {
+    if (line === undefined) return;
+    lessons.confirmCommand(line);
+    endedCommand.value = undefined;
   });
   // A new lesson does not wait for the rest of the previous one to be played.
   app.chartSince.subscribe(app.goLive);

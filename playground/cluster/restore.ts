@@ -16,6 +16,7 @@ const revisionMargin = 1000;
 export async function restoreMembers(
   members: Members,
   source: ByteSource,
+  onReplaced: () => void,
   options?: RestoreOptions,
 ): Promise<RestoreResult> {
   const snapshot = await statusOfSource(source);
@@ -44,6 +45,7 @@ export async function restoreMembers(
     member.kill();
     member.disk = disk;
   }
+  onReplaced();
   const at = systemClock.now();
   await members.startAll();
   return { snapshotRevision: snapshot.revision, revision: snapshot.revision + bumpRevision, at };

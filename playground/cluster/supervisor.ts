@@ -113,10 +113,10 @@ export class Supervisor {
       join: (name, members) => void find(name)?.join(members).catch(console.info),
       peerUrlOf: (name) => find(name)?.peerUrl ?? '',
       range: (name, query) => this.members.connect([name]).call('range', query),
-      restore: async (file): Promise<RestoreResult> => {
+      restore: async (file, onReplaced): Promise<RestoreResult> => {
         if (this.#restoring === undefined) throw new ConsoleRequestError(`${file} does not exist`);
         const { snapshot, options } = this.#restoring;
-        return restoreMembers(this.members, openBytes(file, snapshot), options);
+        return restoreMembers(this.members, openBytes(file, snapshot), onReplaced, options);
       },
     };
   }

@@ -2,6 +2,7 @@
 import { computed, signal } from '@preact/signals';
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal, type ITheme } from '@xterm/xterm';
+import { endedCommand } from '../../console/ui/state/embedder.js';
 import type { Shell } from '../shell/shell.js';
 import type { Session } from '../shell/types.js';
 
@@ -98,6 +99,7 @@ export class TerminalTab {
         if (this.transcript.childNodes.length > maxTranscriptChunks)
           this.transcript.firstChild?.remove();
       },
+      onCommandEnd: (line) => (endedCommand.value = line),
       onBusyChange: (isBusy) => (this.isBusy.value = isBusy),
     });
     emulator.onData((data) => {

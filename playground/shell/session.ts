@@ -151,9 +151,11 @@ export class TerminalSession implements Session {
     else void this.#enqueue((context) => this.#runLine(text, context));
   }
 
-  #runLine(line: string, context: TerminalContext): Promise<number> {
+  async #runLine(line: string, context: TerminalContext): Promise<number> {
     this.#terminal.onTranscript?.(`${prompts.first}${line}\n`);
-    return this.#deps.run(line, context);
+    const exitCode = await this.#deps.run(line, context);
+    if (!this.#isClosed) this.#terminal.onCommandEnd?.(line);
+    return exitCode;
   }
 
   async #complete(): Promise<void> {

@@ -48,6 +48,7 @@ export interface Terminal {
   readonly columns: number;
   /** Receives the commands and their output as plain text, without the line editing. */
   onTranscript?(text: string): void;
+  onCommandEnd?(line: string): void;
   onBusyChange?(isBusy: boolean): void;
 }
 

@@ -5,7 +5,7 @@ import { course, lessons, numberOf } from '../../console/lessons/lessons.js';
 import { monitorTexts, storageOutputs } from '../console/lessons/storage-outputs.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
-import { laptopSize, usePlayground } from './playground-page.js';
+import { laptopSize, playgroundUrl, usePlayground } from './playground-page.js';
 
 /** The first terminal's output after a step, by lesson and step. It confirms the step's text. */
 const outputs = {
@@ -33,6 +33,7 @@ const outputs = {
   '11.6': /NotFound/,
   '12.2': /password: c3dvcmRmaXNo/,
   '12.3': /base64 -d.*swordfish/,
+  '17.1': /IS LEADER.*ENDPOINT[ |A-Z]+RAFT INDEX[^h]+\S+member-1[^h]+\S+member-2[^h]+\S+member-3/,
   '12.6': /"password":"c3dvcmRmaXNo"/,
 };
 
@@ -191,5 +192,53 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
 
   it('marks every lesson as done', async () => {
     expect(await drawer().getByText('✓ done').count()).toBe(lessons.length);
+  });
+
+  it('detects typed commands, and tells how to remove a wrongly added member', async () => {
+    const { steps } = lessons[17];
+    const typeStep = async (n: number): Promise<void> => {
+      await ui.type(steps[n].command);
+      await drawer().locator('.done').nth(n).waitFor();
+      await ui.untilIdle();
+    };
+    // The leader refuses a change until the voters have been connected for five seconds.
+    const add = async (flags: string): Promise<void> => {
+      do {
+        await ui.type(`clear; etcdctl member add member-3 ${flags}; sleep 1`);
+        await ui.untilIdle();
+      } while (/unhealthy cluster/.test(await ui.terminalText()));
+    };
+    const undo = async (mistake: string): Promise<void> => {
+      await drawer().getByText(mistake).waitFor();
+      await ui.screenshot(mistake);
+      expect(await drawer().locator('.done').count()).toBe(4);
+      await run(1);
+      await drawer().getByText(mistake).waitFor({ state: 'detached' });
+    };
+    await ui.open('#lesson=18');
+    await ui.console.setSpeed('Real time');
+    for (const n of [0, 1, 2, 3]) await typeStep(n);
+    await add('--learner --peer-urls=http://127.0.0.1:2384');
+    await ui.type(steps[5].command);
+    await ui.expectOutput(/Member (\w+) was added.*2384.*remove ?\1/);
+    await undo('wrong peer URL');
+    await add('--peer-urls=$url');
+    await undo('without --learner');
+    await typeStep(4);
+    await typeStep(5);
+    await ui.page
+      .getByTitle(/^snapshot up to/)
+      .first()
+      .waitFor();
+  });
+
+  it('offers three members if a lesson is opened while five are starting', async () => {
+    await ui.page.goto('about:blank');
+    await ui.page.goto(`${playgroundUrl}#lesson=17`);
+    await ui.button('5 members').click();
+    await drawer().getByText('Goal:').waitFor();
+    expect(await drawer().textContent()).not.toContain('started by');
+    await ui.button('Start 3 members').waitFor();
+    await ui.screenshot('five');
   });
 });

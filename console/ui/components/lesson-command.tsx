@@ -10,7 +10,6 @@ interface LessonCommandProps {
   readonly runLabels?: readonly [string, string];
   /** Called before the command runs. */
   readonly onRun?: () => void;
-  readonly onEnd?: () => void;
 }
 
 export function LessonCommand({
@@ -18,7 +17,6 @@ export function LessonCommand({
   terminal,
   runLabels = ['Run', 'Run again'],
   onRun,
-  onEnd,
 }: LessonCommandProps) {
   const [isUsed, setUsed] = useState(false);
   const line = useRef<HTMLPreElement>(null);
@@ -39,7 +37,7 @@ export function LessonCommand({
     terminal &&
     ((): void => {
       onRun?.();
-      void page.runCommand(text, terminal).then(onEnd);
+      void page.runCommand(text, terminal);
       setUsed(true);
     });
   const [label, usedLabel] = run ? runLabels : ['Copy', 'Copied'];

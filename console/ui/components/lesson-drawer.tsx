@@ -232,11 +232,7 @@ function LessonView({ app, lessons }: DrawerProps) {
           isSkipped={openLesson.skipped.includes(n)}
         />
       ))}
-      {isUnsupported && (
-        <p class="error">
-          This lesson needs a three-member cluster started by <code>frontdesk learn</code>.
-        </p>
-      )}
+      {isUnsupported && <UnsupportedNotice app={app} />}
       {!isUnsupported && lesson.focus === 'raft' && <ClusterSizeNotice app={app} needed={3} />}
       {!isUnsupported && next && (
         <CurrentStep key={openLesson.step} app={app} lessons={lessons} step={next} />
@@ -245,6 +241,15 @@ function LessonView({ app, lessons }: DrawerProps) {
     </>
   );
 }
+
+const UnsupportedNotice = ({ app }: Pick<DrawerProps, 'app'>) =>
+  app.hello.value === undefined ? (
+    <p>Waiting for the cluster…</p>
+  ) : (
+    <p class="error">
+      This lesson needs a three-member cluster started by <code>frontdesk learn</code>.
+    </p>
+  );
 
 const LessonReset = ({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) => (
   <section>

@@ -1,5 +1,6 @@
 // Renders a lesson step: its explanation, its command, and an optional button with the same effect.
 import { secondTerminalHint, type LessonStep, type Prediction } from '../../lessons/lesson.js';
+import { describeStray, isStray } from '../../lessons/stray-member.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { embedder } from '../state/embedder.js';
@@ -13,7 +14,7 @@ interface CurrentStepProps {
 
 export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
-  const { command, instruction, prediction, keepsRunning = false } = step;
+  const { command, prediction, keepsRunning = false } = step;
   const isEmbedded = embedder.value !== undefined;
   // The Run button does the same.
   const control = isEmbedded ? undefined : step.control;
@@ -28,14 +29,14 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const confirm = lessons.confirm.bind(lessons, step);
   return (
     <section aria-live="polite">
-      <p>{markdown(instruction)}</p>
+      <Instruction lessons={lessons} step={step} />
       {prediction && <Question lessons={lessons} prediction={prediction} />}
       {keepsRunning && !isEmbedded && <p>{markdown(secondTerminalHint)}</p>}
       {showsCommand && !isAsking && (
         <LessonCommand
           text={lessons.commandLine(command)}
           terminal={keepsRunning ? 'second' : 'first'}
-          {...(isObserved ? { onRun: () => embedder.value?.showConsole() } : { onEnd: confirm })}
+          {...(isObserved && { onRun: () => embedder.value?.showConsole() })}
         />
       )}
       {control && !mayControl && (
@@ -60,6 +61,24 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         </button>
       </p>
     </section>
+  );
+}
+
+/** While a wrongly added member blocks the step, this tells how to remove it instead. */
+function Instruction({ lessons, step }: Omit<CurrentStepProps, 'app'>) {
+  const { addsLearner, instruction } = step;
+  const wrong = lessons.members.value.find(
+    (member) => isStray(member) || (member.name === addsLearner && !member.isLearner),
+  );
+  if (addsLearner === undefined || wrong === undefined) return <p>{markdown(instruction)}</p>;
+  const mistake = isStray(wrong)
+    ? describeStray(wrong)
+    : `${wrong.name} is a voter, because it was added without --learner.`;
+  return (
+    <>
+      <p class="error">{mistake} Remove it, and then add the learner:</p>
+      <LessonCommand key={wrong.id} text={`etcdctl member remove ${wrong.id}`} terminal="first" />
+    </>
   );
 }
 

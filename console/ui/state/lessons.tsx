@@ -8,7 +8,7 @@ import { course, lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { ActionDetector } from '../../lessons/action-detector.js';
-import type { ConsoleEvent, ControlCommand, Time } from '../../events.js';
+import type { ConsoleEvent, ControlCommand, ListedMember, Time } from '../../events.js';
 import type { Hello } from '../../api-types.js';
 import { embedder } from './embedder.js';
 
@@ -62,6 +62,8 @@ export class LessonsState {
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly introduced = signal<ReadonlySet<string>>(new Set());
   readonly measured = signal<readonly WriteLatency[]>([]);
+  /** The current member list, which playback may not have reached. */
+  readonly members = signal<readonly ListedMember[]>([]);
   /** If set, the commands are shown with `frontdesk` in place of `kubectl`. */
   readonly lacksKubectl = signal(false);
   /** The `undo` commands of what the learner has left. The caller sends and removes them. */
@@ -158,6 +160,7 @@ export class LessonsState {
       this.#latestEventAt = Math.max(this.#latestEventAt, event.at);
       this.#latency.handleEvent(event);
       this.#trackHeldWrite(event);
+      if (event.type === 'membership') this.members.value = event.members;
       for (const action of this.#detector.handleEvent(event)) {
         if (progress?.handleAction(action) !== true) continue;
         const revealAt = action.at + (action.type === 'held' ? heldRevealDelayMs : 0);
@@ -265,8 +268,20 @@ export class LessonsState {
 
   confirm(step: LessonStep): void {
     const progress = (this.current.value ?? this.#suspended)?.progress;
-    progress?.confirm(step);
-    if (this.unrevealed.value.length === 0) this.#update(progress?.position ?? {});
+    if (progress === undefined) return;
+    progress.confirm(step);
+    const { position } = progress;
+    const previous = this.unrevealed.value.at(-1);
+    if (previous === undefined) this.#update(position);
+    else this.unrevealed.value = [...this.unrevealed.value, { ...previous, position }];
+  }
+
+  /** Confirms the current step if this line, which has run in a terminal, is its command. */
+  confirmCommand(line: string): void {
+    const { progress, needsReset } = this.current.value ?? this.#suspended ?? {};
+    const step = progress?.lesson.steps[progress.position.step];
+    if (step === undefined || needsReset === true) return;
+    if (line.trim().replace(/\s+/g, ' ') === this.commandLine(step.command)) this.confirm(step);
   }
 
   readonly skip = (): void => {
