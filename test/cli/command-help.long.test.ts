@@ -46,7 +46,11 @@ const sessions = [
       for i in {1..100}; do echo "--- {apiVersion: v1, kind: Secret, metadata: {name: s$i}}"; done |
         sed 's/^--- /---\\n/' | frontdesk apply -f -`,
   },
-  { names: ['etcd', 'apiserver', 'snapshot', 'open'], setup: '' },
+  { names: ['etcd', 'apiserver'], setup: '' },
+  {
+    names: ['member', 'snapshot', 'open'],
+    setup: 'start_server --listen-client-urls=http://127.0.0.1:2379',
+  },
   { names: ['kube-apiserver'], setup: 'frontdesk etcd' },
   {
     names: ['test-controller'],
