@@ -185,7 +185,9 @@ class UnaryCall extends GrpcCall {
     body[0] = 0; // Responses are not compressed.
     body.writeUInt32BE(message.length, 1);
     body.set(message, prefixBytes);
-    stream.setTimeout(this.options.slowReaderTimeoutMs);
+    // Sending restarts the request's timer, so a new one is needed only for another duration.
+    const { slowReaderTimeoutMs } = this.options;
+    if (slowReaderTimeoutMs !== defaultStallTimeoutMs) stream.setTimeout(slowReaderTimeoutMs);
     stream.respond(responseHeaders, responseOptions);
     stream.on('wantTrailers', () => {
       stream.sendTrailers(okTrailers);
