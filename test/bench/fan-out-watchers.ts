@@ -1,6 +1,8 @@
 // The watchers of the case `fan-out`. They run in a worker thread, so that they do not delay the
 // writer's client. The worker posts a message when all are open, and then the sampled delays of
-// each phase when every watcher has all of its events.
+// each run when every watcher has all of its events.
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
 import { repeat } from './client.js';
 import { Http2Client, type Endpoint } from './http2-client.js';
@@ -10,15 +12,15 @@ export interface WatchersOptions {
   /** It ends with the resourceVersion. */
   readonly path: string;
   readonly watcherCount: number;
-  readonly writesByPhase: readonly number[];
+  readonly writesByRun: readonly number[];
 }
 
 const watchersPerSample = 20;
 const newline = 0x0a;
 
-const { endpoint, path, watcherCount, writesByPhase }: WatchersOptions = workerData;
+const { endpoint, path, watcherCount, writesByRun }: WatchersOptions = workerData;
 const delaysMs: number[] = [];
-let phase = 0;
+let run = 0;
 let eventCount = 0;
 
 function onData(chunk: Buffer, isSampled: boolean): void {
@@ -27,14 +29,25 @@ function onData(chunk: Buffer, isSampled: boolean): void {
       delaysMs.push(Date.now() - Number(sentAtMs));
   }
   for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, at + 1)) eventCount++;
-  if (eventCount < watcherCount * writesByPhase[phase]!) return;
+  if (eventCount < watcherCount * writesByRun[run]!) return;
   eventCount = 0;
-  phase++;
+  run++;
   parentPort!.postMessage(delaysMs.splice(0));
+}
+
+/** Throws if a stream skips, repeats or reorders a version of the ConfigMap. */
+function checkOrder(stream: Readable): void {
+  let expected: number | undefined;
+  createInterface({ input: stream }).on('line', (line) => {
+    const version = Number(/"version":"(\d+)"/.exec(line)?.[1]);
+    if (version !== (expected ?? version)) throw new Error(`expected version ${expected}: ${line}`);
+    expected = version + 1;
+  });
 }
 
 async function openWatch(client: Http2Client, from: string, isSampled: boolean): Promise<void> {
   const stream = await client.watch(from);
+  if (isSampled) checkOrder(stream);
   const lastChunks: Buffer[] = [];
   stream.on('data', (chunk: Buffer) => {
     if (lastChunks.push(chunk) > 3) lastChunks.shift();

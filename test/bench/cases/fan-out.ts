@@ -8,10 +8,12 @@ import type { WatchersOptions } from '../fan-out-watchers.js';
 import { Http2Client } from '../http2-client.js';
 import { paths, post } from '../objects.js';
 
+// The figures of single bursts vary fourfold, so the median of several is reported.
 const phases = [
-  { name: 'occasional writes', writeCount: 20, pauseMs: 500 },
-  { name: 'a burst of writes', writeCount: 100, pauseMs: 0 },
+  { name: 'occasional writes', writeCount: 20, pauseMs: 500, runCount: 1 },
+  { name: 'a burst of writes', writeCount: 100, pauseMs: 0, runCount: 5 },
 ];
+type Phase = (typeof phases)[number];
 
 const buildConfigMap = (version: number): object => ({
   metadata: { name: 'shared' },
@@ -20,6 +22,10 @@ const buildConfigMap = (version: number): object => ({
 
 const percentile99 = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) * 0.99)]!;
+
+/** Each run has the same rows in the same order. */
+const mediansOf = (runs: readonly Measurement[][]): Measurement[] =>
+  runs[0]!.map((row, index) => ({ ...row, value: median(runs.map((run) => run[index]!.value)) }));
 
 export const fanOut: Case = {
   name: 'fan-out',
@@ -34,7 +40,7 @@ export const fanOut: Case = {
       endpoint,
       path: `${paths.configMaps}?watch=1&resourceVersion=${metadata.resourceVersion}`,
       watcherCount,
-      writesByPhase: phases.map(({ writeCount }) => writeCount),
+      writesByRun: phases.flatMap(({ writeCount, runCount }) => Array(runCount).fill(writeCount)),
     };
     const watchers = new Worker(new URL('../fan-out-watchers.js', import.meta.url), { workerData });
     await once(watchers, 'message');
@@ -43,31 +49,37 @@ export const fanOut: Case = {
     await writer.send({ method: 'GET', path });
     await server.waitUntilIdle();
 
+    async function measureRun({ name, writeCount, pauseMs }: Phase): Promise<Measurement[]> {
+      const label = `${watcherCount.toLocaleString('en-US')} watchers, ${name}`;
+      const received = once(watchers, 'message');
+      const latenciesMs: number[] = [];
+      await measureLoopDelay(server, label);
+      const { cpuMs, elapsedMs } = await server.measure(async () => {
+        while (latenciesMs.length < writeCount) {
+          const startedMs = performance.now();
+          await writer.send({ method: 'PUT', path, body: buildConfigMap(version++) });
+          latenciesMs.push(performance.now() - startedMs);
+          if (pauseMs > 0) await sleep(pauseMs);
+        }
+        await received;
+      });
+      const [delaysMs] = await received;
+      const cpuPerEvent = (cpuMs * 1000) / (watcherCount * writeCount);
+      return [
+        { label: `${label}: median latency of a write`, value: median(latenciesMs), unit: 'ms' },
+        { label: `${label}: p99 delay of an event`, value: percentile99(delaysMs), unit: 'ms' },
+        { label: `${label}: CPU per event`, value: cpuPerEvent, unit: 'µs', isAmortized: true },
+        { label: `${label}: time until the last event`, value: elapsedMs / 1000, unit: 's' },
+        ...(await measureLoopDelay(server, label)),
+      ];
+    }
+
     return async () => {
       const measurements: Measurement[] = [];
-      for (const { name, writeCount, pauseMs } of phases) {
-        const label = `${watcherCount.toLocaleString('en-US')} watchers, ${name}`;
-        const received = once(watchers, 'message');
-        const latenciesMs: number[] = [];
-        await measureLoopDelay(server, label);
-        const { cpuMs, elapsedMs } = await server.measure(async () => {
-          while (latenciesMs.length < writeCount) {
-            const startedMs = performance.now();
-            await writer.send({ method: 'PUT', path, body: buildConfigMap(version++) });
-            latenciesMs.push(performance.now() - startedMs);
-            if (pauseMs > 0) await sleep(pauseMs);
-          }
-          await received;
-        });
-        const [delaysMs] = await received;
-        const cpuPerEvent = (cpuMs * 1000) / (watcherCount * writeCount);
-        measurements.push(
-          { label: `${label}: median latency of a write`, value: median(latenciesMs), unit: 'ms' },
-          { label: `${label}: p99 delay of an event`, value: percentile99(delaysMs), unit: 'ms' },
-          { label: `${label}: CPU per event`, value: cpuPerEvent, unit: 'µs', isAmortized: true },
-          { label: `${label}: time until the last event`, value: elapsedMs / 1000, unit: 's' },
-          ...(await measureLoopDelay(server, label)),
-        );
+      for (const phase of phases) {
+        const runs: Measurement[][] = [];
+        while (runs.length < phase.runCount) runs.push(await measureRun(phase));
+        measurements.push(...mediansOf(runs));
       }
       await watchers.terminate();
       return measurements;
