@@ -3,11 +3,17 @@
 // (RFC 9112 §7.1) is built once and written to each socket.
 import { ServerResponse } from 'node:http';
 import type { HttpResponse } from '../transport/types.js';
+import { shareLastResult } from './share-last-result.js';
 
 const lineEnd = Buffer.from('\r\n');
 
-/** The watchers of an event are written to one after another, so one entry is enough. */
-let lastChunk: { readonly parts: readonly Uint8Array[]; readonly bytes: Buffer } | undefined;
+/** Returns undefined if there is no data, because an empty chunk would end the response. */
+const encodeChunk = shareLastResult((parts): Buffer | undefined => {
+  const length = parts.reduce((total, part) => total + part.length, 0);
+  if (length === 0) return undefined;
+  const size = Buffer.from(`${length.toString(16)}\r\n`);
+  return Buffer.concat([size, ...parts, lineEnd]);
+});
 
 export const isChunked = (response: HttpResponse): boolean =>
   response instanceof ServerResponse && response.chunkedEncoding;
@@ -21,16 +27,8 @@ export function tryWriteChunk(response: HttpResponse, parts: readonly Uint8Array
   if (!isChunked(response)) return false;
   const { socket } = response;
   if (socket?.writable !== true || response.writableLength > 0) return false;
-  if (lastChunk === undefined || !areSameParts(lastChunk.parts, parts)) {
-    const length = parts.reduce((total, part) => total + part.length, 0);
-    // An empty chunk would end the response.
-    if (length === 0) return false;
-    const size = Buffer.from(`${length.toString(16)}\r\n`);
-    lastChunk = { parts, bytes: Buffer.concat([size, ...parts, lineEnd]) };
-  }
-  socket.write(lastChunk.bytes);
+  const chunk = encodeChunk(parts);
+  if (chunk === undefined) return false;
+  socket.write(chunk);
   return true;
 }
-
-const areSameParts = (a: readonly Uint8Array[], b: readonly Uint8Array[]): boolean =>
-  a.length === b.length && a.every((part, index) => part === b[index]);

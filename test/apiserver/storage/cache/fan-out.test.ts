@@ -154,9 +154,9 @@ describe('the pace of FanOut', () => {
     [{ namespace: 'a', name: 'first' }, 0],
   ])('holds the response to %j for %i sends', async (write, sends) => {
     const queue = queueOf(96);
-    // Each change is a quarter of the 80 MiB of one pass.
+    // Each change is a quarter of the 24 MiB of one pass.
     for (const path of ['a/first', 'a/p', 'a/q', 'n'])
-      queue.fanOut.charge({ path, readBytes: 2 ** 20 }, 20);
+      queue.fanOut.charge({ path, readBytes: 2 ** 20 }, 6);
     await queue.fanOut.beforeResponse(write);
     expect(queue.served).toBe(sends);
   });
