@@ -31,19 +31,48 @@ export interface DriverOptions {
 /** How long the commit index may wait for an append to carry it. Followers' watches lag by this. */
 const maxCommitDelayMs = 3;
 
+/**
+ * A stopped driver takes no more input, but finishes the Ready in progress. A failed driver does
+ * not even acknowledge that one. The status only moves from left to right.
+ */
+type Status = 'active' | 'stopped' | 'failed';
+
+/** The loop is `woken` if input has arrived while it runs. It then starts again when it ends. */
+type LoopState = 'idle' | 'running' | 'woken';
+
+/** Holds one task until the current event-loop iteration has ended. */
+class DeferredTask {
+  readonly #defer: DriverOptions['defer'];
+  #isPending = false;
+
+  constructor(defer: DriverOptions['defer']) {
+    this.#defer = defer;
+  }
+
+  /** Does nothing if an earlier task is still pending. */
+  schedule(task: () => void): void {
+    if (this.#isPending) return;
+    this.#isPending = true;
+    this.#defer(() => {
+      this.#isPending = false;
+      task();
+    });
+  }
+}
+
 export class Driver {
   readonly #components: ReplicaComponents;
   readonly #options: DriverOptions;
-  #scheduled = false;
-  #running: Promise<void> | undefined;
-  #isRerunNeeded = false;
-  #stopped = false;
-  #hasFailed = false;
+  readonly #loopStart: DeferredTask;
+  readonly #urgentSend: DeferredTask;
+  #status: Status = 'active';
+  #loopState: LoopState = 'idle';
+  /** Settles when the loop becomes idle. */
+  #loopEnd: Promise<void> | undefined;
   /** When the WAL write in progress started, or undefined if there is none. */
   #savingSinceMs: number | undefined;
   /** Settles with the latest WAL write, which outlives the loop if applying throws. */
   #lastSave: Promise<void> | undefined;
-  #isSendingUrgent = false;
   /** Set while a timer waits to announce a deferred commit index. */
   #cancelAnnouncement: (() => void) | undefined;
   #cancelTick: () => void = () => undefined;
@@ -52,6 +81,8 @@ export class Driver {
   constructor(components: ReplicaComponents, options: DriverOptions) {
     this.#components = components;
     this.#options = options;
+    this.#loopStart = new DeferredTask(options.defer);
+    this.#urgentSend = new DeferredTask(options.defer);
   }
 
   /** Identifies the WAL write in progress, if there is one. */
@@ -62,7 +93,7 @@ export class Driver {
   start(): void {
     const { clock, heartbeatMs } = this.#options;
     const tick = (): void => {
-      if (this.#stopped) return;
+      if (this.#status !== 'active') return;
       this.#tick();
       this.#cancelTick = clock.after(heartbeatMs, tick);
     };
@@ -76,7 +107,7 @@ export class Driver {
    * and leave the member hanging.
    */
   withRaft(action: (raft: Raft) => void): void {
-    if (this.#stopped) return;
+    if (this.#status !== 'active') return;
     try {
       action(this.#components.raft);
     } catch (error) {
@@ -88,47 +119,26 @@ export class Driver {
 
   /** Called when entries were applied outside the Ready loop. */
   onApplied(): void {
-    if (this.#stopped) return;
+    if (this.#status !== 'active') return;
     this.#releaseApplied();
     this.wake();
   }
 
   /** Schedules the Ready loop, because the core or a request queue has changed. */
   wake(): void {
-    if (this.#running) {
-      this.#isRerunNeeded = true;
+    if (this.#loopState !== 'idle') {
+      this.#loopState = 'woken';
       this.#sendUrgent();
-      return;
+    } else if (this.#status === 'active') {
+      this.#loopStart.schedule(this.#startLoop);
     }
-    if (this.#scheduled || this.#stopped) return;
-    this.#scheduled = true;
-    this.#options.defer(() => {
-      this.#scheduled = false;
-      if (this.#stopped) return;
-      if (this.#running) {
-        // A loop has started since this task was scheduled, and saves must not overlap.
-        this.wake();
-        return;
-      }
-      this.#running = this.#processReadies()
-        .catch((error: unknown) => {
-          this.fail(error);
-        })
-        .finally(() => {
-          this.#running = undefined;
-          // wake() may have been called after the loop's last iteration.
-          if (!this.#isRerunNeeded) return;
-          this.#isRerunNeeded = false;
-          this.wake();
-        });
-    });
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
+    if (this.#status === 'active') this.#status = 'stopped';
     this.#cancelTick();
     this.#cancelAnnouncement?.();
-    await this.#running;
+    await this.#loopEnd;
     await this.#lastSave;
     this.#rejectAll();
   }
@@ -137,14 +147,34 @@ export class Driver {
    * Stops the member after a disk failure or an invariant violation. Nothing more is acknowledged.
    */
   fail(error: unknown): void {
-    if (this.#hasFailed) return;
-    this.#hasFailed = true;
-    this.#stopped = true;
+    if (this.#status === 'failed') return;
+    this.#status = 'failed';
     this.#cancelTick();
     this.#cancelAnnouncement?.();
     this.#options.fatal(explainFatalError(error));
     this.#rejectAll();
   }
+
+  readonly #startLoop = (): void => {
+    if (this.#status !== 'active') return;
+    if (this.#loopState !== 'idle') {
+      // The loop scheduled this start before its first `await`, and saves must not overlap.
+      this.wake();
+      return;
+    }
+    this.#loopEnd = this.#processReadies()
+      .catch((error: unknown) => {
+        this.fail(error);
+      })
+      .finally(() => {
+        const wasWoken = this.#loopState === 'woken';
+        this.#loopState = 'idle';
+        this.#loopEnd = undefined;
+        // The input may have arrived after the loop's last iteration.
+        if (wasWoken) this.wake();
+      });
+    this.#loopState = 'running';
+  };
 
   #rejectAll(): void {
     const { applier, proposals, reads, confChanges, snapshots } = this.#components;
@@ -192,14 +222,13 @@ export class Driver {
    */
   #sendUrgent(): void {
     const { raft, outbox } = this.#components;
-    const { clock, defer, electionMs } = this.#options;
+    const { clock, electionMs } = this.#options;
     const sinceMs = this.#savingSinceMs;
-    if (sinceMs === undefined || this.#isSendingUrgent || !raft.hasUrgent) return;
+    if (sinceMs === undefined || !raft.hasUrgent) return;
     if (clock.monotonic() - sinceMs > 2 * electionMs) return;
-    this.#isSendingUrgent = true;
-    defer(() => {
-      this.#isSendingUrgent = false;
-      if (!this.#stopped && this.#savingSinceMs === sinceMs) outbox.send(raft.takeUrgent());
+    this.#urgentSend.schedule(() => {
+      if (this.#status === 'active' && this.#savingSinceMs === sinceMs)
+        outbox.send(raft.takeUrgent());
     });
   }
 
@@ -230,7 +259,7 @@ export class Driver {
         this.#savingSinceMs = undefined;
       }
       // A message may have violated an invariant during the write, so acknowledge nothing more.
-      if (this.#hasFailed) return;
+      if (this.#status === 'failed') return;
       if (ready.save) entryTracer.saved(ready.save.entries);
       if (ready.save?.snapshot) await this.#install(snapshot);
       raft.saved(ready);
@@ -240,7 +269,7 @@ export class Driver {
   }
 
   #limitCommitDelay(): void {
-    if (this.#stopped || !this.#components.raft.hasDeferredCommit) {
+    if (this.#status !== 'active' || !this.#components.raft.hasDeferredCommit) {
       this.#cancelAnnouncement?.();
       this.#cancelAnnouncement = undefined;
       return;
