@@ -1,7 +1,15 @@
 // Walks the B-trees of an LMDB file with plain reads, and checks everything that LMDB follows
 // without a check: page numbers, offsets, sizes and the order of keys. It also computes the
 // checksums of the content. The layout is that of mdb.c in version 3 of the `lmdb` npm package, on
-// a 64-bit little-endian machine.
+// a 64-bit little-endian machine:
+//
+//   page         | header | offsets of the nodes | free space | nodes |
+//                                                ^ lower      ^ upper
+//   branch node  | child's page number | key size | key |
+//   leaf node    | value size | flags  | key size | key | value, overflow record or tree record |
+//
+// Damage that a read would run into is thrown. Damage that only a write would run into is recorded
+// in `writeHazard`, so that the data can still be read.
 import { Buffer } from 'node:buffer';
 import { readSync } from 'node:fs';
 import { BackendDamagedError } from '../recovery-advice.js';
@@ -22,6 +30,9 @@ const pageFlag = {
 } as const;
 /** MDB_node. A branch node has its child's page number in place of the size and the flags. */
 const node = { bytes: 8, valueBytes: 0, flags: 4, keyBytes: 6 } as const;
+const childNumberBytes = 6;
+/** A slot holds the offset of one node. */
+const slotBytes = 2;
 const nodeFlag = { inline: 0, overflow: 0x01, subtree: 0x02 } as const;
 /** MDB_ovpage, which a leaf holds in place of a large value. */
 const overflow = { bytes: 24, firstPage: 0, pageCount: 16 } as const;
@@ -46,13 +57,31 @@ export interface PagedFile {
 /** The arrays are valid only during the call. */
 type EntryVisitor = (key: Uint8Array, value: Uint8Array, isSubtree: boolean) => void;
 
+/** Follows the keys of one tree from left to right, including the separators in branch pages. */
+class KeyOrder {
+  #lastKey: Uint8Array | undefined;
+  #isAfterSeparator = false;
+
+  /** Moves on to `key`, and returns whether it may follow the previous key. */
+  advance(key: Uint8Array, isSeparator: boolean): boolean {
+    const order = this.#lastKey === undefined ? -1 : Buffer.compare(this.#lastKey, key);
+    // A subtree may begin with its separator.
+    const isInOrder = order < 0 || (order === 0 && this.#isAfterSeparator);
+    this.#lastKey = key;
+    this.#isAfterSeparator = isSeparator;
+    return isInOrder;
+  }
+
+  /** Copies the last key out of its page, whose buffer is about to be reused. */
+  leavePage(): void {
+    this.#lastKey &&= Buffer.from(this.#lastKey);
+  }
+}
+
 interface Walk {
-  /** The keys of the free list are little-endian integers, whose bytes are not in order. */
-  readonly hasByteOrder: boolean;
+  /** The free list has none: its keys are little-endian integers, whose bytes are not in order. */
+  readonly keyOrder?: KeyOrder;
   readonly onEntry: EntryVisitor;
-  lastKey: Uint8Array | undefined;
-  isAfterSeparator: boolean;
-  entryCount: number;
 }
 
 export const readNumber = (bytes: Buffer, at: number): number =>
@@ -82,7 +111,7 @@ export class PageCheck {
   checkMainTree(record: Buffer): { checksums: Checksums; checksumsRecord: Buffer | undefined } {
     const checksums = new Checksums();
     let checksumsRecord: Buffer | undefined;
-    this.#checkTree(record, true, (key, value, isSubtree) => {
+    this.#checkSortedTree(record, (key, value, isSubtree) => {
       const name = Buffer.from(key).toString('latin1');
       const bucket = bucketNames.find((known) => name === `${known}\0`);
       if (bucket !== undefined && isSubtree)
@@ -98,7 +127,7 @@ export class PageCheck {
   checkFreeList(record: Buffer): void {
     const lists: Buffer[] = [];
     try {
-      this.#checkTree(record, false, (_key, value) => lists.push(Buffer.from(value)));
+      this.#checkTree(record, { onEntry: (_key, value) => lists.push(Buffer.from(value)) });
     } catch (error) {
       if (!(error instanceof BackendDamagedError)) throw error;
       this.writeHazard ??= 'the list of free pages cannot be read';
@@ -111,7 +140,8 @@ export class PageCheck {
 
   /**
    * Returns the number of pages in a list, which begins with the number of its items. An item is a
-   * page, the negated length of the run that starts at the next item, or an unused zero.
+   * page, the negated length of the run that starts at the next item, or an unused zero. For
+   * example, the list 3, 20, -2, 7 has the pages 20, 7 and 8.
    */
   #checkFreePages(list: Buffer): number {
     const end = list.length < numberBytes ? Infinity : (readNumber(list, 0) + 1) * numberBytes;
@@ -134,83 +164,90 @@ export class PageCheck {
   /** Returns the bucket's checksum. */
   #checkBucket(record: Buffer): number {
     let sum = 0;
-    this.#checkTree(record, true, (key, value, isSubtree) => {
+    this.#checkSortedTree(record, (key, value, isSubtree) => {
       if (isSubtree) throw this.#file.damaged('an entry is marked as a tree');
       sum = (sum + entryChecksum(key, value)) | 0;
     });
     return sum;
   }
 
-  #checkTree(record: Buffer, hasByteOrder: boolean, onEntry: EntryVisitor): void {
-    const walk: Walk = {
-      hasByteOrder,
-      onEntry,
-      lastKey: undefined,
-      isAfterSeparator: false,
-      entryCount: 0,
-    };
+  /** Checks a tree whose keys are sorted by their bytes. */
+  #checkSortedTree(record: Buffer, onEntry: EntryVisitor): void {
     // Flags would select another order of the keys, or another layout.
-    if (hasByteOrder && record.readUInt16LE(treeRecord.flags) !== 0)
+    if (record.readUInt16LE(treeRecord.flags) !== 0)
       throw this.#file.damaged('a tree has unknown flags');
+    this.#checkTree(record, { keyOrder: new KeyOrder(), onEntry });
+  }
+
+  #checkTree(record: Buffer, walk: Walk): void {
     const root = record.readBigUInt64LE(treeRecord.root);
     const depth = record.readUInt16LE(treeRecord.depth);
     if ((root === noPage) !== (depth === 0)) this.writeHazard ??= 'a tree has a wrong depth';
-    if (root !== noPage) this.#checkPage(Number(root), depth, walk);
+    const entryCount = root === noPage ? 0 : this.#checkPage(Number(root), depth, walk);
     const expected = readNumber(record, treeRecord.entries);
-    if (walk.entryCount !== expected)
-      this.writeHazard ??= `a tree has ${walk.entryCount} entries, expected ${expected}`;
+    if (entryCount !== expected)
+      this.writeHazard ??= `a tree has ${entryCount} entries, expected ${expected}`;
   }
 
-  #checkPage(number: number, depth: number, walk: Walk): void {
+  /** Checks a page and the pages below it. Returns the number of entries in their leaves. */
+  #checkPage(pageNumber: number, depth: number, walk: Walk): number {
     const isBranch = depth > 1;
     const page = this.#freeBuffers.pop() ?? Buffer.allocUnsafe(this.#file.pageBytes);
-    this.#read(page, page.length, number, isBranch ? pageFlag.branch : pageFlag.leaf);
-    this.#markUsed(number, 1);
+    this.#read(page, page.length, pageNumber, isBranch ? pageFlag.branch : pageFlag.leaf);
+    this.#markUsed(pageNumber, 1);
     const lower = header.bytes + page.readUInt16LE(header.lower);
     const upper = header.bytes + page.readUInt16LE(header.upper);
-    this.#require(header.bytes < lower && lower <= upper && upper <= page.length, number);
-    for (let slot: number = header.bytes; slot < lower; slot += 2) {
+    this.#require(header.bytes < lower && lower <= upper && upper <= page.length, pageNumber);
+    let entryCount = 0;
+    for (let slot: number = header.bytes; slot < lower; slot += slotBytes) {
       const at = header.bytes + page.readUInt16LE(slot);
-      this.#require(at >= upper && at + node.bytes <= page.length, number);
-      const keyBytes = page.readUInt16LE(at + node.keyBytes);
-      this.#require(at + node.bytes + keyBytes <= page.length, number);
-      const key = slice(page, at + node.bytes, keyBytes);
+      this.#require(at >= upper, pageNumber);
+      const key = this.#readKey(page, pageNumber, at);
       // The first key of a branch is unused. Each other one separates two subtrees.
-      if (walk.hasByteOrder && (!isBranch || slot > header.bytes)) {
-        const order = walk.lastKey === undefined ? -1 : Buffer.compare(walk.lastKey, key);
-        // A subtree may begin with its separator.
-        this.#require(order < 0 || (order === 0 && walk.isAfterSeparator), number);
-        walk.lastKey = key;
-        walk.isAfterSeparator = isBranch;
-      }
-      if (isBranch) this.#checkPage(page.readUIntLE(at, 6), depth - 1, walk);
-      else {
-        const isSubtree = page.readUInt16LE(at + node.flags) === nodeFlag.subtree;
-        walk.onEntry(key, this.#readValue(page, number, at, at + node.bytes + keyBytes), isSubtree);
+      const isKeyUsed = !isBranch || slot > header.bytes;
+      if (walk.keyOrder && isKeyUsed)
+        this.#require(walk.keyOrder.advance(key, isBranch), pageNumber);
+      if (isBranch) {
+        entryCount += this.#checkPage(page.readUIntLE(at, childNumberBytes), depth - 1, walk);
+      } else {
+        const value = this.#readValue(page, pageNumber, at, at + node.bytes + key.length);
+        walk.onEntry(key, value, page.readUInt16LE(at + node.flags) === nodeFlag.subtree);
       }
     }
     if (!isBranch) {
-      walk.entryCount += (lower - header.bytes) / 2;
-      walk.lastKey &&= Buffer.from(walk.lastKey);
+      entryCount = (lower - header.bytes) / slotBytes;
+      walk.keyOrder?.leavePage();
     }
     this.#freeBuffers.push(page);
+    return entryCount;
   }
 
-  #readValue(page: Buffer, number: number, at: number, start: number): Uint8Array {
+  #readKey(page: Buffer, pageNumber: number, at: number): Uint8Array {
+    const start = at + node.bytes;
+    this.#require(start <= page.length, pageNumber);
+    const keyBytes = page.readUInt16LE(at + node.keyBytes);
+    this.#require(start + keyBytes <= page.length, pageNumber);
+    return slice(page, start, keyBytes);
+  }
+
+  #readValue(page: Buffer, pageNumber: number, at: number, start: number): Uint8Array {
     const flags = page.readUInt16LE(at + node.flags);
     const valueBytes = page.readUInt32LE(at + node.valueBytes);
     const storedBytes = flags === nodeFlag.overflow ? overflow.bytes : valueBytes;
-    this.#require(start + storedBytes <= page.length, number);
-    if (
-      flags === nodeFlag.inline ||
-      (flags === nodeFlag.subtree && valueBytes === treeRecord.bytes)
-    )
-      return slice(page, start, valueBytes);
+    this.#require(start + storedBytes <= page.length, pageNumber);
+    if (flags === nodeFlag.overflow) return this.#readOverflow(page, pageNumber, start, valueBytes);
+    const isTreeRecord = flags === nodeFlag.subtree && valueBytes === treeRecord.bytes;
+    this.#require(flags === nodeFlag.inline || isTreeRecord, pageNumber);
+    return slice(page, start, valueBytes);
+  }
+
+  /** Reads a large value from the run of pages that the overflow record at `start` names. */
+  #readOverflow(page: Buffer, pageNumber: number, start: number, valueBytes: number): Uint8Array {
     const { pageBytes } = this.#file;
     const first = readNumber(page, start + overflow.firstPage);
     const pageCount = readNumber(page, start + overflow.pageCount);
     const bytes = header.bytes + valueBytes;
-    this.#require(flags === nodeFlag.overflow && bytes <= pageCount * pageBytes, number);
+    this.#require(bytes <= pageCount * pageBytes, pageNumber);
     this.#requireSize(first * pageBytes + bytes);
     if (this.#overflowBuffer.length < bytes) this.#overflowBuffer = Buffer.allocUnsafe(bytes);
     this.#read(this.#overflowBuffer, bytes, first, pageFlag.overflow);
@@ -221,16 +258,16 @@ export class PageCheck {
   }
 
   /** Reads `length` bytes from the start of a page, and checks its header. */
-  #read(into: Buffer, length: number, number: number, type: number): void {
+  #read(into: Buffer, length: number, pageNumber: number, type: number): void {
     const { fd, pageBytes, transaction } = this.#file;
-    this.#requireSize(number * pageBytes + length);
-    readSync(fd, into, 0, length, number * pageBytes);
+    this.#requireSize(pageNumber * pageBytes + length);
+    readSync(fd, into, 0, length, pageNumber * pageBytes);
     const flags = into.readUInt16LE(header.flags);
     const isOfType = (flags & pageFlag.typeMask) === type;
-    this.#require(isOfType && readNumber(into, header.number) === number, number);
+    this.#require(isOfType && readNumber(into, header.number) === pageNumber, pageNumber);
     // LMDB would change the page of a later transaction in place, in its read-only memory map.
     if (readNumber(into, header.transaction) > transaction || (flags & pageFlag.neverWritten) !== 0)
-      this.writeHazard ??= `page ${number} has an invalid header`;
+      this.writeHazard ??= `page ${pageNumber} has an invalid header`;
   }
 
   #markUsed(first: number, count: number): void {
@@ -243,7 +280,7 @@ export class PageCheck {
     if (bytes > sizeBytes) throw damaged(`it has ${sizeBytes} bytes, expected at least ${bytes}`);
   }
 
-  #require(isValid: boolean, number: number): void {
-    if (!isValid) throw this.#file.damaged(`page ${number} is invalid`);
+  #require(isValid: boolean, pageNumber: number): void {
+    if (!isValid) throw this.#file.damaged(`page ${pageNumber} is invalid`);
   }
 }
