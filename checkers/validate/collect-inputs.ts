@@ -23,7 +23,7 @@ import {
   type Input,
 } from './input.js';
 import {
-  createExcuseFinder,
+  createCompletingDeliveryFinder,
   findDeliveryEdits,
   listDeliveredNames,
   toFileOptions,
@@ -296,18 +296,18 @@ function inputOf(
   const input = fileInput(file, {}, unsavedText);
   if (deployed.some((it) => it.hasRendered(key))) return input;
   if (leftovers.has(key)) return { ...input, facts: ['unlisted-flux-file'] };
-  const [findExcuse] = repositories.flatMap(
-    (it) => createExcuseFinder(key, it, sources, deployed) ?? [],
+  const [findCompletingDelivery] = repositories.flatMap(
+    (it) => createCompletingDeliveryFinder(key, it, sources, deployed) ?? [],
   );
-  if (findExcuse === undefined) return input;
-  const excuseOf = (value: Json | undefined): string | undefined =>
-    isJsonObject(value) ? findExcuse(toCandidate(value, { file: key, value })) : undefined;
-  const [excusedBy] = sources.objectsOf(key).flatMap(({ value }) => excuseOf(value) ?? []);
-  if (excusedBy === undefined) return input;
-  const isComplete = (object: JsonObject): boolean => excuseOf(object) === undefined;
+  if (findCompletingDelivery === undefined) return input;
+  const deliveryOf = (value: Json | undefined): string | undefined =>
+    isJsonObject(value) ? findCompletingDelivery(toCandidate(value, { file: key, value })) : undefined;
+  const [completingDelivery] = sources.objectsOf(key).flatMap(({ value }) => deliveryOf(value) ?? []);
+  if (completingDelivery === undefined) return input;
+  const isComplete = (object: JsonObject): boolean => deliveryOf(object) === undefined;
   return {
     ...fileInput(file, { completeness: 'partial', isComplete }, unsavedText),
-    excusedBy,
+    completingDelivery,
     incompleteReason: unrenderedDeliveryReason,
   };
 }

@@ -3,7 +3,7 @@ import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
 import { groupBy } from '../../runtime/collections.js';
 import type { Inputs } from './collect-inputs.js';
-import type { Decisions } from './findings/rules.js';
+import type { Decisions } from './findings/filters.js';
 import type { RunFacts } from './findings/run-facts.js';
 import type { Input, Results } from './input.js';
 import type { ValidateCounts } from './types.js';

@@ -1,4 +1,4 @@
-// Passes the findings of a run through the rules, and turns the decisions into the report.
+// Passes the findings of a run through the filters, and turns the decisions into the report.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
@@ -17,7 +17,7 @@ import type { Inputs } from './collect-inputs.js';
 import { applyDecisions, countResults, hasObjects } from './count-results.js';
 import { hasFact } from './findings/facts.js';
 import { listDiagnostics, listFindings, stopsCheck, type Finding } from './findings/finding.js';
-import { applyRules, isExplained, type Decisions } from './findings/rules.js';
+import { applyFilters, isExplained, type Decisions } from './findings/filters.js';
 import { RunFacts } from './findings/run-facts.js';
 import type { IgnorePattern } from './ignore.js';
 import { findingInput, qualifiedKindOf, resultOf, type Input, type Results } from './input.js';
@@ -50,7 +50,7 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
   const isWriting = options.writeBaseline === true && errors.length === 0;
   const matcher = run.baseline && new BaselineMatcher(run.baseline, inputs.secrets, { isWriting });
   const facts = new RunFacts(run, inputs, found, matcher);
-  const decisions = applyRules(listFindings(found), facts);
+  const decisions = applyFilters(listFindings(found), facts);
   // A hook names the files of a chart, so the baseline must also have the warnings that it then gets.
   matcher?.match(listIfRequested(decisions, new RunFacts(run, inputs, found, undefined)));
   const { outdated, unchecked } = partitionUnusedEntries(matcher, run, inputs, found);
@@ -115,7 +115,7 @@ function listIfRequested({ endedBy }: Decisions, run: RunFacts): readonly Findin
     ...finding,
     facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
   }));
-  return applyRules(requested, run).reported;
+  return applyFilters(requested, run).reported;
 }
 
 /** Divides the entries that lack findings by whether the run has looked for those. */
@@ -144,10 +144,10 @@ function describeOutdated(entries: readonly Entry[]): string[] {
 /** Names the setting in the hint of each finding that it would turn into "not checked". */
 function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
   const { diagnostic, facts } = finding;
-  const isCurable =
+  const wouldSettingApply =
     facts.includes('from-placeholder') ||
     (diagnostic.code === 'syntax' && run.isInTemplate(finding));
-  if (!isCurable) return finding;
+  if (!wouldSettingApply) return finding;
   const advice = 'if another tool fills in this file, add it to the setting "preprocessed"';
   const hint = diagnostic.hint ? `${diagnostic.hint.replace(/[^?]$/, '$&;')} ${advice}` : advice;
   return { ...finding, diagnostic: { ...diagnostic, hint } };
@@ -229,7 +229,7 @@ function listFilesWithGaps(results: Results, inputs: Inputs): Partial<ValidateRe
     .flatMap((it) => it.listUnrenderedTemplates())
     .filter((it) => !inputs.isExcluded(it));
   const excusedFiles = uniqueBy(
-    [...results.keys()].flatMap(({ name: file, excusedBy: delivery }) =>
+    [...results.keys()].flatMap(({ name: file, completingDelivery: delivery }) =>
       delivery === undefined ? [] : { file, delivery },
     ),
     ({ file }) => file,

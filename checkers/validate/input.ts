@@ -53,7 +53,7 @@ export interface Input extends WithFacts {
   /** Why it is `incomplete`. The text follows "because". */
   readonly incompleteReason?: string;
   /** The unrendered delivery whose edits may complete its objects. */
-  readonly excusedBy?: string | undefined;
+  readonly completingDelivery?: string | undefined;
   /** The real paths of the roots or the file, of which a cluster must deploy one to get it. */
   readonly deployedAs?: readonly string[];
   /** Whether the check has left out the error of a value that a build may replace. */

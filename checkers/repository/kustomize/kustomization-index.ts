@@ -93,15 +93,15 @@ export class KustomizationIndex {
    * cannot be built, each becomes a root of its own, and the others are still built.
    */
   #split(tree: Tree): Tree[] {
-    const { top, obstacles, mistakes } = tree;
+    const { top, buildBlockers, mistakes } = tree;
     const isCollection = !top.isComponent && hasOnlyFields(top, 'keepsObjects');
-    if (obstacles.length === 0 || mistakes.length > 0 || !isCollection) return [tree];
+    if (buildBlockers.length === 0 || mistakes.length > 0 || !isCollection) return [tree];
     const parts = top.references.flatMap(({ target }) =>
       target.type === 'kustomization' ? this.#split(readTree(this.read(target.file), this)) : [],
     );
     const references = top.references.filter(({ target }) => target.type !== 'kustomization');
-    // The rest keeps all obstacles, so that it is never built.
-    return [{ ...readTree({ ...top, references }, this), top, obstacles }, ...parts];
+    // The rest keeps all build blockers, so that it is never built.
+    return [{ ...readTree({ ...top, references }, this), top, buildBlockers }, ...parts];
   }
 
   /** Returns the real paths of the files that a comment names, as in `#- path: patches/ca.yaml`. */

@@ -27,7 +27,7 @@ import {
 import { findKustomizationFile } from './program.js';
 
 /** A problem at a field of a kustomization, or of a file that it names. */
-export interface Finding extends Omit<Problem, 'path'> {
+export interface KustomizeProblem extends Omit<Problem, 'path'> {
   readonly at: SourceField;
 }
 
@@ -59,7 +59,7 @@ export interface Kustomization {
   readonly content: SourceField;
   readonly isComponent: boolean;
   readonly references: readonly Reference[];
-  readonly mistakes: readonly Finding[];
+  readonly mistakes: readonly KustomizeProblem[];
 }
 
 /** @param resolved The references of another version of the content, whose targets are reused. */
@@ -161,7 +161,7 @@ const versionsByKind: Readonly<Record<string, string>> = {
   Component: 'kustomize.config.k8s.io/v1alpha1',
 };
 
-function findMistakes(content: SourceField): Finding[] {
+function findMistakes(content: SourceField): KustomizeProblem[] {
   const { value = null, document } = content;
   // The check of the file's text explains a syntax error.
   if (document.error !== undefined) return [];
@@ -172,13 +172,13 @@ function findMistakes(content: SourceField): Finding[] {
   return [...membersOf(content).flatMap((at) => checkField(at, content)), ...checkKind(content)];
 }
 
-function findOtherFiles(at: SourceField): Finding[] {
+function findOtherFiles(at: SourceField): KustomizeProblem[] {
   const names = kustomizationNames.filter((name) => existsSync(join(dirname(at.file), name)));
   const message = `a directory may have only one kustomization, not ${names.join(' and ')}`;
   return names.length > 1 ? [{ at, code: 'build-failed', message }] : [];
 }
 
-function checkField(at: SourceField, content: SourceField): Finding[] {
+function checkField(at: SourceField, content: SourceField): KustomizeProblem[] {
   const { value = null } = at;
   const name = fieldNameOf(at);
   const field = findKustomizationField(name);
@@ -190,7 +190,7 @@ function checkField(at: SourceField, content: SourceField): Finding[] {
       intended !== undefined &&
       kustomizationFields[intended]?.type === typeOf(value) &&
       membersOf(content).every((other) => fieldNameOf(other) !== intended);
-    const changes: Finding['changes'] = canRename ? [{ type: 'rename', key: intended }] : [];
+    const changes: KustomizeProblem['changes'] = canRename ? [{ type: 'rename', key: intended }] : [];
     return [{ at, isAtKey: true, code: 'unknown-field', message, hint, changes }];
   }
   if (value === null) return [];
@@ -206,14 +206,14 @@ export function typeOf(value: Json | undefined): string {
   return isJsonObject(value) ? 'map' : typeof value;
 }
 
-const wrongType = (at: SourceField, name: string, type: string): Finding => ({
+const wrongType = (at: SourceField, name: string, type: string): KustomizeProblem => ({
   at,
   code: 'wrong-type',
   message: `${name} must be a ${type}, not ${describeType(at.value ?? null)}`,
 });
 
-function checkKind(content: SourceField): Finding[] {
-  const mustBe = (name: string, expected: string): Finding[] =>
+function checkKind(content: SourceField): KustomizeProblem[] {
+  const mustBe = (name: string, expected: string): KustomizeProblem[] =>
     membersOf(content)
       .filter((at) => foldKey(fieldNameOf(at)) === foldKey(name))
       .map((at) => ({ at, code: 'invalid-value', message: `${name} must be ${expected}` }));

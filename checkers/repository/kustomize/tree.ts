@@ -24,7 +24,7 @@ import { builtInPluginPaths, findKustomizationField, mayBeDirectory } from './fi
 import {
   findIntendedPath,
   listReferences,
-  type Finding,
+  type KustomizeProblem,
   type Kustomization,
   type Reference,
 } from './kustomization.js';
@@ -55,7 +55,7 @@ export interface Layer {
 }
 
 /** The reason why kustomize does not run by default, such as a remote base. */
-export interface Obstacle {
+export interface BuildBlocker {
   readonly at: SourceField;
   readonly reason: string;
   /** The better reason for a caller that runs Helm itself, if Helm alone would not do. */
@@ -77,8 +77,8 @@ export interface Tree {
   /** The paths of all layers, and of the kustomizations that provide plugins. */
   readonly references: readonly Reference[];
   /** Each of these fails the build. */
-  readonly mistakes: readonly Finding[];
-  readonly obstacles: readonly Obstacle[];
+  readonly mistakes: readonly KustomizeProblem[];
+  readonly buildBlockers: readonly BuildBlocker[];
   /** The files outside the directory of their kustomization, which the load restrictor refuses. */
   readonly restricted: readonly Reference[];
 }
@@ -135,8 +135,8 @@ class TreeReader {
   readonly #roles = new Map<string, TreeRole>();
   readonly #resources: string[] = [];
   readonly #references: Reference[] = [];
-  readonly #mistakes: Finding[] = [];
-  readonly #obstacles: Obstacle[] = [];
+  readonly #mistakes: KustomizeProblem[] = [];
+  readonly #buildBlockers: BuildBlocker[] = [];
   readonly #restricted: Reference[] = [];
   /** The kustomizations that lead to the current one. */
   readonly #ancestors = new Set<Kustomization>();
@@ -155,7 +155,7 @@ class TreeReader {
       resources: this.#resources,
       references: this.#references,
       mistakes: this.#mistakes,
-      obstacles: this.#obstacles,
+      buildBlockers: this.#buildBlockers,
       restricted: this.#restricted,
     };
   }
@@ -184,7 +184,7 @@ class TreeReader {
     this.#mistakes.push(...kustomization.mistakes);
     for (const at of membersOf(kustomization.content))
       if (findKustomizationField(fieldNameOf(at))?.needsHelm === true && membersOf(at).length > 0)
-        this.#obstacles.push({
+        this.#buildBlockers.push({
           at,
           reason: `${fieldNameOf(at)} needs Helm`,
           downloadReason: describeRemoteCharts(kustomization),
@@ -213,9 +213,9 @@ class TreeReader {
     if (target.type === 'file' && !isInside(owner.directory, target.file))
       this.#restricted.push(reference);
     if (target.type === 'remote')
-      this.#obstacles.push({ at, reason: `${hideUrlSecrets(name)} is remote` });
+      this.#buildBlockers.push({ at, reason: `${hideUrlSecrets(name)} is remote` });
     if (target.type === 'outside')
-      this.#obstacles.push({
+      this.#buildBlockers.push({
         at,
         reason: `${quote(name)} leads out of the repository`,
         intended: findIntendedPath(name, {
@@ -224,7 +224,7 @@ class TreeReader {
         }),
       });
     if (target.type === 'ignored')
-      this.#obstacles.push({
+      this.#buildBlockers.push({
         at,
         reason: `${quote(name)} does not exist, and git ignores it`,
         failsPlainBuild: true,
@@ -280,7 +280,7 @@ class TreeReader {
     if (included === undefined) return [];
     // A patch could give a configuration any path or URL, which only the build would show.
     if (!hasOnlyFields(included, 'needsNoBuild', 'keepsObjects'))
-      this.#obstacles.push({ at, reason: `${quote(name)} changes the configuration of plugins` });
+      this.#buildBlockers.push({ at, reason: `${quote(name)} changes the configuration of plugins` });
     this.#enter(included);
     const plugins: SourceField[] = [];
     for (const each of included.references) {
@@ -296,9 +296,9 @@ class TreeReader {
     const kind = selectString(at, 'kind');
     const isBuiltIn = getString(at.value, 'apiVersion') === 'builtin';
     if (kind === 'HelmChartInflationGenerator')
-      this.#obstacles.push({ at, reason: `${kind} needs Helm`, failsPlainBuild: true });
+      this.#buildBlockers.push({ at, reason: `${kind} needs Helm`, failsPlainBuild: true });
     else if (!isBuiltIn)
-      this.#obstacles.push({
+      this.#buildBlockers.push({
         at,
         reason: `${quote(kind)} is an external plugin`,
         failsPlainBuild: true,

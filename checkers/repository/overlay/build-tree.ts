@@ -58,7 +58,7 @@ export interface GeneratedFile extends Pick<RenderedManifest, 'position' | 'writ
 export const helmGeneratedAnnotation = 'internal.config.kubernetes.io/helm-generated';
 
 /**
- * If a tree with obstacles is built in place, kustomize may leave the repository.
+ * If a tree with build blockers is built in place, kustomize may leave the repository.
  * @throws BuildFailure, which names the original files, or MissingProgram.
  */
 export async function buildTree(
@@ -103,10 +103,10 @@ export function digestOfCopy(
 
 /** A build that may read more than the files of its tree in the repository has no digest. */
 function digestOfTree(
-  { roles, obstacles }: Tree,
+  { roles, buildBlockers }: Tree,
   { index, isPlain = false }: BuildContext,
 ): string | undefined {
-  if (isPlain || obstacles.length > 0) return undefined;
+  if (isPlain || buildBlockers.length > 0) return undefined;
   const reader = new RepositoryReader(index.repository.root);
   return fallBackOnError(undefined, () =>
     digestOf(...[...roles.keys()].flatMap((file) => [file, reader.read(file)])),
@@ -117,8 +117,8 @@ function digestOfTree(
 async function buildInPlace(tree: Tree, context: BuildContext): Promise<BuildOutput[]> {
   const { index, signal, timeoutMs, isPlain = false } = context;
   const { directory, isComponent } = tree.top;
-  // Without obstacles, each path has been checked.
-  const isOffline = !isPlain && tree.obstacles.length === 0;
+  // Without build blockers, each path has been checked.
+  const isOffline = !isPlain && tree.buildBlockers.length === 0;
   const options = {
     signal,
     timeoutMs,
@@ -247,9 +247,9 @@ function toManifest(
       : withMetadata(placed, { namespace });
   }
   const file = findFileInTree(named, tree);
-  if (file === undefined && copy === undefined && tree.obstacles.length > 0) {
-    // If a tree has only one obstacle, its external objects must come from that entry.
-    const written = tree.obstacles.length === 1 ? tree.obstacles[0]?.at : undefined;
+  if (file === undefined && copy === undefined && tree.buildBlockers.length > 0) {
+    // If a tree has only one build blocker, its external objects must come from that entry.
+    const written = tree.buildBlockers.length === 1 ? tree.buildBlockers[0]?.at : undefined;
     return { ...manifest, written, isExternal: true };
   }
   const written = findOrigin(object, file === undefined ? tree.resources : [file], sources);

@@ -50,9 +50,9 @@ export class CheckedScope {
   }
 
   #addGapsOf(results: Results): void {
-    for (const [{ name, role, excusedBy }, { unknownKinds }] of results) {
+    for (const [{ name, role, completingDelivery }, { unknownKinds }] of results) {
       if (role === 'chart-template') this.#unread.add(realPathOf(name));
-      if (excusedBy !== undefined) this.#unrendered.add(realPathOf(name));
+      if (completingDelivery !== undefined) this.#unrendered.add(realPathOf(name));
       for (const { kind } of unknownKinds) this.#unknownKinds.add(kind);
     }
     for (const {

@@ -152,7 +152,7 @@ export class ChartChecks {
     owner: KubeObject | undefined,
   ): void {
     const selected = trees.find(({ tree }) =>
-      tree.obstacles.some(({ at }) => fieldNameOf(at) === 'helmCharts'),
+      tree.buildBlockers.some(({ at }) => fieldNameOf(at) === 'helmCharts'),
     );
     if (selected === undefined) return;
     const placement = new Placement(selected, this.#deps.selected.nameOf);
@@ -307,7 +307,7 @@ export class ChartChecks {
     )
       return [
         withFact(found, 'from-missing-value'),
-        ...this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase),
+        ...this.#recordNotRendered(chartCase.run.chart, new NeedsValues(), chartCase),
       ];
     const indent = cause.line && findMisplacedIndent(cause.line);
     if (found.code === 'syntax' && indent !== undefined)
@@ -393,7 +393,7 @@ export class ChartChecks {
     else results.addInput(input, [chartCase.run.chart]);
   }
 
-  addDependencyGaps(
+  addMissingDependencies(
     chart: string,
     { outdated }: CompleteChart,
     missing: LacksDependency | undefined,
@@ -411,12 +411,12 @@ export class ChartChecks {
       return;
     }
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
-    for (const warning of this.#recordGap(chart, reason, request))
+    for (const warning of this.#recordNotRendered(chart, reason, request))
       this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
   }
 
   /** Lists a chart as not rendered, and returns the warning for a local one. */
-  #recordGap(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
+  #recordNotRendered(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
     if (request.isPulled === true) {
       const file = declaringFileOf(request, this.#deps);
       this.#deps.results.addNotRendered('delivery', request.name ?? '', file, reason);

@@ -99,7 +99,7 @@ export function findLiteralLine(file: string, output = ''): TemplateLine | undef
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
   [file, code, object?.kind, field.replaceAll(/\[\d+\]/g, '')].join('\n');
 
-/** `indent` needs the start of a line. No number cures an action that has any text or `{{-` before it. */
+/** `indent` needs the start of a line. No number fixes an action that has any text or `{{-` before it. */
 export function findMisplacedIndent({
   template,
   line,

@@ -34,7 +34,7 @@ export type Explanation =
       readonly at?: SourceField | undefined;
       /** Whether the chart asks for a value that the case lacks. */
       readonly lacksValue?: boolean;
-      /** Whether a default has another type than the template expects, which other values could cure. */
+      /** Whether a default has another type than the template expects, which other values could fix. */
       readonly hasWrongType?: boolean;
       /** Whether the template reads a missing key that resembles one of the values. */
       readonly isMisspelled?: boolean;
@@ -182,7 +182,7 @@ export function missesBuiltInObject(error: string, values?: CaseValues): boolean
   return /^[A-Z]/.test(name) || /^[A-Z]/.test(ofNil) || values?.find([ofNil]) !== undefined;
 }
 
-/** Whether the helpers or the defaults of another chart could cure an error. */
+/** Whether the helpers or the defaults of another chart could fix an error. */
 export function mayNeedOtherChart(error: string, chart: string): boolean {
   // By convention, the name of a helper starts with that of its chart.
   if (unknownHelper.test(error)) return !error.includes(`template "${basename(chart)}.`);

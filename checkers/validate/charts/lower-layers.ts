@@ -23,7 +23,7 @@ const maxLayers = 4;
 const sharedName = /[-.](?:common|base|shared|global|defaults?)\.ya?ml$/;
 
 /**
- * Adds a fact to an error that another layer cures. A layer is a base if its name says so, as that of
+ * Adds a fact to an error that another layer fixes. A layer is a base if its name says so, as that of
  * `values-prod.yaml` does for `values-prod-eu.yaml`.
  */
 export async function tryLowerLayers(
@@ -51,7 +51,7 @@ export async function tryLowerLayers(
     const hint = `it is valid only together with ${basename(file)}`;
     return withFact(
       { ...diagnostic, hint },
-      isBase(file) ? 'cured-by-base-values' : 'cured-by-other-values',
+      isBase(file) ? 'fixed-by-base-values' : 'fixed-by-other-values',
     );
   }
   return diagnostic;

@@ -215,11 +215,11 @@ export const listChartEntries = ({ layers }: Tree): HelmChartEntry[] =>
 
 /**
  * A build can go on without a remote base, and renders `helmCharts` without kustomize's own Helm.
- * @throws NotRendered for any other obstacle, such as a plugin whose paths are not known.
+ * @throws NotRendered for any other build blocker, such as a plugin whose paths are not known.
  */
-export function requireOnlyLocalWork({ obstacles, references }: Tree): void {
+export function requireOnlyLocalWork({ buildBlockers, references }: Tree): void {
   const isRemote = (at: SourceField): boolean =>
     references.some((it) => it.at === at && it.target.type === 'remote');
-  const obstacle = obstacles.find(({ at }) => fieldNameOf(at) !== 'helmCharts' && !isRemote(at));
-  if (obstacle !== undefined) throw new NotRendered(obstacle.reason);
+  const blocker = buildBlockers.find(({ at }) => fieldNameOf(at) !== 'helmCharts' && !isRemote(at));
+  if (blocker !== undefined) throw new NotRendered(blocker.reason);
 }

@@ -9,7 +9,7 @@ import type { Problem } from '../../../client/diagnostics/problem.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { Delivery, DeliveryContent, VariableUse } from '../../repository/model/delivery.js';
 import {
   findPaths,
@@ -54,7 +54,7 @@ export interface DeliveryChecksDeps {
 }
 
 /** A finding without its place. */
-type Mistake = Omit<Finding, 'at'>;
+type Mistake = Omit<KustomizeProblem, 'at'>;
 
 export class DeliveryChecks {
   readonly #deps: DeliveryChecksDeps;
@@ -160,7 +160,7 @@ export class DeliveryChecks {
         selected,
         hasFailed ? { type: 'undelivered' } : toOutcome(tree, manifests),
       );
-      if (!hasFailed) this.#addGaps(selected, build);
+      if (!hasFailed) this.#recordUnrenderedParts(selected, build);
     }
     for (const { position } of manifests) if (position) results.markRendered(position.file);
     this.#deps.charts.addEdited(
@@ -235,8 +235,8 @@ export class DeliveryChecks {
   }
 
   /** Reports the parts of a tree that its build has left out. */
-  #addGaps({ tree, index }: SelectedTree, { omittedCharts = [] }: Rendering): void {
-    for (const { at, reason, downloadReason } of tree.obstacles) {
+  #recordUnrenderedParts({ tree, index }: SelectedTree, { omittedCharts = [] }: Rendering): void {
+    for (const { at, reason, downloadReason } of tree.buildBlockers) {
       if (fieldNameOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
       const message = `built only in part, because ${downloadReason ?? reason}`;
       this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
@@ -268,7 +268,7 @@ export class DeliveryChecks {
       const at = findUse(manifest.written, '${');
       this.#add({ at, code: 'build-failed', message: reason }, tree);
     } else if (tree !== undefined && buildFailure !== undefined) {
-      const explain = (): Finding =>
+      const explain = (): KustomizeProblem =>
         explainBuildFailure(buildFailure, withPatchesOf(delivery, tree), this.#deps.index.sources);
       for (const finding of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
         this.#addFailure(finding, tree, owner);
@@ -281,7 +281,7 @@ export class DeliveryChecks {
   }
 
   /** A failure about a field that only the delivery sets, such as a component, is placed there. */
-  #addFailure(finding: Finding, tree: Tree, owner: KubeObject | undefined): void {
+  #addFailure(finding: KustomizeProblem, tree: Tree, owner: KubeObject | undefined): void {
     const { at, ...mistake } = finding;
     const { content } = tree.top;
     const isInTop = at.document === content.document;
@@ -306,7 +306,7 @@ export class DeliveryChecks {
     results.addFinding(provenance.place(owner, path, mistake), undefined);
   }
 
-  #add(finding: Finding, tree: Tree | undefined, mayBeExplained = false): void {
+  #add(finding: KustomizeProblem, tree: Tree | undefined, mayBeExplained = false): void {
     const diagnostic = placeFinding(finding, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained });
   }

@@ -14,7 +14,7 @@ import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isInside } from '../../repository/files/root.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import {
@@ -157,12 +157,12 @@ export class Provenance {
   place(
     owner: KubeObject,
     path: FieldPath,
-    { facts = [], ...mistake }: Omit<Finding, 'at'> & WithFacts,
+    { facts = [], ...mistake }: Omit<KustomizeProblem, 'at'> & WithFacts,
   ): FoundDiagnostic {
     return facts.reduce(withFact, this.#locateMistake(owner, path, mistake));
   }
 
-  #locateMistake(owner: KubeObject, path: FieldPath, mistake: Omit<Finding, 'at'>): Diagnostic {
+  #locateMistake(owner: KubeObject, path: FieldPath, mistake: Omit<KustomizeProblem, 'at'>): Diagnostic {
     const { nameOf } = this.#selected;
     const at = this.find(owner, path);
     const { code, message, hint, severity = 'error' } = mistake;

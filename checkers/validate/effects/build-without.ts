@@ -21,7 +21,7 @@ const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
 export const stringifyObjects = (built: readonly { readonly object: Json }[]): string =>
   stringifyJson(built.map(({ object }) => object));
 
-/** Returns the objects as text, or undefined if the copy cannot be built. The tree has no obstacles. */
+/** Returns the objects as text, or undefined if the copy cannot be built. The tree has no build blockers. */
 export async function buildWithout(
   disabled: readonly Selector[],
   { tree, index }: SelectedTree,

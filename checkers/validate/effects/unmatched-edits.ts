@@ -7,7 +7,7 @@ import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
 import { setTo } from '../../../client/diagnostics/problem.js';
 import { append, uniqueBy } from '../../../runtime/collections.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
-import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { BuildContext } from '../../repository/overlay/build-tree.js';
 import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
 import { fieldNameOf } from '../../repository/files/source-files.js';
@@ -38,13 +38,13 @@ export async function findUnmatchedEdits(
   outcomes: ReadonlyMap<SelectedTree, TreeOutcome>,
   { isNamed, hasAllUsers }: Scope,
   context: RunContext,
-): Promise<Finding[]> {
+): Promise<KustomizeProblem[]> {
   /** The selectors that match in some tree, or that a tree without a whole build uses. */
   const cleared = new Set<string>();
   const suspects = new Map<SelectedTree, SelectorUse[]>();
   for (const [selected, outcome] of outcomes) {
     const { tree, index, requestedAs } = selected;
-    if (outcome.type !== 'built' || tree.obstacles.length > 0 || awaitsBootstrap(selected)) {
+    if (outcome.type !== 'built' || tree.buildBlockers.length > 0 || awaitsBootstrap(selected)) {
       for (const layer of tree.layers)
         for (const selector of listSelectors(layer, index.sources)) cleared.add(idOf(selector));
       continue;
@@ -131,7 +131,7 @@ function advise(
   return suggest(written, choices, intro).replace(/^; /, '') || undefined;
 }
 
-function toFinding(use: SelectorUse): Finding {
+function toFinding(use: SelectorUse): KustomizeProblem {
   const { at, choices } = use.explain();
   const written = stringOrEmpty(at.value);
   const intended = correctTypo(written, choices);

@@ -1,4 +1,4 @@
-// A check reports each mistake with the facts about its source. rules.ts decides what they mean.
+// A check reports each mistake with the facts about its source. filters.ts decides what they mean.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 
 export type Fact =
@@ -15,9 +15,9 @@ export type Fact =
   /** Only the generated values of `allTemplates` show the mistake. */
   | 'from-generated-values'
   /** The mistake disappears on top of a values file whose name makes it a base. */
-  | 'cured-by-base-values'
+  | 'fixed-by-base-values'
   /** The mistake disappears on top of another values file. */
-  | 'cured-by-other-values'
+  | 'fixed-by-other-values'
   /** The mistake depends on a value such as `$HOST` or `__HOST__`. */
   | 'from-placeholder'
   /** The file is a patch that no kustomization lists. */

@@ -55,7 +55,7 @@ export function groupByMistake(findings: readonly Finding[]): Finding[][] {
 
 /** The message cannot be the key, because each overlay may give the object another name. */
 function deduplicationKeyOf({ file, range, severity, code, field, message }: Diagnostic): string {
-  // One warning is enough for all the roots that lack a program. An obstacle is at its own field.
+  // One warning is enough for all the roots that lack a program. A build blocker is at its own field.
   if (code === 'not-built' && !field) return message;
   if (range === undefined) return [file, code, field, message].join('\n');
   const missingKey = code === 'missing-field' ? field?.replace(/.*\./, '') : '';

@@ -55,7 +55,7 @@ export class RunFacts {
     );
   }
 
-  /** Whether the finding is an error that an overlay could cure by adding something. */
+  /** Whether the finding is an error that an overlay could fix by adding something. */
   isOmission({ diagnostic, input }: Finding): boolean {
     const { code, object, range } = diagnostic;
     if (!isError(diagnostic)) return false;

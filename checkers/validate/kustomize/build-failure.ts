@@ -5,7 +5,7 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
 import { abbreviate } from '../../../client/diagnostics/wording.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
-import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   fieldAt,
@@ -63,7 +63,7 @@ function reword(reason: string): string {
   return rewording === undefined ? reason : reason.replace(...rewording);
 }
 
-export function explainBuildFailure(error: string, tree: Tree, sources: SourceFiles): Finding {
+export function explainBuildFailure(error: string, tree: Tree, sources: SourceFiles): KustomizeProblem {
   const [prefix = '', directory = tree.top.directory] = wrapping.exec(error) ?? [];
   const inner = error.slice(prefix.length);
   const text = prefix.includes('"') || error.startsWith('"') ? unquote(inner) : inner;

@@ -67,15 +67,15 @@ const finderOf = (survey: Survey, sources: SourceFiles): EditFinder =>
   getOrCompute(findersBySurvey, survey.gitOps, () => new EditFinder(survey, sources));
 
 /** Returns the name of an unrendered delivery that may add fields to an object. */
-export type ExcuseFinder = (candidate: Candidate) => string | undefined;
+export type CompletingDeliveryFinder = (candidate: Candidate) => string | undefined;
 
 /** Returns undefined if no unrendered delivery names the path, which needs no parsing. */
-export function createExcuseFinder(
+export function createCompletingDeliveryFinder(
   path: string,
   survey: Survey,
   sources: SourceFiles,
   deployed: readonly { readonly coverage: ClusterCoverage }[],
-): ExcuseFinder | undefined {
+): CompletingDeliveryFinder | undefined {
   const isRendered = (file: string): boolean =>
     deployed.some((it) => it.coverage.hasFollowed(file));
   // The path `./` more often means the root of another repository.
@@ -338,5 +338,5 @@ function findSettings(holder: SourceField, ...names: string[]): SourceField[] {
 const isOperationOn = ({ document }: SourceField, name: string): boolean =>
   document.text.includes(`/spec/${name}`);
 
-const hasUnknownEffects = ({ obstacles, layers }: Tree): boolean =>
-  obstacles.length > 0 || layers.some((it) => hasOpaquePlugin(it) || setsSelectors(it));
+const hasUnknownEffects = ({ buildBlockers, layers }: Tree): boolean =>
+  buildBlockers.length > 0 || layers.some((it) => hasOpaquePlugin(it) || setsSelectors(it));

@@ -15,7 +15,7 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import { getOrCompute } from '../../../runtime/collections.js';
-import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   readText,
@@ -37,7 +37,7 @@ import { ambiguousScalar } from './tree-outcome.js';
 
 /** Places a problem of a kustomization, of a delivery, or of their build. */
 export function placeFinding(
-  { at, ...problem }: Finding,
+  { at, ...problem }: KustomizeProblem,
   nameOf: (file: string) => string,
 ): Diagnostic {
   const locator = new Locator(nameOf(at.file), at.document, () => false);

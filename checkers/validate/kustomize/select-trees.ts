@@ -14,10 +14,10 @@ import { readText, type SourceField } from '../../repository/files/source-files.
 import type { ClusterCoverage } from '../deployed/cluster-coverage.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import {
-  createExcuseFinder,
+  createCompletingDeliveryFinder,
   findDeliveryEdits,
   type DeliveryEdits,
-  type ExcuseFinder,
+  type CompletingDeliveryFinder,
 } from './delivery-edits.js';
 import type { Trace } from './trace-field.js';
 
@@ -27,7 +27,7 @@ export interface SelectedTree {
   /** The argument of `-k`, if that has selected the tree. */
   readonly requestedAs?: string;
   /** It is set if a delivery that was not rendered names the tree. */
-  readonly findExcuse?: ExcuseFinder | undefined;
+  readonly findCompletingDelivery?: CompletingDeliveryFinder | undefined;
   /** Whether Flux may build the tree, although no delivery that was rendered does. */
   readonly mayBeBuiltByFlux?: () => boolean;
   /** It is set in place of `delivery` while an editor cannot render the deliveries. */
@@ -96,15 +96,15 @@ export function selectTrees(
         ? findDeliveryEdits(directory, survey, index.sources)
         : undefined;
       // An editor judges each known edit itself.
-      const findExcuse =
+      const findCompletingDelivery =
         deliveryEdits?.hasUnknownEdits === false
           ? undefined
-          : createExcuseFinder(directory, survey, index.sources, deployed);
+          : createCompletingDeliveryFinder(directory, survey, index.sources, deployed);
       trees.push({
         tree,
         index,
         deliveryEdits,
-        findExcuse,
+        findCompletingDelivery,
         mayBeBuiltByFlux: () => mayFluxBuild(tree, survey),
       });
     }
@@ -202,10 +202,10 @@ function isPlainlyPatch(file: string, index: KustomizationIndex, trees: readonly
 
 /** Whether the kustomization of a directory includes what cannot be read, such as a remote base. */
 const hasUnknownObjects = (directory: string, trees: readonly Tree[]): boolean =>
-  trees.some(({ layers, obstacles }) =>
+  trees.some(({ layers, buildBlockers }) =>
     layers
       .filter(({ kustomization }) => kustomization.directory === directory)
-      .some(({ scope }) => obstacles.some(({ at }) => scope.has(at.file))),
+      .some(({ scope }) => buildBlockers.some(({ at }) => scope.has(at.file))),
   );
 
 const kindAndNameOf = ({ value }: SourceField): string =>

@@ -19,12 +19,12 @@ import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
 import { quote } from '../../../client/diagnostics/wording.js';
 import { append } from '../../../runtime/collections.js';
-import type { Finding } from '../../repository/kustomize/kustomization.js';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
 import {
   listEnvFiles,
   type Layer,
-  type Obstacle,
+  type BuildBlocker,
   type TreeRole,
 } from '../../repository/kustomize/tree.js';
 import { selectString } from '../../repository/files/source-files.js';
@@ -142,9 +142,9 @@ export class TreeInputs {
     // The user has asked for this very build, so that its absence is more than a warning.
     if (requestedAs !== undefined && outcome.type === 'no-program')
       this.errors.push(describeMissingProgram(requestedAs));
-    const obstacle = tree.obstacles.find(({ failsPlainBuild }) => failsPlainBuild === true);
-    if (requestedAs !== undefined && obstacle !== undefined)
-      this.errors.push(`cannot build ${requestedAs}, because ${obstacle.reason}`);
+    const blocker = tree.buildBlockers.find(({ failsPlainBuild }) => failsPlainBuild === true);
+    if (requestedAs !== undefined && blocker !== undefined)
+      this.errors.push(`cannot build ${requestedAs}, because ${blocker.reason}`);
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
     for (const finding of findings) {
       const diagnostic = placeFinding(finding, nameOf);
@@ -188,7 +188,7 @@ export class TreeInputs {
   }
 
   /** Adds a finding that concerns all the trees which reach its file. */
-  addSharedFinding(finding: Finding): void {
+  addSharedFinding(finding: KustomizeProblem): void {
     const trees = (this.#usesByFile.get(finding.at.file) ?? []).map(({ checked }) => checked);
     const [first] = trees;
     if (first === undefined) return;
@@ -199,8 +199,8 @@ export class TreeInputs {
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
     const { origin, document, isExternal } = built;
     const { placement, delivery, tree } = checked;
-    const excusedBy = checked.findExcuse?.(toCandidate(built.object, origin, tree));
-    const mayBeCompleted = excusedBy !== undefined;
+    const completingDelivery = checked.findCompletingDelivery?.(toCandidate(built.object, origin, tree));
+    const mayBeCompleted = completingDelivery !== undefined;
     const applying = applyingOf([checked]);
     const key = [applying.isServerSide, applying.needsNamespace, document.text].join();
     const locate: FileOptions['locate'] = (problem, { fixes = [] }) =>
@@ -209,7 +209,7 @@ export class TreeInputs {
     return {
       name,
       role: mayBeCompleted ? 'incomplete' : 'complete',
-      ...(mayBeCompleted && { excusedBy, incompleteReason: unrenderedDeliveryReason }),
+      ...(mayBeCompleted && { completingDelivery, incompleteReason: unrenderedDeliveryReason }),
       root: checked.name,
       objectId: isExternal
         ? document.text
@@ -254,15 +254,15 @@ export class TreeInputs {
     const unbuilt = uses.filter(
       ({ role, checked: { outcome, delivery, tree } }) =>
         outcome.type !== 'built' ||
-        (role === 'patch' && delivery !== undefined && tree.obstacles.length > 0),
+        (role === 'patch' && delivery !== undefined && tree.buildBlockers.length > 0),
     );
     const treesWith = (role: TreeRole): CheckedTree[] =>
       unbuilt.filter((use) => use.role === role).map(({ checked }) => checked);
     const checkAlone = (completeness: Completeness, among: readonly CheckedTree[]): void => {
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
       const options = optionsAlone(file, completeness, among);
-      const [excusedBy] =
-        completeness === 'partial' ? among.flatMap((it) => listExcuses(it, file)) : [];
+      const [completingDelivery] =
+        completeness === 'partial' ? among.flatMap((it) => listCompletingDeliveries(it, file)) : [];
       const incompleteReason = explainIncomplete(among[0] ?? first.checked);
       const listBuiltNames: Input['listBuiltNames'] = (written) =>
         trees.flatMap((it) =>
@@ -270,7 +270,7 @@ export class TreeInputs {
         );
       const input = fileInput(name, options, unsavedText);
       this.#add(
-        { ...input, deployedAs: listTops(among), excusedBy, incompleteReason, listBuiltNames },
+        { ...input, deployedAs: listTops(among), completingDelivery, incompleteReason, listBuiltNames },
         trees,
       );
     };
@@ -319,19 +319,19 @@ function optionsAlone(
   return { completeness, isComplete, isListed: true, isOverridden, ...applying };
 }
 
-const listExcuses = ({ index, tree, findExcuse }: CheckedTree, file: string): string[] =>
+const listCompletingDeliveries = ({ index, tree, findCompletingDelivery }: CheckedTree, file: string): string[] =>
   index.sources
     .objectsOf(file)
     .flatMap(({ value }) =>
-      isJsonObject(value) ? (findExcuse?.(toCandidate(value, { file, value }, tree)) ?? []) : [],
+      isJsonObject(value) ? (findCompletingDelivery?.(toCandidate(value, { file, value }, tree)) ?? []) : [],
     );
 
 const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
-  hasCompleteFiles(checked) && listExcuses(checked, file).length === 0;
+  hasCompleteFiles(checked) && listCompletingDeliveries(checked, file).length === 0;
 
 const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
   hasCompleteFiles(checked) &&
-  checked.findExcuse?.(toCandidate(object, { file, value: object }, checked.tree)) === undefined;
+  checked.findCompletingDelivery?.(toCandidate(object, { file, value: object }, checked.tree)) === undefined;
 
 const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolean =>
   !tree.top.isComponent &&
@@ -390,10 +390,10 @@ function isUnresolvedSubject(
   return renames && name !== 'default' && name === stringOrEmpty(memberAt(origin.value, namePath));
 }
 
-function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[] {
+function listFindings({ tree, index, outcome, delivery }: CheckedTree): KustomizeProblem[] {
   // A delivery reports the mistakes of its build itself.
   if (delivery !== undefined) return [];
-  const notBuilt = ({ at, reason, downloadReason, intended }: Obstacle): Finding => ({
+  const notBuilt = ({ at, reason, downloadReason, intended }: BuildBlocker): KustomizeProblem => ({
     at,
     isAtKey: true,
     severity: 'warning',
@@ -412,8 +412,8 @@ function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[
     const { reason, hint } = outcome.failure;
     return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
   }
-  const obstacles = outcome.type === 'unbuildable' ? tree.obstacles : [];
-  return [...tree.mistakes, ...obstacles.map(notBuilt)];
+  const buildBlockers = outcome.type === 'unbuildable' ? tree.buildBlockers : [];
+  return [...tree.mistakes, ...buildBlockers.map(notBuilt)];
 }
 
 /** The tools of a repository may lift the restriction, but `-k` stands for a plain build. */
@@ -422,7 +422,7 @@ function listRestrictions({
   requestedAs,
   delivery,
   mayBeBuiltByFlux,
-}: CheckedTree): Finding[] {
+}: CheckedTree): KustomizeProblem[] {
   if (tree.restricted.length === 0 || delivery !== undefined || mayBeBuiltByFlux?.() === true)
     return [];
   return tree.restricted.map(({ at, name }) => ({

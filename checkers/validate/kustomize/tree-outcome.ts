@@ -28,7 +28,7 @@ export type TreeOutcome =
   | { readonly type: 'no-program' }
   /** The build would return the files as they are. */
   | { readonly type: 'listed' }
-  /** The tree has a mistake or an obstacle, or a kustomization that does not parse. */
+  /** The tree has a mistake or a build blocker, or a kustomization that does not parse. */
   | { readonly type: 'unbuildable' }
   /** A delivery has failed, and reports the reason itself. */
   | { readonly type: 'undelivered' }
@@ -95,7 +95,7 @@ function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefine
       index.sources.documentsOf(file).some(({ document }) => document.error !== undefined),
   );
   if (hasSyntaxError || tree.mistakes.length > 0) return { type: 'unbuildable' };
-  if (tree.obstacles.length > 0)
+  if (tree.buildBlockers.length > 0)
     return mayLeaveRepository(selected) ? undefined : { type: 'unbuildable' };
   const onlyLists = tree.layers.every(({ kustomization }) =>
     hasOnlyFields(kustomization, 'needsNoBuild'),
@@ -106,7 +106,7 @@ function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefine
 /** With `-k`, the user asks for the build of `kubectl apply -k`, which also fetches remote bases. */
 const mayLeaveRepository = ({ tree, requestedAs }: SelectedTree): boolean =>
   requestedAs !== undefined &&
-  !tree.obstacles.some(({ failsPlainBuild }) => failsPlainBuild === true);
+  !tree.buildBlockers.some(({ failsPlainBuild }) => failsPlainBuild === true);
 
 /** Whether the objects of a tree have all their fields in their own files. */
 export const addsNoFields = ({ layers }: Tree): boolean =>

@@ -97,7 +97,7 @@ async function listRoots(repository: string): Promise<string[]> {
   const files = (await listYamlFiles(repository, () => false)).filter(isKustomizationFile);
   return new KustomizationIndex({ root: repository, trustsBases: false }, files)
     .listTrees()
-    .filter(({ top, obstacles }) => !top.isComponent && obstacles.length === 0)
+    .filter(({ top, buildBlockers }) => !top.isComponent && buildBlockers.length === 0)
     .map(({ top }) => top.directory);
 }
 

@@ -3,18 +3,18 @@ import { isError } from '../../../client/diagnostics/problem.js';
 import type { Finding } from './finding.js';
 import type { RunFacts } from './run-facts.js';
 
-interface Rule {
+interface Filter {
   readonly name: string;
-  /** `error` and `warning` set the severity, and the later rules still apply. The others are final. */
+  /** `error` and `warning` set the severity, and the later filters still apply. The others are final. */
   readonly outcome: 'error' | 'warning' | 'accepted' | 'not checked' | 'dropped';
-  /** @param open All findings for which the earlier rules have no final outcome. */
+  /** @param open All findings for which the earlier filters have no final outcome. */
   readonly applies: (finding: Finding, run: RunFacts, open: readonly Finding[]) => boolean;
   /** Returns a reason for the new severity, which is added to the message. */
   readonly explain?: (finding: Finding) => string;
 }
 
-/** The rules apply from top to bottom. If none does, a finding keeps the severity of its check. */
-export const rules = [
+/** The filters apply from top to bottom. If none does, a finding keeps the severity of its check. */
+export const filters = [
   {
     // Helm keeps no copy of an object in an annotation.
     name: 'helm-size',
@@ -35,13 +35,13 @@ export const rules = [
   {
     name: 'base-values',
     outcome: 'dropped',
-    applies: ({ facts }) => facts.includes('cured-by-base-values'),
+    applies: ({ facts }) => facts.includes('fixed-by-base-values'),
   },
   {
     // The other file may belong to another environment.
     name: 'other-values',
     outcome: 'warning',
-    applies: ({ facts }) => facts.includes('cured-by-other-values'),
+    applies: ({ facts }) => facts.includes('fixed-by-other-values'),
   },
   {
     // No user may ever give those values.
@@ -165,7 +165,7 @@ export const rules = [
     outcome: 'dropped',
     applies: (finding, _, open) => isExplained(finding, open),
   },
-] as const satisfies readonly Rule[];
+] as const satisfies readonly Filter[];
 
 /** A finding about a kustomization, a delivery or a missing build concerns each of their files. */
 const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
@@ -186,17 +186,17 @@ export function isExplained(failure: Finding, others: readonly Finding[]): boole
     );
 }
 
-type RuleName = (typeof rules)[number]['name'];
+type FilterName = (typeof filters)[number]['name'];
 
 export interface Decisions {
   /** The errors and warnings. */
   readonly reported: readonly Finding[];
-  /** Returns the findings to which these rules have given their final outcome. */
-  readonly endedBy: (...names: RuleName[]) => Finding[];
+  /** Returns the findings to which these filters have given their final outcome. */
+  readonly endedBy: (...names: FilterName[]) => Finding[];
 }
 
-export function applyRules(findings: readonly Finding[], run: RunFacts): Decisions {
-  const table: readonly Rule[] = rules;
+export function applyFilters(findings: readonly Finding[], run: RunFacts): Decisions {
+  const table: readonly Filter[] = filters;
   const ended = new Map<string, Finding[]>();
   let open = findings;
   for (const { name, outcome, applies, explain } of table) {
