@@ -1,6 +1,6 @@
 // The stage that performs the planned runs. `Confirmation` asks for attempts at each until its
 // result is certain, the pool gives each attempt a new cluster, and `Results` collects what they show.
-import type { Baseline } from './compare/baseline.js';
+import type { Expectation } from './compare/expectation.js';
 import type { PlannedRun } from './faults/fault.js';
 import { interleave } from './faults/plan.js';
 import { InconclusiveError } from './model/errors.js';
@@ -16,7 +16,7 @@ const noFaultApplies = 'no selected fault applies to this controller';
 /** @throws InconclusiveError if none of the runs applies. */
 export async function performFaultRuns(
   sweep: SweepContext,
-  baseline: Baseline,
+  expectation: Expectation,
   plan: readonly PlannedRun[],
 ): Promise<void> {
   const { options, settings, parallel, results, onProgress } = sweep;
@@ -29,10 +29,10 @@ export async function performFaultRuns(
 
   // A run's duration counts from its first attempt, and not from the time that it was queued.
   const startTimesMs = new Map<string, number>();
-  const confirmation = createConfirmation(sweep, baseline, (planned, request) =>
+  const confirmation = createConfirmation(sweep, expectation, (planned, request) =>
     sweep.pool.withRun({ id: planned.id, isUrgent: request.isRepeat }, (run) => {
       if (!startTimesMs.has(planned.id)) startTimesMs.set(planned.id, sweep.elapsedMs);
-      return performAttempt(sweep, run, { baseline, planned, ...request });
+      return performAttempt(sweep, run, { expectation, planned, ...request });
     }),
   );
   const finished: RunResult['result'][] = [];
@@ -57,7 +57,7 @@ export async function performFaultRuns(
 
 function createConfirmation(
   sweep: SweepContext,
-  baseline: Baseline,
+  expectation: Expectation,
   attempt: PerformAttempt,
 ): Confirmation {
   const { cleanRuns, results, hooks, parallel, onProgress } = sweep;
@@ -65,10 +65,10 @@ function createConfirmation(
     attempt,
     startLongRun: (stepIndex) => {
       // If the result turns out to be needed, `addLongRun` reports the error.
-      cleanRuns.startLongRun(baseline, stepIndex).catch(() => undefined);
+      cleanRuns.startLongRun(expectation, stepIndex).catch(() => undefined);
     },
-    addLongRun: (stepIndex) => cleanRuns.addLongRun(baseline, stepIndex),
-    recheck: (deviation) => recheck(deviation, baseline),
+    addLongRun: (stepIndex) => cleanRuns.addLongRun(expectation, stepIndex),
+    recheck: (deviation) => recheck(deviation, expectation),
     onScheduledWork: results.addScheduledWork,
     onExit: results.addExit,
     onProgress,
@@ -81,7 +81,7 @@ function createConfirmation(
 async function performAttempt(
   { options, results, pool }: SweepContext,
   run: Run,
-  request: AttemptRequest & { baseline: Baseline; planned: PlannedRun },
+  request: AttemptRequest & { expectation: Expectation; planned: PlannedRun },
 ): Promise<AttemptResult> {
   const { id } = request.planned;
   const { checksSkippedWork } = options.selection;

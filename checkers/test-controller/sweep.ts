@@ -1,6 +1,6 @@
 // The entry point of test-controller, for the command and the library. README.md defines the terms.
 import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
-import type { Baseline } from './compare/baseline.js';
+import type { Expectation } from './compare/expectation.js';
 import { performFaultRuns } from './fault-runs.js';
 import type { PlannedRun } from './faults/fault.js';
 import { planRuns } from './faults/plan.js';
@@ -38,7 +38,7 @@ export async function performSweep(
 
 /** The results of the stages that have finished. A sweep that ends early reports them too. */
 interface StageResults {
-  baseline?: Baseline;
+  expectation?: Expectation;
   cleanRunsDurationMs: number;
   plan: readonly PlannedRun[];
 }
@@ -48,12 +48,12 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
   const { steps } = sweep.settings.scenario;
   const done: StageResults = { cleanRunsDurationMs: 0, plan: [] };
   const error = await sweep.performWithinBudget(async () => {
-    done.baseline = await sweep.cleanRuns.createBaseline();
+    done.expectation = await sweep.cleanRuns.createExpectation();
     done.cleanRunsDurationMs = sweep.elapsedMs;
-    const allRuns = planRuns(done.baseline, steps, selection.available, sweep.cleanRuns.stuckSteps);
+    const allRuns = planRuns(done.expectation, steps, selection.available, sweep.cleanRuns.stuckSteps);
     done.plan = selectRuns(allRuns, selection);
-    if (selection.isQuick) done.plan = reduceToQuickPlan(done.plan, done.baseline, steps);
-    if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.baseline, done.plan);
+    if (selection.isQuick) done.plan = reduceToQuickPlan(done.plan, done.expectation, steps);
+    if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.expectation, done.plan);
   });
   return redactReport(createReport(sweep, done, error), sweep.secrets);
 }
@@ -66,11 +66,11 @@ function createReport(
 ): TestControllerReport {
   const { selection } = sweep.options;
   const { scenario, setupNotes } = sweep.settings;
-  const { baseline, plan, cleanRunsDurationMs } = done;
+  const { expectation, plan, cleanRunsDurationMs } = done;
   // A permission counts as unused only if all runs have had the chance to use it.
   const knowsAllUses = error === undefined && selection.replay === undefined && !selection.isQuick;
   const report = assembleReport(sweep.results, {
-    baseline,
+    expectation,
     stuckSteps: sweep.cleanRuns.stuckSteps,
     plan,
     selection,
@@ -87,7 +87,7 @@ function createReport(
 function diagnose(sweep: SweepContext, done: StageResults, error: unknown): SweepDiagnosis {
   const diagnosis = diagnosisOf(error);
   if (!(error instanceof BudgetError)) return diagnosis;
-  if (done.baseline === undefined) return { ...diagnosis, ...sweep.cleanRuns.explainSpentBudget() };
+  if (done.expectation === undefined) return { ...diagnosis, ...sweep.cleanRuns.explainSpentBudget() };
   const advice = `The runs without a fault took ${seconds(done.cleanRunsDurationMs)} of it. Raise --time-budget, or select fewer --faults.`;
   const quickAdvice =
     'For a pull request, --quick performs fewer runs, and exits with 0 if those pass.';

@@ -22,7 +22,7 @@ export function formatText(
   const sections = [
     formatMissingSchemas(diagnostics.filter(onlyLacksSchema), screen),
     ...diagnostics.filter((it) => !onlyLacksSchema(it)).map((it) => renderDiagnostic(it, screen)),
-    formatGaps(report, options),
+    formatNotChecked(report, options),
     counts.objects === 0 && errors.length > 0 ? '' : formatVerdict(report),
   ];
   return sections.filter((section) => section !== '').join('\n');
@@ -48,14 +48,14 @@ function formatMissingSchemas(warnings: readonly Diagnostic[], screen: Screen): 
   );
 }
 
-const gap = (count: number, noun: string, describe: (things: string) => string): string[] =>
+const describeCount = (count: number, noun: string, describe: (things: string) => string): string[] =>
   count === 0 ? [] : [describe(pluralize(count, noun))];
 
 export const summarizeTemplates = (
   { unrenderedTemplates: files = [] }: ValidateReport,
   { allTemplates = false }: ValidateOptions,
 ): string[] =>
-  gap(
+  describeCount(
     files.length,
     'template',
     (it) =>
@@ -71,12 +71,12 @@ export const summarizeUnusedFiles = ({
     ([delivery, all]) =>
       `missing fields that ${delivery} may add to ${listFirst(all.map((it) => it.file))}`,
   ),
-  ...gap(
+  ...describeCount(
     unlistedFiles.length,
     'file',
     (it) => `the use of ${it} that no kustomization lists: ${listFirst(unlistedFiles)}`,
   ),
-  ...gap(
+  ...describeCount(
     unusedValuesFiles.length,
     'values file',
     (it) => `${it} that nothing uses (${listFirst(unusedValuesFiles)}); use --each-values`,
@@ -95,17 +95,17 @@ export const summarizeUncheckedFiles = ({ uncheckedFiles = [] }: ValidateReport)
   );
 
 export const summarizeBaseline = ({ accepted = [] }: Pick<ValidateReport, 'accepted'>): string[] =>
-  gap(accepted.length, 'finding', (it) => `${it} accepted by the baseline`);
+  describeCount(accepted.length, 'finding', (it) => `${it} accepted by the baseline`);
 
-function formatGaps(report: ValidateReport, options: ValidateOptions): string {
+function formatNotChecked(report: ValidateReport, options: ValidateOptions): string {
   const { counts } = report;
-  const gaps = [
-    gap(
+  const unchecked = [
+    describeCount(
       counts.objectsWithoutSchema,
       'object',
       (it) => `the content of ${it} without a schema; use --schema-location ecosystem or --crds`,
     ),
-    gap(
+    describeCount(
       counts.incompleteObjects,
       'object',
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
@@ -114,13 +114,13 @@ function formatGaps(report: ValidateReport, options: ValidateOptions): string {
     summarizeTemplates(report, options),
     summarizeUnusedFiles(report),
     summarizeUncheckedFiles(report),
-    gap(counts.chartTemplates, 'chart template', (it) => it),
-    gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
-    gap(counts.skippedObjects, 'skipped object', (it) => it),
-    gap(counts.excludedFiles ?? 0, 'excluded file', (it) => it),
-    gap(counts.otherFiles, 'file', (it) => `${it} without Kubernetes objects`),
+    describeCount(counts.chartTemplates, 'chart template', (it) => it),
+    describeCount(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
+    describeCount(counts.skippedObjects, 'skipped object', (it) => it),
+    describeCount(counts.excludedFiles ?? 0, 'excluded file', (it) => it),
+    describeCount(counts.otherFiles, 'file', (it) => `${it} without Kubernetes objects`),
   ].flat();
-  const lines = gaps.map((it) => `  ${printable(it)}\n`).join('');
+  const lines = unchecked.map((it) => `  ${printable(it)}\n`).join('');
   return lines && `Not checked:\n${lines}`;
 }
 

@@ -76,10 +76,10 @@ export async function validate(argv: readonly string[]): Promise<number> {
 }
 
 function listNotes(report: ValidateReport, options: ValidateOptions): string[] {
-  const gaps = [
+  const unchecked = [
     ...summarizeNotRendered(report, options),
     ...summarizeTemplates(report, options),
     ...summarizeUncheckedFiles(report),
   ];
-  return [...gaps.map((it) => `not checked: ${it}`), ...summarizeBaseline(report)];
+  return [...unchecked.map((it) => `not checked: ${it}`), ...summarizeBaseline(report)];
 }

@@ -29,7 +29,7 @@ export interface PlacedObject {
 /** Which value of a repeated key the file's reader keeps, in the words of the hint. */
 export type KeptValue = 'the last' | 'one';
 
-type Finding = Pick<Problem, 'code' | 'message' | 'hint' | 'severity'> & Pick<Diagnostic, 'fixes'>;
+type Description = Pick<Problem, 'code' | 'message' | 'hint' | 'severity'> & Pick<Diagnostic, 'fixes'>;
 
 export class Locator {
   readonly #file: string;
@@ -77,7 +77,7 @@ export class Locator {
   }
 
   /** Reports a mistake in the text itself. */
-  atRange(range: DiagnosticRange, finding: Finding): Diagnostic {
+  atRange(range: DiagnosticRange, finding: Description): Diagnostic {
     return this.#diagnostic(finding, range, this.holdsSecret ? undefined : this.#excerpt(range));
   }
 
@@ -209,7 +209,7 @@ export class Locator {
   }
 
   #diagnostic(
-    finding: Finding,
+    finding: Description,
     { line, column, endColumn }: DiagnosticRange,
     excerpt: Diagnostic['excerpt'],
   ): Diagnostic {

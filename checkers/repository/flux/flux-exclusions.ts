@@ -10,14 +10,14 @@ import type { SourceResolver } from '../model/source-resolver.js';
 import ignore from 'ignore';
 
 /** One line, such as `*.bak` or `!/apps/`. */
-interface Rule {
+interface Pattern {
   /** Whether the line starts with `!`, which includes the matching files again. */
   readonly isNegated: boolean;
   readonly matches: (file: string) => boolean;
 }
 
 /** @param directory The directory to which the patterns are relative. */
-function parseRules(text: string, directory: string): Rule[] {
+function parsePatterns(text: string, directory: string): Pattern[] {
   const lines = text.split('\n').map((line) => line.trimEnd());
   return lines
     .filter((line) => line !== '' && !line.startsWith('#'))
@@ -29,15 +29,15 @@ function parseRules(text: string, directory: string): Rule[] {
 }
 
 /** Reads each `.sourceignore` on the way from `root` down to `directory`, in that order. */
-function readRules(directory: string, root: string): Rule[] {
+function readPatterns(directory: string, root: string): Pattern[] {
   const parent = dirname(directory);
   const hasParent = parent !== directory && isInside(root, parent);
-  const inherited = hasParent ? readRules(parent, root) : [];
+  const inherited = hasParent ? readPatterns(parent, root) : [];
   const file = join(directory, '.sourceignore');
   // Flux's artifacts have no symbolic links.
   const isRegular = existsSync(file) && lstatSync(file).isFile() && !leadsOut(root, file);
   const text = isRegular ? readText(file) : '';
-  return [...inherited, ...parseRules(text, directory)];
+  return [...inherited, ...parsePatterns(text, directory)];
 }
 
 /** https://fluxcd.io/flux/components/source/gitrepositories/#default-exclusions */
@@ -57,19 +57,19 @@ export function isBehindLink(path: string, root: string): boolean {
 }
 
 /**
- * The last rule that matches the file decides. So unlike in Git, `/*` followed by `!/apps/web/`
- * keeps the files of `apps/web`, although the first rule excludes `apps`.
+ * The last pattern that matches the file decides. So unlike in Git, `/*` followed by `!/apps/web/`
+ * keeps the files of `apps/web`, although the first pattern excludes `apps`.
  * @param file An absolute path.
  * @param root The root of the repository.
- * @param sourcePatterns The text of `spec.ignore`, whose rules come last.
+ * @param sourcePatterns The text of `spec.ignore`, whose patterns come last.
  */
 export function isExcluded(file: string, root: string, sourcePatterns: string): boolean {
   // A symbolic link can lead out of the repository. The caller's rendering reports that.
   if (!isInside(root, file)) return false;
   if (isBehindLink(file, root)) return true;
-  const rules = [...readRules(dirname(file), root), ...parseRules(sourcePatterns, root)];
-  if (rules.length === 0) return isExcludedByDefault(file, root);
-  const decisive = rules.findLast((rule) => rule.matches(file));
+  const patterns = [...readPatterns(dirname(file), root), ...parsePatterns(sourcePatterns, root)];
+  if (patterns.length === 0) return isExcludedByDefault(file, root);
+  const decisive = patterns.findLast((it) => it.matches(file));
   return decisive !== undefined && !decisive.isNegated;
 }
 

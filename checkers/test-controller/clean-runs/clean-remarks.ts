@@ -3,7 +3,7 @@
 // had seen them.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../../group-kind.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import type { SweepNote, WarningType } from '../model/remark-types.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';
@@ -22,10 +22,10 @@ function warnThatObjectIs(type: WarningType, key: string, condition: string): Wa
 }
 
 /** If the scenario ends with a deletion, finds what that has left. */
-export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
+export function findLeftovers(expectation: Expectation, steps: readonly Step[]): Warning[] {
   const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
   if (steps[index]?.action.type !== 'delete') return [];
-  return baseline.runs.flatMap((run) => {
+  return expectation.runs.flatMap((run) => {
     const afterStart = run[0]?.snapshot;
     const afterDeletion = run[index]?.snapshot;
     if (afterStart === undefined || afterDeletion === undefined) return [];
@@ -38,21 +38,21 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
       .map(({ claim, sibling }) =>
         warnThatObjectIs(
           'left-after-deletion',
-          baseline.keyOf(claim, afterDeletion),
-          `left after the deletion, although the controller deleted ${baseline.keyOf(sibling, afterDeletion)}`,
+          expectation.keyOf(claim, afterDeletion),
+          `left after the deletion, although the controller deleted ${expectation.keyOf(sibling, afterDeletion)}`,
         ),
       );
-    return [...leftoversOf(afterStart, afterDeletion, baseline), ...leakedClaims];
+    return [...leftoversOf(afterStart, afterDeletion, expectation), ...leakedClaims];
   });
 }
 
-function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Baseline): Warning[] {
+function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, expectation: Expectation): Warning[] {
   // An object that the controller creates at its start does not belong to the scenario's objects.
   const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
   const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
   return remaining.flatMap((history): Warning[] => {
     const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
-    const key = baseline.keyOf(history, afterDeletion);
+    const key = expectation.keyOf(history, afterDeletion);
     if (deletionTimestamp !== undefined) {
       const condition = `still terminating, with finalizers [${finalizers.join(', ')}]`;
       return [warnThatObjectIs('still-terminating', key, condition)];
@@ -66,12 +66,12 @@ function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Ba
  * Returns a note if the controller watches kinds of which no object was created or changed. It has
  * code for those kinds, which the scenario has probably not reached.
  */
-export function findUnwrittenKinds(baseline: Baseline): SweepNote[] {
-  const written = baseline.runs
+export function findUnwrittenKinds(expectation: Expectation): SweepNote[] {
+  const written = expectation.runs
     .flat()
     .flatMap(({ snapshot }) => snapshot.histories)
     .filter(({ isTouched, isNew }) => isTouched || isNew);
-  const unwritten = baseline.requests
+  const unwritten = expectation.requests
     .filter(isWatch)
     .filter((watch) => !written.some((history) => isKind(history, watch)));
   if (unwritten.length === 0) return [];

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
 import { getOrCompute } from '../../../runtime/collections.js';
-import { Baseline } from '../compare/baseline.js';
+import { Expectation } from '../compare/expectation.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { isStatusChange, type StatusChange } from '../compare/late-status.js';
 import {
@@ -89,7 +89,7 @@ export class CleanRuns {
   readonly #deps: CleanRunsDeps;
   /** The long runs that have been started, by the index of their last step. */
   readonly #longRuns = new Map<number, Promise<LongRun>>();
-  /** Those that `addLongRun` has already added to the baseline. */
+  /** Those that `addLongRun` has already added to the expectation. */
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
   readonly #progress: CleanProgress;
@@ -105,7 +105,7 @@ export class CleanRuns {
    * Performs the initial runs.
    * @throws DiagnosisError if the controller does not get through the scenario.
    */
-  async createBaseline(): Promise<Baseline> {
+  async createExpectation(): Promise<Expectation> {
     const { settings, isParallel, onProgress } = this.#deps;
     onProgress(`Running the scenario ${initialRunCount} times without faults`);
     const runs: Checkpoint[][] = [];
@@ -127,7 +127,7 @@ export class CleanRuns {
       stuck.step === explained?.step ? explained : stuck,
     );
     this.#throwIfSetupIsBroken();
-    return new Baseline(runs, settings.scenario);
+    return new Expectation(runs, settings.scenario);
   }
 
   #throwIfSetupIsBroken(): void {
@@ -186,20 +186,20 @@ export class CleanRuns {
    * Starts the long run of a step, unless it has been started. It reveals work that the controller
    * has only postponed, as with `RequeueAfter`, and that a restart would make it do at once.
    */
-  startLongRun(baseline: Baseline, stepIndex: number): Promise<LongRun> {
-    return getOrCompute(this.#longRuns, stepIndex, () => this.#performLongRun(baseline, stepIndex));
+  startLongRun(expectation: Expectation, stepIndex: number): Promise<LongRun> {
+    return getOrCompute(this.#longRuns, stepIndex, () => this.#performLongRun(expectation, stepIndex));
   }
 
   /**
-   * Adds the long run of a step to the baseline, once.
+   * Adds the long run of a step to the expectation, once.
    * @throws DiagnosisError if it shows that the initial runs ended the step too early.
    */
-  async addLongRun(baseline: Baseline, stepIndex: number): Promise<void> {
-    const longRun = await this.startLongRun(baseline, stepIndex);
+  async addLongRun(expectation: Expectation, stepIndex: number): Promise<void> {
+    const longRun = await this.startLongRun(expectation, stepIndex);
     if (this.#addedLongRuns.has(longRun)) return;
     this.#addedLongRuns.add(longRun);
     const { step, checkpoints, state, longestPauseMs, evidence, cause } = longRun;
-    const lateChanges = baseline.addLongRun(checkpoints, state);
+    const lateChanges = expectation.addLongRun(checkpoints, state);
     if (lateChanges.length === 0) return;
     if (cause === undefined && lateChanges.every(isStatusChange)) {
       for (const change of lateChanges) this.#deps.onNote(toLateStatusNote(change, longRun));
@@ -224,15 +224,15 @@ export class CleanRuns {
     });
   }
 
-  #performLongRun(baseline: Baseline, stepIndex: number): Promise<LongRun> {
+  #performLongRun(expectation: Expectation, stepIndex: number): Promise<LongRun> {
     const { scenario, timeoutMs } = this.#deps.settings;
     const step = scenario.steps[stepIndex];
     assert(step);
     return this.#withRun(async (run, perform, checkpoints) => {
-      run.baseline = baseline;
+      run.expectation = expectation;
       for (const earlier of scenario.steps.slice(0, stepIndex + 1)) await perform(earlier);
       const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
-      const state = baseline.normalize(snapshot);
+      const state = expectation.normalize(snapshot);
       const sign = await findCause(run, step);
       const cause = sign?.type === 'blocked' ? sign : undefined;
       return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run), cause };

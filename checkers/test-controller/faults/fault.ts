@@ -3,7 +3,7 @@
 // the recipe for a new one.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Assumption } from '../../live/assumptions.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import type { Difference } from '../model/difference.js';
 import type { Step } from '../model/scenario.js';
 import type { State } from '../model/state.js';
@@ -65,7 +65,7 @@ export const defineFault = <Params = undefined>(fault: Fault<Params>): Fault =>
 
 /** The step whose runs are being planned. */
 export interface PlanContext {
-  readonly baseline: Baseline;
+  readonly expectation: Expectation;
   readonly steps: readonly Step[];
   readonly step: Step;
   /** The index of `step` in `steps`. */
@@ -119,7 +119,7 @@ export interface PlannedRun extends RunFields {
 
 /** The result of a step during or after the fault, and what it can be compared with. */
 export interface StepComparison {
-  readonly baseline: Baseline;
+  readonly expectation: Expectation;
   readonly state: State;
   readonly cleanStates: readonly State[];
   /** The unmet wait conditions, and the differences between `state` and `cleanStates`. */
@@ -136,7 +136,7 @@ export interface StepComparison {
 
 /** The facts about the run in which a difference occurs. */
 export interface Circumstances<Params = unknown> {
-  readonly baseline: Pick<Baseline, 'periodicWrites' | 'variesInSomeStep'>;
+  readonly expectation: Pick<Expectation, 'periodicWrites' | 'variesInSomeStep'>;
   /** The state in which the difference was found. */
   readonly state: State;
   /** All differences of that state, including the one that is being rated. */

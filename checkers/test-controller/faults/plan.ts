@@ -1,7 +1,7 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
 import { groupBy } from '../../../runtime/collections.js';
 import type { StuckStep } from '../clean-runs/stuck-steps.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import { kindInKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
 import { crash } from './catalog/write-faults.js';
@@ -10,15 +10,15 @@ import { findWrites } from './write-points.js';
 
 /** Returns the runs in the order of the steps. */
 export function planRuns(
-  baseline: Baseline,
+  expectation: Expectation,
   steps: readonly Step[],
   faults: readonly Fault[],
   stuckSteps: readonly StuckStep[] = [],
 ): PlannedRun[] {
   return steps.flatMap((step, index) => {
-    const writes = findWrites(baseline, index);
+    const writes = findWrites(expectation, index);
     const isBlocked = stuckSteps.some((it) => it.step === step && it.sign.type === 'blocked');
-    const context = { baseline, steps, step, index, writes, isBlocked };
+    const context = { expectation, steps, step, index, writes, isBlocked };
     const runs = faults
       .filter((fault) => isPlannedAt(fault, context))
       .flatMap((fault) => planFault(fault, context));

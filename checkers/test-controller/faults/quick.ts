@@ -1,6 +1,6 @@
 // Reduces a plan for --quick: one run of each class of near-duplicates, without the later steps.
 import { groupBy } from '../../../runtime/collections.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import type { Step } from '../model/scenario.js';
 import type { PlannedRun } from './fault.js';
 import { targetsLaterWrite } from './plan.js';
@@ -8,7 +8,7 @@ import { targetsLaterWrite } from './plan.js';
 /** Returns the same runs, of which those that another run stands for have `similarRunId`. */
 export function reduceToQuickPlan(
   plan: readonly PlannedRun[],
-  baseline: Baseline,
+  expectation: Expectation,
   steps: readonly Step[],
 ): PlannedRun[] {
   const candidates = plan.filter(
@@ -17,7 +17,7 @@ export function reduceToQuickPlan(
   const classes = groupBy(candidates.toSorted(byPreference), classOf);
   // A command that changes no object is the user's own check, as of state outside the cluster.
   const lastCheckIndex = steps.findLastIndex(
-    ({ action }, index) => action.type === 'run' && baseline.changedByStep(index).length === 0,
+    ({ action }, index) => action.type === 'run' && expectation.changedByStep(index).length === 0,
   );
   return plan.map((planned) => {
     if (!candidates.includes(planned)) return planned;

@@ -5,7 +5,7 @@ import type {
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { matchesRequest } from '../../../cluster/test-controls/match.js';
 import { append } from '../../../runtime/collections.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { withoutItemNames } from '../model/field-path.js';
 import { formatKey, nameInKey, namespaceInKey, type ObjectKey } from '../model/object-key.js';
@@ -61,10 +61,10 @@ const maxNumberedWrites = 4;
 /** Writes with the same `shapeOf` are sampled if there are more than this. */
 const maxSimilarWrites = 12;
 
-export function findWrites(baseline: Baseline, stepIndex: number): StepWrites {
-  const pointsByRun = baseline
+export function findWrites(expectation: Expectation, stepIndex: number): StepWrites {
+  const pointsByRun = expectation
     .checkpoints(stepIndex)
-    .map((checkpoint) => pointsOf(checkpoint, baseline));
+    .map((checkpoint) => pointsOf(checkpoint, expectation));
   const isRepeatable = (label: string): boolean => pointsByRun.every((points) => points.has(label));
   const ofFirstRun = [...(pointsByRun[0]?.values() ?? [])];
   const repeatable = ofFirstRun.filter(({ label }) => isRepeatable(label));
@@ -78,7 +78,7 @@ export function findWrites(baseline: Baseline, stepIndex: number): StepWrites {
 }
 
 /** Returns one clean run's points by their labels, so a repeated write gives only one point. */
-function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<string, WritePoint> {
+function pointsOf({ snapshot, requests }: Checkpoint, expectation: Expectation): Map<string, WritePoint> {
   const identify = (group: string, kind: string, namespace = '', name = ''): string =>
     [group, kind, namespace, name].join('/');
   const histories = new Map(
@@ -94,7 +94,7 @@ function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<s
     // An object that the test ignores has no history, and writes to it are left out. A
     // deletecollection has none either, but only because it names no object, so it is kept.
     if (history === undefined && verb !== 'deletecollection') continue;
-    const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
+    const key = history ? expectation.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
     const point = createPoint(record, key, history);
     points.set(point.label, point);
   }

@@ -10,7 +10,7 @@ import {
   type Container,
   type PodSpec,
 } from './pod-spec.js';
-import { findMountObstacle, type Sandbox } from './sandbox.js';
+import { explainUnmountable, type Sandbox } from './sandbox.js';
 
 /** The container that the command stands in for. */
 export interface Target {
@@ -76,8 +76,8 @@ function findProcessLimitations({ spec, container }: Target, command: readonly s
 function findMountLimitations(target: Target, command: readonly string[]): string[] {
   const { spec, container, filledVolumes } = target;
   return (container.volumeMounts ?? []).flatMap(({ name, mountPath }) => {
-    const obstacle = findMountObstacle(mountPath, command);
-    if (obstacle !== undefined) return [`${mountPath} is not mounted, because ${obstacle}`];
+    const skipReason = explainUnmountable(mountPath, command);
+    if (skipReason !== undefined) return [`${mountPath} is not mounted, because ${skipReason}`];
     const volume = spec.volumes?.find((it) => it.name === name) ?? { name };
     // The command gets the real files of a Secret, ConfigMap, projected or downward API volume.
     if (isFromApi(volume) || filledVolumes.includes(name)) return [];

@@ -19,7 +19,7 @@ import { containerArguments, resolveVariables, withoutFlags } from './container.
 import type { PodPlan } from './plan.js';
 import type { Container } from './pod-spec.js';
 import type { ControllerSandbox } from './controller-sandbox.js';
-import { findMountObstacle, type Mount } from './sandbox.js';
+import { explainUnmountable, type Mount } from './sandbox.js';
 import { rootOf, Volumes } from './volumes.js';
 
 /** The variables and arguments that the manifest gives the command. */
@@ -46,7 +46,7 @@ const tempDirectoryOf = (directory: string): string => join(rootOf(directory), '
  * program, or a path that any command uses, such as /usr or a directory of PATH.
  */
 export const canMount = ({ target }: Mount, command: readonly string[]): boolean =>
-  findMountObstacle(target, command) === undefined;
+  explainUnmountable(target, command) === undefined;
 
 /** An empty command has no program, so only the paths that any command uses are checked. */
 const isRefusedForEveryCommand = (mount: Mount): boolean => !canMount(mount, []);

@@ -76,7 +76,7 @@ function resolveLinks(path: string): string {
  * change which code runs, as a volume over /usr or inside a directory of PATH could.
  * @param otherUsedPaths Further files and directories from which the command may load code.
  */
-export function findMountObstacle(
+export function explainUnmountable(
   mountPath: string,
   command: readonly string[],
   otherUsedPaths: readonly string[] = [],

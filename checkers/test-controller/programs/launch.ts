@@ -12,7 +12,7 @@ import type { Container } from '../pod/pod-spec.js';
 import type { Address } from '../pod/relay.js';
 import {
   contains,
-  findMountObstacle,
+  explainUnmountable,
   sandboxCommand,
   type Mount,
   type SandboxNetwork,
@@ -59,7 +59,7 @@ export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaun
   const program = locateProgram(rule) ?? programNameOf(rule);
   const usedPaths = listPathsOf(rule).flatMap((path) => [path, realpathSync(path)]);
   const isMountable = ({ target }: Mount): boolean =>
-    findMountObstacle(target, [], usedPaths) === undefined;
+    explainUnmountable(target, [], usedPaths) === undefined;
   // A volume that cannot be mounted at its path is mounted below /run, and the arguments name it there.
   const moved = volumes.mounts.filter((mount) => !isMountable(mount));
   const movedPathOf = ({ target }: Mount): string => join('/run/volumes', target);

@@ -3,7 +3,7 @@
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { findDnsLimits } from '../pod/limits.js';
 import { isFromApi, isReservedVariable, type Container } from '../pod/pod-spec.js';
-import { findMountObstacle } from '../pod/sandbox.js';
+import { explainUnmountable } from '../pod/sandbox.js';
 import { listPathsOf } from './rules.js';
 import type { MatchedContainer } from './running-pod.js';
 
@@ -51,9 +51,9 @@ function findVolumeLimits(
   { container: { volumeMounts = [] }, rule }: MatchedContainer,
 ): string[] {
   return volumeMounts.flatMap(({ name, mountPath }) => {
-    const obstacle = findMountObstacle(mountPath, [], listPathsOf(rule));
-    if (obstacle !== undefined)
-      return [`${mountPath} is mounted below /run/volumes, because ${obstacle}`];
+    const skipReason = explainUnmountable(mountPath, [], listPathsOf(rule));
+    if (skipReason !== undefined)
+      return [`${mountPath} is mounted below /run/volumes, because ${skipReason}`];
     const volume = volumes.find((it) => it.name === name) ?? { name };
     const isReal =
       isFromApi(volume) ||

@@ -5,7 +5,7 @@ import { append } from '../../../runtime/collections.js';
 import { pluralize } from '../../../runtime/pluralize.js';
 import { canSeeBusyProcesses } from '../../command.js';
 import type { Coverage } from '../../report.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import { findVaryingFields } from '../compare/compare.js';
 import { choicesAddedBy } from '../faults/catalog.js';
 import type { PlannedRun } from '../faults/fault.js';
@@ -21,12 +21,12 @@ import type { ObjectGroup } from '../model/state.js';
 import type { SweepRun } from '../model/types.js';
 
 export interface CoverageInput {
-  readonly baseline: Baseline;
+  readonly expectation: Expectation;
   readonly scenario: Scenario;
   /** Each planned fault with its result. */
   readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
   readonly selection: FaultSelection;
-  /** The objects and fields in which a run with a fault has differed from the baseline. */
+  /** The objects and fields in which a run with a fault has differed from the expectation. */
   readonly differing: readonly Subject[];
 }
 
@@ -40,7 +40,7 @@ const lineFor = (items: readonly string[], format: (list: string) => string): st
   items.length === 0 ? [] : [format(joinUnique(items))];
 
 export function describeCoverage(input: CoverageInput): Coverage {
-  const { baseline, scenario, runs, selection, differing } = input;
+  const { expectation, scenario, runs, selection, differing } = input;
   const { steps, ignore, unlistedFiles = [] } = scenario;
   return {
     checked: describeChecked(runs),
@@ -50,10 +50,10 @@ export function describeCoverage(input: CoverageInput): Coverage {
       ...(selection.replay === undefined ? describeUnselected(selection) : []),
       ...describeUndecided(runs),
       'the status that built-in controllers write, leader election records, and the order of most lists',
-      ...describeUntestedWrites(baseline, steps),
-      ...describeVarying(baseline, steps, differing),
+      ...describeUntestedWrites(expectation, steps),
+      ...describeVarying(expectation, steps, differing),
       ...lineFor(ignore.map(formatIgnoreRule), (it) => `what is ignored on request: ${it}`),
-      ...describeMasks(baseline, steps),
+      ...describeMasks(expectation, steps),
       ...(canSeeBusyProcesses ? [] : [undetectedComputingLine]),
     ],
   };
@@ -118,10 +118,10 @@ function describeUndecided(runs: CoverageInput['runs']): string[] {
  * Lists the steps to which the controller did not react, and the writes that got no fault because
  * only some clean runs sent them.
  */
-function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): string[] {
+function describeUntestedWrites(expectation: Expectation, steps: readonly Step[]): string[] {
   return steps.flatMap((step, index) => {
     if (step.isRecreation === true) return [];
-    const { points: repeatable, unrepeatable } = findWrites(baseline, index);
+    const { points: repeatable, unrepeatable } = findWrites(expectation, index);
     const asksForWork = step.action.type === 'apply' || step.action.type === 'patch';
     if (asksForWork && repeatable.length + unrepeatable.length === 0)
       return [`a reaction to ${describeStep(step)}, in which the controller changed nothing`];
@@ -138,9 +138,9 @@ interface VaryingField {
   readonly field: FieldPath;
 }
 
-function listVaryingFields(baseline: Baseline, steps: readonly Step[]): VaryingField[] {
+function listVaryingFields(expectation: Expectation, steps: readonly Step[]): VaryingField[] {
   return steps.flatMap((step, index) =>
-    [...findVaryingFields(baseline.states(index))].flatMap(([object, fields]) =>
+    [...findVaryingFields(expectation.states(index))].flatMap(([object, fields]) =>
       fields.map((field) => ({ step, object, field })),
     ),
   );
@@ -151,11 +151,11 @@ function listVaryingFields(baseline: Baseline, steps: readonly Step[]): VaryingF
  * again. Calling it unchecked would contradict that report, so its line is more specific.
  */
 function describeVarying(
-  baseline: Baseline,
+  expectation: Expectation,
   steps: readonly Step[],
   differing: readonly Subject[],
 ): string[] {
-  const varying = listVaryingFields(baseline, steps);
+  const varying = listVaryingFields(expectation, steps);
   const isReported = ({ object, field }: VaryingField): boolean =>
     differing.some((it) => it.object === object && (field === wholeObject || it.field === field));
   return [
@@ -189,9 +189,9 @@ function describeVaryingButReported(varying: readonly VaryingField[]): string[] 
 }
 
 /** Returns lines such as `the times in Secret default/stamp (data.at)`. */
-function describeMasks(baseline: Baseline, steps: readonly Step[]): string[] {
+function describeMasks(expectation: Expectation, steps: readonly Step[]): string[] {
   const objectsInFirstCleanRun = (stepIndex: number) =>
-    baseline.states(stepIndex)[0]?.objects ?? [];
+    expectation.states(stepIndex)[0]?.objects ?? [];
   // Only the objects that the controller or a step has written are compared at all.
   const groups = steps
     .flatMap((_, index) => [...objectsInFirstCleanRun(index)])

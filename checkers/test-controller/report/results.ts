@@ -15,7 +15,7 @@ import type {
 import type { Exit } from '../run/controller-process.js';
 import { findLastError } from '../run/evidence.js';
 import { cleanRunId } from '../run/settings.js';
-import type { ExcusedDifference } from '../verdict/assumptions.js';
+import type { DowngradedDifference } from '../verdict/assumptions.js';
 import { resultIfOmitted, type RunResult } from '../verdict/confirmation.js';
 import { hasTimedOut, type Suspicion } from '../verdict/deviation.js';
 import { groupByHarm, type Symptom } from './finding-groups.js';
@@ -129,7 +129,7 @@ export class Results {
     );
   }
 
-  addRemarks(id: string, differences: readonly ExcusedDifference[]): void {
+  addRemarks(id: string, differences: readonly DowngradedDifference[]): void {
     for (const { type, object, severity, assumption, remark: message } of differences) {
       const acceptPattern = type === 'command' ? undefined : `${object}:`;
       if (severity === 'warning') this.addWarning({ type: assumption, message, acceptPattern }, id);

@@ -4,7 +4,7 @@ import { pluralize } from '../../../runtime/pluralize.js';
 import type { Coverage } from '../../report.js';
 import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
 import { toStuckNote, withDistinctCauses, type StuckStep } from '../clean-runs/stuck-steps.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import type { PlannedRun } from '../faults/fault.js';
 import type { SweepDiagnosis, TestControllerReport } from '../model/types.js';
 import type { Inputs } from '../run/settings.js';
@@ -14,7 +14,7 @@ import type { Results } from './results.js';
 interface ReportInput extends Pick<CoverageInput, 'scenario' | 'selection'> {
   readonly plan: readonly PlannedRun[];
   /** The results of the clean runs. Undefined if the sweep ended before they were finished. */
-  readonly baseline: Baseline | undefined;
+  readonly expectation: Expectation | undefined;
   readonly stuckSteps: readonly StuckStep[];
   /**
    * Whether the clean runs have proved unfit as the expected result, as when a step ended before the
@@ -34,7 +34,7 @@ const noCoverage = (): Coverage => ({ checked: [], notChecked: [] });
 /** @param results The findings, warnings and notes of the runs. This function adds to them. */
 export function assembleReport(results: Results, input: ReportInput): UntimedReport {
   const {
-    baseline,
+    expectation,
     areCleanRunsUnfit,
     diagnosis,
     scenario,
@@ -49,26 +49,26 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
   const stuckSteps = withDistinctCauses(input.stuckSteps);
   for (const stuck of stuckSteps) results.addNote(toStuckNote(stuck));
   for (const note of setupNotes) results.addNote(note);
-  if (baseline !== undefined) {
-    for (const warning of findLeftovers(baseline, scenario.steps)) results.addWarning(warning);
-    for (const note of findUnwrittenKinds(baseline)) results.addNote(note);
+  if (expectation !== undefined) {
+    for (const warning of findLeftovers(expectation, scenario.steps)) results.addWarning(warning);
+    for (const note of findUnwrittenKinds(expectation)) results.addNote(note);
     addSamplingNote(results, plan);
   }
 
   const findings = results.findings(plan);
-  const hasCoverage = baseline !== undefined && !areCleanRunsUnfit;
+  const hasCoverage = expectation !== undefined && !areCleanRunsUnfit;
   return {
     result: decideResult({ findings, diagnosis, runs }, results),
     diagnosis,
     stuckReason: stuckSteps.find((it) => !results.isAcceptedNote(toStuckNote(it)))?.sign.reason,
-    ...(hasScriptedCommands(baseline) && { hasScriptedCommands: true }),
+    ...(hasScriptedCommands(expectation) && { hasScriptedCommands: true }),
     findings,
     warnings: results.warnings,
     acceptPatterns: results.acceptPatterns,
     notes: results.notes,
     coverage: hasCoverage
       ? describeCoverage({
-          baseline,
+          expectation,
           scenario,
           selection,
           runs: runsByPlan,
@@ -80,8 +80,8 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
   };
 }
 
-const hasScriptedCommands = (baseline: Baseline | undefined): boolean =>
-  baseline?.runs.flat().some(({ snapshot }) => snapshot.commands.length > 0) === true;
+const hasScriptedCommands = (expectation: Expectation | undefined): boolean =>
+  expectation?.runs.flat().some(({ snapshot }) => snapshot.commands.length > 0) === true;
 
 function decideResult(
   { findings, diagnosis, runs }: Pick<TestControllerReport, 'findings' | 'diagnosis' | 'runs'>,

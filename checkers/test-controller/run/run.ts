@@ -7,7 +7,7 @@ import type {
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../../cluster/test-controls/match.js';
 import { sleep } from '../../../runtime/clock.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import type { ProgramEvidence } from '../compare/checkpoint.js';
 import { InconclusiveError } from '../model/errors.js';
 import { formatCommandKey, type ObjectKey } from '../model/object-key.js';
@@ -66,7 +66,7 @@ export class Run {
   readonly tracker: RequestTracker;
   readonly timers: LongTimers;
   /** The clean runs that limit `timers`. In those runs themselves, all timers fire. */
-  baseline: Baseline | undefined;
+  expectation: Expectation | undefined;
   /** The number of writes, by any client, that changed a field which is compared between runs. */
   changeCount = 0;
   /** The number of those writes that the controller made. */
@@ -287,12 +287,12 @@ export class Run {
 
   /** The clean runs do not show which timers the previous version needs. */
   get #limitsTimers(): boolean {
-    return this.baseline !== undefined && !this.#usesPreviousVersion;
+    return this.expectation !== undefined && !this.#usesPreviousVersion;
   }
 
   #expectTimersOf(step: Step): void {
-    const { baseline, timers, settings } = this;
-    timers.beginStep(baseline?.timerDelaysMs(settings.scenario.steps.indexOf(step)) ?? []);
+    const { expectation, timers, settings } = this;
+    timers.beginStep(expectation?.timerDelaysMs(settings.scenario.steps.indexOf(step)) ?? []);
     if (!this.#limitsTimers) timers.release();
     // A timer of a schedule has another delay in each run.
     if (step.action.type === 'advanceTime') timers.release(step.action.ms);

@@ -1,6 +1,6 @@
 // Rates each difference as an error, a warning or a note. It is an error unless an assumption
 // applies: one of those below, which hold under every fault, or one of the run's fault.
-import { findExcuse } from '../../live/assumptions.js';
+import { findDowngrade } from '../../live/assumptions.js';
 import { allFaults } from '../faults/catalog.js';
 import type { Circumstances, DifferenceAssumption, Fault } from '../faults/fault.js';
 import { isEmptyAgainstUnset, type Difference } from '../model/difference.js';
@@ -40,9 +40,9 @@ const generalAssumptions: readonly DifferenceAssumption[] = [
     severity: 'note',
     summary:
       'A field is `1532` instead of `1498`, and the clean runs also disagree on it after another step.',
-    explain: (difference, { baseline }) =>
+    explain: (difference, { expectation }) =>
       differsOnlyInLongNumber(difference) &&
-      baseline.variesInSomeStep(difference) &&
+      expectation.variesInSomeStep(difference) &&
       'the clean runs agree only by chance, since they differ in it after another step',
   },
   {
@@ -95,14 +95,14 @@ export const allAssumptions: readonly DifferenceAssumption[] = [
 ];
 
 /** A difference that an assumption has made a warning or a note. */
-export type ExcusedDifference = Difference & {
+export type DowngradedDifference = Difference & {
   readonly severity: 'warning' | 'note';
   readonly assumption: string;
   /** The message of the warning or note. */
   readonly remark: string;
 };
 
-export type RatedDifference = ExcusedDifference | (Difference & { readonly severity: 'error' });
+export type RatedDifference = DowngradedDifference | (Difference & { readonly severity: 'error' });
 
 /**
  * The first assumption that applies wins, and those for notes come before those for warnings.
@@ -120,9 +120,9 @@ export function rate(
   ];
   for (const severity of ['note', 'warning'] as const) {
     const candidates = assumptions.filter((it) => it.severity === severity);
-    const excuse = findExcuse(difference, candidates, circumstances);
-    if (excuse === undefined) continue;
-    const { assumption, reason } = excuse;
+    const downgrade = findDowngrade(difference, candidates, circumstances);
+    if (downgrade === undefined) continue;
+    const { assumption, reason } = downgrade;
     const remark = severity === 'note' ? `${difference.message}; assuming that ${reason}` : reason;
     return { ...difference, severity, assumption, remark };
   }
@@ -132,11 +132,11 @@ export function rate(
 export const errorsIn = (differences: readonly RatedDifference[]): Difference[] =>
   differences.filter(({ severity }) => severity === 'error');
 
-export const excusedAs = (
-  severity: ExcusedDifference['severity'],
+export const downgradedTo = (
+  severity: DowngradedDifference['severity'],
   differences: readonly RatedDifference[],
-): ExcusedDifference[] =>
-  differences.filter((it): it is ExcusedDifference => it.severity === severity);
+): DowngradedDifference[] =>
+  differences.filter((it): it is DowngradedDifference => it.severity === severity);
 
 /**
  * An `observedGeneration` or a recorded resourceVersion is normalized to `<current…>` or

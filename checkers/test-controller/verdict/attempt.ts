@@ -1,11 +1,11 @@
 // Performs one attempt at a planned run. After each step, it waits until the state matches the
-// baseline. A step that still differs at the timeout, or in a way that cannot be undone, ends the
+// expectation. A step that still differs at the timeout, or in a way that cannot be undone, ends the
 // attempt with a deviation.
 //
 // This file gathers the observations. compare-step.ts finds the differences, and verdict.ts decides
 // whether to keep waiting.
 import assert from 'node:assert/strict';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import { isWriteOfNextStep } from '../compare/compare-work.js';
 import {
   MissedFaultError,
@@ -27,8 +27,8 @@ import type { Run } from '../run/run.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
 import {
   errorsIn,
-  excusedAs,
-  type ExcusedDifference,
+  downgradedTo,
+  type DowngradedDifference,
   type RatedDifference,
 } from './assumptions.js';
 import { compareStep, type StepResult } from './compare-step.js';
@@ -53,7 +53,7 @@ export type AttemptResult =
   | MissedFault;
 
 interface AttemptOptions {
-  readonly baseline: Baseline;
+  readonly expectation: Expectation;
   readonly planned: PlannedRun;
   /** The idle time that the controller has to recover, on top of what a step normally takes. */
   readonly timeoutMs: number;
@@ -87,7 +87,7 @@ interface BeforeFault {
 
 export class Attempt {
   /** The warnings and notes about the steps that have passed. */
-  readonly remarks: ExcusedDifference[] = [];
+  readonly remarks: DowngradedDifference[] = [];
   /** The objects and fields that differed at the end of a step, as an error, a warning or a note. */
   readonly subjects: Subject[] = [];
   readonly #run: Run;
@@ -103,7 +103,7 @@ export class Attempt {
   constructor(run: Run, options: AttemptOptions) {
     this.#run = run;
     this.#options = options;
-    run.baseline = options.baseline;
+    run.expectation = options.expectation;
   }
 
   async perform(): Promise<AttemptResult> {
@@ -165,10 +165,10 @@ export class Attempt {
 
   #applyFault(planned: PlannedRun): Promise<ActiveFault> {
     const run = this.#run;
-    const { baseline } = this.#options;
+    const { expectation } = this.#options;
     const { index: stepIndex, endIndex, step } = planned;
     // Step 0 starts the controller.
-    const startUpMs = baseline.maxCost(0).idleMs;
+    const startUpMs = expectation.maxCost(0).idleMs;
     this.#beforeFault.lastRequestId = run.tracker.lastId;
     this.#beforeFault.logLineCount = run.controller.lineCount;
     this.#beforeFault.rejectionCount = run.tracker.rejectionCount;
@@ -176,7 +176,7 @@ export class Attempt {
       run,
       planned,
       steps: run.settings.scenario.steps.slice(stepIndex, endIndex + 1),
-      cleanIdleMs: startUpMs + baseline.maxCost(stepIndex).idleMs,
+      cleanIdleMs: startUpMs + expectation.maxCost(stepIndex).idleMs,
       finishStep: () => this.#performCleanStep(stepIndex, step),
       recordState: async () => {
         this.#beforeFault.lastRequestId = run.tracker.lastId;
@@ -195,7 +195,7 @@ export class Attempt {
     const isLastStepOfFault = stepIndex === plan?.endIndex;
     const firstIndex = isLastStepOfFault ? plan.index : stepIndex;
     // This is the most idle time and the most writes that the clean runs needed for these steps.
-    const usual = this.#options.baseline.maxCost(firstIndex, stepIndex);
+    const usual = this.#options.expectation.maxCost(firstIndex, stepIndex);
     // Before the fault, there is nothing to recover from.
     const extraMs = this.#appliedPlan ? this.#options.timeoutMs : this.#run.settings.quietMs;
     return {
@@ -291,8 +291,8 @@ export class Attempt {
         throw new InconclusiveError('the controller did not start its watches again');
       case 'passed':
         if (this.#appliedPlan !== undefined)
-          this.remarks.push(...excusedAs('warning', differences));
-        this.remarks.push(...excusedAs('note', differences));
+          this.remarks.push(...downgradedTo('warning', differences));
+        this.remarks.push(...downgradedTo('note', differences));
         return { type: 'passed' };
       case 'warning':
         return { type: 'deviated', deviation: this.#describe('warning', observation, compared) };
@@ -323,7 +323,7 @@ export class Attempt {
       requestsSinceFault: this.#run.requests(this.#beforeFault.lastRequestId),
       checksSkippedWork: this.#options.checksSkippedWork,
     };
-    return { result, differences: compareStep(result, this.#options.baseline) };
+    return { result, differences: compareStep(result, this.#options.expectation) };
   }
 
   #hasQuietPeriodPassed(): boolean {
@@ -347,7 +347,7 @@ export class Attempt {
       hasResumed: hasTimedOut && this.#hasResumed(),
       errors: errorsIn(differences),
       // There is no need to wait for the controller to correct what the user has accepted.
-      warnings: excusedAs('warning', differences).filter(
+      warnings: downgradedTo('warning', differences).filter(
         ({ assumption, remark }) => !isAccepted(this.#options.accept, assumption, remark),
       ),
     };
@@ -367,7 +367,7 @@ export class Attempt {
   async #currentState(): Promise<State> {
     const { activity } = this.#run;
     if (this.#cached?.activity !== activity) {
-      const state = this.#options.baseline.normalize(await this.#run.snapshot());
+      const state = this.#options.expectation.normalize(await this.#run.snapshot());
       this.#cached = { activity, state };
     }
     return this.#cached.state;
@@ -380,7 +380,7 @@ export class Attempt {
     return (
       run.controller.isRunning &&
       run.tracker.isConnected &&
-      this.#options.baseline.watchedResources.every((resource) => watched.has(resource))
+      this.#options.expectation.watchedResources.every((resource) => watched.has(resource))
     );
   }
 
@@ -393,7 +393,7 @@ export class Attempt {
   #throwIfStepEndedEarly(stepIndex: number, { errors }: Observation): void {
     const writes = errors.filter(({ type }) => type === 'write');
     if (writes.length === 0) return;
-    const cleanStates = this.#options.baseline.statesOfFirstRun;
+    const cleanStates = this.#options.expectation.statesOfFirstRun;
     if (!writes.every((write) => isWriteOfNextStep(write, cleanStates, stepIndex))) return;
     const { quietMs } = this.#run.settings;
     throw new InconclusiveError(
@@ -428,11 +428,11 @@ export class Attempt {
       summary: this.#summarize(result.stepIndex, type, observation),
       subjects: shown,
       differences: lines,
-      warnings: excusedAs('warning', differences),
+      warnings: downgradedTo('warning', differences),
       faultDetails: this.#faultDetails,
       ...collectEvidence(run, lastRequestId, {
         objects: shown.map(({ object }) => object),
-        cleanLogs: this.#options.baseline.runs[0]?.map(({ log }) => log),
+        cleanLogs: this.#options.expectation.runs[0]?.map(({ log }) => log),
         earlierLines: logLineCount,
       }),
     };

@@ -1,7 +1,7 @@
-// Compares the result of one step with the baseline. The run's fault selects the differences that
+// Compares the result of one step with the expectation. The run's fault selects the differences that
 // count, and the assumptions rate them.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import { compareWork } from '../compare/compare-work.js';
 import { compare } from '../compare/compare.js';
 import type { PlannedRun } from '../faults/fault.js';
@@ -22,24 +22,24 @@ export interface StepResult {
   readonly checksSkippedWork: boolean;
 }
 
-export function compareStep(result: StepResult, baseline: Baseline): RatedDifference[] {
+export function compareStep(result: StepResult, expectation: Expectation): RatedDifference[] {
   const { state, planned, stateBeforeFault: before } = result;
-  const differences = findDifferences(result, baseline);
-  const circumstances = { baseline, state, differences, before, params: planned?.params };
+  const differences = findDifferences(result, expectation);
+  const circumstances = { expectation, state, differences, before, params: planned?.params };
   return differences.map((it) => rate(it, planned?.fault, circumstances));
 }
 
-function findDifferences(result: StepResult, baseline: Baseline): Difference[] {
+function findDifferences(result: StepResult, expectation: Expectation): Difference[] {
   const { stepIndex, state, planned, requestsSinceFault } = result;
-  const cleanStates = baseline.states(stepIndex);
-  const inState = compare(cleanStates, state).filter((it) => !baseline.isLateStatus(stepIndex, it));
+  const cleanStates = expectation.states(stepIndex);
+  const inState = compare(cleanStates, state).filter((it) => !expectation.isLateStatus(stepIndex, it));
   const found = [...result.unmetConditions, ...inState];
   const findSkippedWork = (): Difference[] =>
     result.checksSkippedWork ? compareWork(cleanStates, state) : [];
   if (planned?.fault.differences === undefined) return [...found, ...findSkippedWork()];
   const before = stepIndex === planned.endIndex ? result.stateBeforeFault : undefined;
   const comparison = {
-    baseline,
+    expectation,
     state,
     cleanStates,
     found,

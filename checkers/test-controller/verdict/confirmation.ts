@@ -30,9 +30,9 @@ export interface ConfirmationDeps {
   readonly attempt: PerformAttempt;
   /** Starts the long run of a step, unless it has been started. */
   readonly startLongRun: (stepIndex: number) => void;
-  /** Waits for the long run of a step, and adds it to the baseline. */
+  /** Waits for the long run of a step, and adds it to the expectation. */
   readonly addLongRun: (stepIndex: number) => Promise<void>;
-  /** Returns what remains of a deviation against the present baseline. */
+  /** Returns what remains of a deviation against the present expectation. */
   readonly recheck: (deviation: Deviation) => Deviation | undefined;
   /** Is called if an attempt is discarded because of an object such as the Job of a CronJob. */
   readonly onScheduledWork: (object: ObjectKey) => void;
@@ -189,7 +189,7 @@ export class Confirmation {
     const repeatTimeoutMs = hasTimedOut(deviation) ? shortenForRepeat(timeoutMs) : timeoutMs;
     if (startsEarly && needsRepeat) this.#repeats.startEarly(planned, deviation, repeatTimeoutMs);
 
-    // Check 1: the deviation must remain when the long run is part of the baseline.
+    // Check 1: the deviation must remain when the long run is part of the expectation.
     if (planned.fault.skipsLongRun !== true) await addLongRun(deviation.stepIndex);
     const unexplained = this.#deps.recheck(deviation);
     if (unexplained === undefined) {

@@ -1,5 +1,5 @@
 // Describes a deviation, such as a Secret that is still missing 70 s after a crash.
-import type { Baseline } from '../compare/baseline.js';
+import type { Expectation } from '../compare/expectation.js';
 import {
   identityOf,
   isCorrectable,
@@ -10,7 +10,7 @@ import {
 import type { ObjectKey } from '../model/object-key.js';
 import { groupOf } from '../model/state.js';
 import type { ControllerFindingType, Evidence } from '../model/types.js';
-import { errorsIn, excusedAs, type ExcusedDifference } from './assumptions.js';
+import { errorsIn, downgradedTo, type DowngradedDifference } from './assumptions.js';
 import { compareStep, type StepResult } from './compare-step.js';
 import type { Observation } from './verdict.js';
 
@@ -32,7 +32,7 @@ export interface Deviation extends Evidence {
   readonly subjects: readonly Difference[];
   /** Its lines about them, such as `Secret default/db: is missing`. */
   readonly differences: readonly string[];
-  readonly warnings: readonly ExcusedDifference[];
+  readonly warnings: readonly DowngradedDifference[];
   readonly faultDetails: readonly string[];
 }
 
@@ -62,16 +62,16 @@ export const findScheduledObject = ({ subjects, stepResult }: Deviation): Object
   )?.object;
 
 /**
- * Compares the same state again, after a long run has been added to the baseline. A difference
+ * Compares the same state again, after a long run has been added to the expectation. A difference
  * disappears if that run has it too, because the fault is then not its cause.
  * @returns What remains of the deviation, or undefined if the long run explains it.
  */
-export function recheck(deviation: Deviation, baseline: Baseline): Deviation | undefined {
+export function recheck(deviation: Deviation, expectation: Expectation): Deviation | undefined {
   const { observation, stepResult } = deviation;
   if (isWrongInAnyCase(observation)) return deviation;
-  const differences = compareStep({ ...stepResult, unmetConditions: [] }, baseline);
+  const differences = compareStep({ ...stepResult, unmetConditions: [] }, expectation);
   const errors = errorsIn(differences);
-  const warnings = excusedAs('warning', differences);
+  const warnings = downgradedTo('warning', differences);
   // Only the differences of the deviation's own severity can uphold it.
   const remaining = deviation.type === 'warning' ? warnings : errors;
   // They must also be of the kind that ended the wait. Suppose that a duplicate Job ended it early,
@@ -83,7 +83,7 @@ export function recheck(deviation: Deviation, baseline: Baseline): Deviation | u
   return { ...deviation, subjects: shown, differences: messagesOf(shown), warnings };
 }
 
-/** No further clean run can excuse a write loop, a crash loop or an unmet wait condition. */
+/** No further clean run can explain a write loop, a crash loop or an unmet wait condition. */
 const isWrongInAnyCase = ({ phase, controller, errors, warnings }: Observation): boolean =>
   phase === 'write-loop' ||
   controller === 'crash-looping' ||

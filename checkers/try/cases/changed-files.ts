@@ -20,7 +20,7 @@ import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
 import { judge } from '../trial/verdict.js';
 import type { TryReport } from '../types.js';
 import { isBuiltDependency, pathsReadBy } from './changes.js';
-import { ChartUsage, isAuxiliary, type Gap } from './chart-usage.js';
+import { ChartUsage, isAuxiliary, type UncheckedReason } from './chart-usage.js';
 import type { GitRepository } from '../../repository/programs/git.js';
 import type { Selection } from './select-cases.js';
 import type { TryCase } from './types.js';
@@ -35,7 +35,7 @@ interface ChangedFile {
   readonly isForKustomize?: boolean;
 }
 
-const unreadGap: Gap = {
+const notRead: UncheckedReason = {
   reason: 'nothing that was rendered reads it',
   advice: 'list it in a kustomization or a project',
 };
@@ -192,22 +192,22 @@ export class ChangedFiles {
     };
   }
 
-  #findGap({ path, inChart, isForKustomize = false }: ChangedFile): Gap | undefined {
-    if (!this.#charts.isLoaded(path)) return unreadGap;
+  #explainUnchecked({ path, inChart, isForKustomize = false }: ChangedFile): UncheckedReason | undefined {
+    if (!this.#charts.isLoaded(path)) return notRead;
     // Outside a chart's directory, it is the target of a link, and Helm has loaded it.
-    const gap = inChart && this.#charts.findGap(inChart);
-    return gap ?? (isForKustomize ? unreadGap : undefined);
+    const unchecked = inChart && this.#charts.explainUnchecked(inChart);
+    return unchecked ?? (isForKustomize ? notRead : undefined);
   }
 
   #describe(file: ChangedFile): RuleProblem | [] {
-    const gap = this.#findGap(file);
-    if (gap === undefined) return [];
+    const unchecked = this.#explainUnchecked(file);
+    if (unchecked === undefined) return [];
     const { path } = file;
     const changedFile = portablePath(this.#root, path);
     return {
       ...problemOf(upgradeNotCheckedRule, {
-        message: `${changedFile} ${existsSync(path) ? 'has changed' : 'was deleted'}, but ${gap.reason}`,
-        advice: `; ${gap.advice}, or ignore its path`,
+        message: `${changedFile} ${existsSync(path) ? 'has changed' : 'was deleted'}, but ${unchecked.reason}`,
+        advice: `; ${unchecked.advice}, or ignore its path`,
         source: toSource({ file: path }),
       }),
       phase: 'upgrade',

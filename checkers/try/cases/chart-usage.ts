@@ -19,7 +19,7 @@ import type { Reading } from '../../repository/files/readings.js';
 import { readText } from '../../repository/files/source-files.js';
 
 /** Why a file is unchecked. `reason` completes "has changed, but". */
-export interface Gap {
+export interface UncheckedReason {
   readonly reason: string;
   readonly advice: string;
 }
@@ -90,7 +90,7 @@ export class ChartUsage {
   }
 
   /** Returns undefined if the file of a loaded chart has been checked, or cannot affect a release. */
-  findGap(file: ChartFile): Gap | undefined {
+  explainUnchecked(file: ChartFile): UncheckedReason | undefined {
     const role = roleInChart(file);
     if (role === 'template')
       return this.#rendered.has(file.path)

@@ -14,7 +14,7 @@ import type { RuleProblem, Target } from '../rules/rule.js';
 import { wouldProvidePods } from '../rules/shared/creators.js';
 import { listObjects, nameOf, type Entry } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
-import { distinct, identityOf, separateExcused } from '../trial/verdict.js';
+import { distinct, identityOf, separateDowngraded } from '../trial/verdict.js';
 import type { PhaseContext, Results } from './phase.js';
 
 /** The name that kustomize has generated for an object changes with its content. */
@@ -39,12 +39,12 @@ const looseIdentityOf = ({
   ]);
 
 /** Returns the identity of each problem that is a note in the trial's present state. */
-export function findExcused(
+export function findDowngraded(
   { settings, gitOps }: Trial,
   problems: readonly RuleProblem[],
 ): Set<string> {
-  const { excused } = separateExcused(problems, { ...settings, notRendered: gitOps.incomplete });
-  return new Set(excused.map(identityOf));
+  const { downgraded } = separateDowngraded(problems, { ...settings, notRendered: gitOps.incomplete });
+  return new Set(downgraded.map(identityOf));
 }
 
 /**
@@ -83,20 +83,20 @@ export function compareWithBase(
   const vanishedByKey = new Map<string, RuleProblem[]>();
   for (const [identity, problem] of oldByIdentity)
     if (!identities.has(identity)) append(vanishedByKey, looseIdentityOf(problem), problem);
-  const excused = findExcused(trial, problems);
+  const downgraded = findDowngraded(trial, problems);
   return distinct(problems).map((problem) => {
     const match =
       oldByIdentity.get(identityOf(problem)) ?? vanishedByKey.get(looseIdentityOf(problem))?.pop();
     if (match === undefined) {
-      const isOld = excused.has(identityOf(problem)) && isUntouched(problem.object, earlier);
+      const isOld = downgraded.has(identityOf(problem)) && isUntouched(problem.object, earlier);
       return isOld ? { ...problem, isInOldVersion: true } : problem;
     }
     // For example, a Secret is missing in both versions, and the change removes its ExternalSecret.
-    const hasLostExcuse =
-      oldVersion.excused.has(identityOf(match)) && !excused.has(identityOf(problem));
+    const hasLostAssumption =
+      oldVersion.downgraded.has(identityOf(match)) && !downgraded.has(identityOf(problem));
     const hasNewCause = (problem.causes ?? []).some((it) => match.causes?.includes(it) !== true);
     const isWorse = problem.severity === 'error' && match.severity !== 'error';
-    return { ...problem, isInOldVersion: !hasLostExcuse && !hasNewCause && !isWorse };
+    return { ...problem, isInOldVersion: !hasLostAssumption && !hasNewCause && !isWorse };
   });
 }
 

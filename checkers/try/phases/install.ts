@@ -6,7 +6,7 @@ import { provideDeclaredApis } from '../prerequisites/stand-ins.js';
 import { applyRules } from '../rules/apply-rules.js';
 import type { Trial } from '../trial/trial.js';
 import { checkInstalled, describeObjectChecks } from './check-installed.js';
-import { findExcused } from './compare-with-base.js';
+import { findDowngraded } from './compare-with-base.js';
 import { stoppedAtFailure, type PhaseResult } from './phase.js';
 import { oldVersionPrefix, runStep, type StepEnd } from './run-step.js';
 
@@ -75,7 +75,7 @@ async function installOld(
   return {
     next: hasDeliveries || trial.judge(problems).ok ? state : 'stopped',
     installed: state,
-    oldVersion: { problems: oldProblems, excused: findExcused(trial, oldProblems), preparation },
+    oldVersion: { problems: oldProblems, downgraded: findDowngraded(trial, oldProblems), preparation },
     problems,
     checked: [
       isHealthy

@@ -38,7 +38,7 @@ interface OldInstallation {
   /** These are not reported. They only keep the upgrade from being blamed for them. */
   readonly problems: readonly RuleProblem[];
   /** The `identityOf` each of them that was only a note. */
-  readonly excused: ReadonlySet<string>;
+  readonly downgraded: ReadonlySet<string>;
   /** The manifests of `-f`, which are checked together with the current version. */
   readonly preparation: StepInput;
 }

@@ -35,13 +35,13 @@ export async function restart({ trial, before, earlier }: PhaseContext): Promise
     if (base !== undefined && !(await isConcerned(workload, base, before.snapshot, trial)))
       continue;
     const readiness = readinessOf(workload, before);
-    const obstacle = findRestartObstacle(workload, readiness);
-    if (obstacle !== undefined) {
+    const skipReason = findSkipReason(workload, readiness);
+    if (skipReason !== undefined) {
       // The report of --base has no list of workloads, which would give the reason.
       const reason =
         base !== undefined && readiness?.ready === false ? readiness.reasons[0] : undefined;
       const detail = reason === undefined ? '' : `: ${reason}`;
-      notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}${detail}`);
+      notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${skipReason}${detail}`);
       continue;
     }
     try {
@@ -95,7 +95,7 @@ async function isConcerned(
 }
 
 /** Returns why a restart would replace no Pod of the workload, or would show nothing new. */
-function findRestartObstacle(
+function findSkipReason(
   { object }: Entry,
   readiness: Readiness | undefined,
 ): string | undefined {

@@ -159,7 +159,7 @@ export async function runStep(
   // In an installation, the tool's error names the file, and says as much as a finding would.
   const allRejections = phase === 'upgrade' ? findRejectedWrites(snapshot, sinceMs) : [];
   const { isPartial = false } = result;
-  // The rejections of other deliveries may have been excused.
+  // The rejections of other deliveries may have been downgraded.
   const rejections = allRejections.filter(
     (it) => !isPartial || result.errors.some((error) => isCauseOf(it, error)),
   );

@@ -5,7 +5,7 @@ import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js
 import { startCheckedCluster } from '../../live/checked-cluster.js';
 import type { TrySettings } from '../input/options.js';
 import { listOf } from '../input/values-files.js';
-import { providePlaceholders } from '../prerequisites/placeholders.js';
+import { provideStubs } from '../prerequisites/stubs.js';
 import { serviceRange } from '../prerequisites/provide-addresses.js';
 import { provideVolumes } from '../prerequisites/provide-volumes.js';
 import { Trial } from '../trial/trial.js';
@@ -46,8 +46,8 @@ export async function withTrial<T>(
     const trial = new Trial(cluster, settings, kubeconfig.path);
     await onStart?.(trial);
     // With --simulation-strict, a Pod waits for its Secrets and ConfigMaps. Those whose absence
-    // --ignore accepts get an empty placeholder, so that the Pod can start.
-    if (simulationStrict === true) providePlaceholders(trial);
+    // --ignore accepts get an empty stub, so that the Pod can start.
+    if (simulationStrict === true) provideStubs(trial);
     if (settings.base !== undefined && settings.upgradeFrom !== undefined) provideVolumes(trial);
     if (namespace !== undefined) await ensureNamespace(trial, namespace);
     return await use(trial);

@@ -103,7 +103,7 @@ async function provideCrd(
  * --api-versions may name only `GROUP/VERSION`. Discovery omits a version without kinds, so such an
  * API gets this one.
  */
-const placeholderKind = 'Placeholder';
+const defaultKind = 'Placeholder';
 
 /**
  * Serves the APIs of --api-versions, because `helm install` reads its capabilities from discovery.
@@ -118,7 +118,7 @@ async function addDeclaredApis(trial: Trial, objects: readonly KubeObject[]): Pr
   for (const api of settings.apis) {
     const available = [...servedCapabilities(trial), ...crds.flatMap(capabilitiesOfCrd)];
     if (available.includes(formatApi(api))) continue;
-    const { group, version, kind = placeholderKind } = api;
+    const { group, version, kind = defaultKind } = api;
     const declared = { group, kind, versions: [version] };
     const isServed = cluster.resources().some((it) => isKind(it, declared));
     const isDefinedByCluster = isServed && !hasStandInCrd(trial, declared);

@@ -3,7 +3,7 @@
 // so a problem of `alt-db` is not new if `shop-db` had it too.
 import type { RuleProblem } from '../rules/rule.js';
 import { clusterProvides } from '../rules/shared/absence-assumptions.js';
-import { distinct, separateExcused } from '../trial/verdict.js';
+import { distinct, separateDowngraded } from '../trial/verdict.js';
 import type { Renaming } from '../rules/shared/renaming.js';
 
 export interface NewProblems {
@@ -25,15 +25,15 @@ export function findNewProblems(
   second: readonly RuleProblem[],
   renaming: Renaming,
 ): NewProblems {
-  const inSecond = separateExcused(second, { switches });
+  const inSecond = separateDowngraded(second, { switches });
   // A finding is new even if the first installation had the same problem as a note.
   const findings = subtract(
     inSecond.standing,
-    separateExcused(first, { switches }).standing,
+    separateDowngraded(first, { switches }).standing,
     renaming,
   );
   // A note is new only if the first installation had it neither as a note nor as a finding.
-  const notes = subtract(inSecond.excused, distinct(first), renaming);
+  const notes = subtract(inSecond.downgraded, distinct(first), renaming);
   return {
     findings,
     clusterNotes: notes.filter(({ assumption }) => assumption === clusterProvides.name),

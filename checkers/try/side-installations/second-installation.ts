@@ -16,7 +16,7 @@ import { problemOf, type RuleProblem } from '../rules/rule.js';
 import { Renaming } from '../rules/shared/renaming.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
 import { checkAddresses } from './addresses.js';
-import { excuses } from './excuses.js';
+import { assumptions } from './assumptions.js';
 import { findNewProblems } from './new-problems.js';
 import { SideInstallation, type Installed } from './side-installation.js';
 import { UserInput } from './user-input.js';
@@ -64,9 +64,9 @@ export function compareWithSecond(
     (it) => it.createdAtMs < second.trial.projectStartMs,
   );
   const userInput = new UserInput(main.currentVersion, fileObjects, renaming);
-  const { standing, excused } = applyAssumptions(
+  const { standing, downgraded } = applyAssumptions(
     listNewProblems(main, second, renaming),
-    excuses,
+    assumptions,
     userInput,
   );
   // If the main run has only upgraded to this version, any fresh installation may have the
@@ -81,13 +81,13 @@ export function compareWithSecond(
     source: problem.source ?? second.trial.origins.sourceOf(problem),
   }));
   const both = { first: main.currentVersion, second: second.snapshot, renaming };
-  const reasons = new Set(excused.map(({ reason }) => reason));
+  const reasons = new Set(downgraded.map(({ reason }) => reason));
   return {
     problems: inPhase('install', [
       ...warnings,
       ...applyRules('secondInstallation', both, second.trial.runContext()),
     ]),
-    // If Helm has failed, no object was checked. Its error is among the warnings or the excuses.
+    // If Helm has failed, no object was checked. Its error is among the warnings or under "Not checked".
     checked: second.stepErrors.length === 0 ? [`install: a second installation, ${where}`] : [],
     notChecked: [...reasons].map((reason) => `what breaks ${where} because ${reason}`),
   };

@@ -70,11 +70,11 @@ export const isLive = (entry: Entry | undefined): entry is Entry =>
 export const isVisibleIn = (namespace: string | undefined, { metadata }: AnyObject): boolean =>
   metadata.namespace === undefined || metadata.namespace === namespace;
 
-/** Marks the Secrets and ConfigMaps that placeholders.ts creates in place of missing ones. */
-export const placeholderAnnotation = 'frontdesk.test/placeholder';
+/** Marks the Secrets and ConfigMaps that stubs.ts creates in place of missing ones. */
+export const stubAnnotation = 'frontdesk.test/placeholder';
 
-export const isPlaceholder = ({ metadata }: Pick<AnyObject, 'metadata'>): boolean =>
-  metadata.annotations?.[placeholderAnnotation] !== undefined;
+export const isStub = ({ metadata }: Pick<AnyObject, 'metadata'>): boolean =>
+  metadata.annotations?.[stubAnnotation] !== undefined;
 
 /**
  * Matches the users of the cluster's own controllers and Nodes, and `system:apiserver`, which `try`
@@ -146,8 +146,8 @@ export class Snapshot {
   readonly #byName = new Map<string, Entry[]>();
 
   constructor(records: readonly ObjectRecord[], requests: readonly RecordedRequest[]) {
-    // A placeholder only lets a Pod start, so the checks must still report that object as missing.
-    this.entries = records.filter(({ latest }) => !isPlaceholder(latest)).map(toEntry);
+    // A stub only lets a Pod start, so the checks must still report that object as missing.
+    this.entries = records.filter(({ latest }) => !isStub(latest)).map(toEntry);
     this.customResources = this.entries.filter(({ resource }) => resource?.isCustom === true);
     this.requests = requests.filter(isUserRequest);
     this.#byUid = new Map(this.entries.map((entry) => [entry.object.metadata.uid, entry]));

@@ -99,11 +99,11 @@ export class Trial {
     this.kubeconfigPath = kubeconfigPath;
     this.client = cluster.adminClient('system:apiserver');
     this.origins = new Origins(cluster.recorder);
-    this.versions = new VersionCheck(cluster, settings, ({ curingGate, ...problem }) => {
+    this.versions = new VersionCheck(cluster, settings, ({ requiredGate, ...problem }) => {
       // A run of only -f or a command keeps the messages of published versions.
-      const namesGate = curingGate !== undefined && settings.switches.appliesAllRules;
+      const namesGate = requiredGate !== undefined && settings.switches.appliesAllRules;
       const advice = namesGate
-        ? `; if your cluster has the gate, pass --feature-gates=${curingGate}=true`
+        ? `; if your cluster has the gate, pass --feature-gates=${requiredGate}=true`
         : '';
       this.report(kubernetesVersionRule, { ...problem, advice });
     });

@@ -1,7 +1,7 @@
-// Decides whether a run passes. Each problem becomes a note if an assumption excuses it, and
+// Decides whether a run passes. Each problem becomes a note if an assumption downgrades it, and
 // otherwise a finding. Findings and notes that --ignore or an annotation accepts stay in the
 // report, but do not fail the run.
-import { findExcuse, type Excuse } from '../../live/assumptions.js';
+import { findDowngrade, type Downgrade } from '../../live/assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../../report.js';
 import type { Switches } from '../input/switches.js';
 import type { RuleName } from '../rule-names.js';
@@ -45,15 +45,15 @@ type CommonFields = Pick<
 
 export function judge(problems: readonly RuleProblem[], options: VerdictOptions): TryVerdict {
   const sharedGroups = findSharedGroups(distinct(problems));
-  const { standing, excused } = separateExcused(problems, options);
+  const { standing, downgraded } = separateDowngraded(problems, options);
   const findings = standing.map((problem) => toFinding(problem, sharedGroups, options));
-  const notes = excused.map((problem) => toNote(problem, sharedGroups, options));
+  const notes = downgraded.map((problem) => toNote(problem, sharedGroups, options));
   const hasFailingFinding = findings.some(
     ({ severity, ignored }) => !ignored && causesFailure(severity, options),
   );
   const hasFailingNote = causesFailure('note', options) && notes.some(({ ignored }) => !ignored);
 
-  const candidates = [...standing, ...excused];
+  const candidates = [...standing, ...downgraded];
   const unusedPatterns = options.patterns.filter(
     (pattern) =>
       !mayStayUnused(pattern, options.base) &&
@@ -62,26 +62,26 @@ export function judge(problems: readonly RuleProblem[], options: VerdictOptions)
   return { ok: !hasFailingFinding && !hasFailingNote, findings, notes, unusedPatterns };
 }
 
-type ExcusedProblem = RuleProblem & Excuse;
+type DowngradedProblem = RuleProblem & Downgrade;
 
 /** Merges equal problems, and applies to each the assumptions of its rule. */
-export function separateExcused(
+export function separateDowngraded(
   problems: readonly RuleProblem[],
   { switches, notRendered = [] }: Pick<VerdictOptions, 'switches' | 'notRendered'>,
-): { standing: RuleProblem[]; excused: ExcusedProblem[] } {
+): { standing: RuleProblem[]; downgraded: DowngradedProblem[] } {
   const standing: RuleProblem[] = [];
-  const excused: ExcusedProblem[] = [];
+  const downgraded: DowngradedProblem[] = [];
   for (const problem of distinct(problems)) {
     const assumptions = [
       ...(problem.isCertain === true ? [] : (problem.rule.assumptions ?? [])),
       unknownValueIsValid,
       ...(switches.appliesAllRules ? [] : [ruleNeedsPhases]),
     ];
-    const excuse = findExcuse(problem, assumptions, { problems, notRendered });
-    if (excuse === undefined) standing.push(problem);
-    else excused.push({ ...problem, ...excuse });
+    const downgrade = findDowngrade(problem, assumptions, { problems, notRendered });
+    if (downgrade === undefined) standing.push(problem);
+    else downgraded.push({ ...problem, ...downgrade });
   }
-  return { standing, excused };
+  return { standing, downgraded };
 }
 
 function toFinding(
@@ -103,7 +103,7 @@ function toFinding(
 }
 
 function toNote(
-  problem: ExcusedProblem,
+  problem: DowngradedProblem,
   sharedGroups: ReadonlySet<string>,
   options: VerdictOptions,
 ): TryNote {
@@ -115,7 +115,7 @@ function toNote(
     assumption,
     object,
     message: `${message}${advice}; assuming that ${reason}`,
-    // A note that cannot fail the run needs no excuse, unless the report is only about a change.
+    // A note that cannot fail the run need not be accepted, unless the report is only about a change.
     ...commonFieldsOf(
       causesFailure('note', options) || options.base !== undefined
         ? problem

@@ -36,7 +36,7 @@ export interface Difference {
   /** For example, `1.32 drops spec.hostUsers; it needs 1.33`. */
   readonly message: string;
   /** The feature gate with which the release would accept a rejected write. */
-  readonly curingGate: string | undefined;
+  readonly requiredGate: string | undefined;
 }
 
 type Effect = Difference['effect'] | 'keeps';
@@ -137,7 +137,7 @@ function describeRequirement({ neededRelease, feature }: AffectedUse, release: R
   return needsNewerRelease ? `1.${firstMinor} and a feature gate` : 'a feature gate';
 }
 
-function findCuringGate({ effect, feature }: AffectedUse, release: Release): string | undefined {
+function findRequiredGate({ effect, feature }: AffectedUse, release: Release): string | undefined {
   if (effect !== 'rejects' || feature.gate === undefined || !release.knows(feature))
     return undefined;
   const { since = 0, isImplemented = true } = knownGates[feature.gate];
@@ -177,7 +177,7 @@ export function findDifferences(
       effect: use.effect,
       isHarmless: use.effect === 'drops' && use.content === 'no-effect',
       message: describeUse(use, uses.length - 1, release),
-      curingGate: findCuringGate(use, release),
+      requiredGate: findRequiredGate(use, release),
     };
   });
 }

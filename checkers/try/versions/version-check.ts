@@ -70,7 +70,7 @@ function withOnlyNewerFeatures(write: Write): Write {
   return { ...write, uses: write.uses.filter(isNewerThanDefault) };
 }
 
-type VersionProblem = Problem<Pick<Difference, 'isHarmless' | 'curingGate'>>;
+type VersionProblem = Problem<Pick<Difference, 'isHarmless' | 'requiredGate'>>;
 
 export class VersionCheck {
   readonly #settings: ReleaseSettings;
@@ -136,13 +136,13 @@ export class VersionCheck {
       kubernetesVersion === undefined
         ? findDifferences(withOnlyNewerFeatures(write), defaultRelease.name, gates)
         : findDifferences(write, kubernetesVersion, gates);
-    for (const { object, effect, isHarmless, message, curingGate } of differences)
+    for (const { object, effect, isHarmless, message, requiredGate } of differences)
       this.#onProblem({
         severity: effect === 'rejects' ? 'error' : 'warning',
         object,
         message,
         isHarmless,
-        curingGate,
+        requiredGate,
       });
   }
 }

@@ -1,6 +1,6 @@
 // Builds the snapshots of runs without a cluster.
 import { randomUUID } from 'node:crypto';
-import { Baseline } from '../../../checkers/test-controller/compare/baseline.js';
+import { Expectation } from '../../../checkers/test-controller/compare/expectation.js';
 
 export const nowMs = Date.parse('2026-06-01T12:00:00Z');
 
@@ -40,7 +40,7 @@ export function snapshotOf(entries, versions = new Map()) {
 }
 
 /** Returns three clean runs of one step. `build` gets the number of the run. */
-export function baselineOf(build, checkpoint = {}, steps = [], ignore = []) {
+export function expectationOf(build, checkpoint = {}, steps = [], ignore = []) {
   const runs = [0, 1, 2].map((run) => [
     {
       snapshot: snapshotOf(build(run)),
@@ -53,5 +53,5 @@ export function baselineOf(build, checkpoint = {}, steps = [], ignore = []) {
       ...checkpoint,
     },
   ]);
-  return new Baseline(runs as never, { ignore, steps });
+  return new Expectation(runs as never, { ignore, steps });
 }

@@ -25,7 +25,7 @@ describe('the annotation frontdesk.test/ignore', () => {
     expect(code).toBe(1);
   });
 
-  it('provides a placeholder and a CRD, as --ignore does', async () => {
+  it('provides a stub and a CRD, as --ignore does', async () => {
     const file = write(
       ignoring('missing-secret:Secret/db', app('a', usesSecret('db'))),
       ignoring('unknown-kind', object('example.com/v1', 'Widget')('w')),

@@ -70,9 +70,9 @@ function planDrift(context: PlanContext): RunPlan<Change>[] {
 }
 
 function planDriftOf(point: WritePoint, context: PlanContext): RunPlan<Change>[] {
-  const { baseline, index: stepIndex, writes } = context;
+  const { expectation, index: stepIndex, writes } = context;
   const { key, history } = point;
-  const cleanGroups = baseline.states(stepIndex).map((state) => groupOf(state, key));
+  const cleanGroups = expectation.states(stepIndex).map((state) => groupOf(state, key));
   const controllerCreatedItInStep = history?.isNew === true && history.isCreatedByController;
   const existsAfterStep = cleanGroups.every((group) => countExisting(group) > 0);
   if (!controllerCreatedItInStep || !existsAfterStep) return [];

@@ -15,9 +15,9 @@ export const freshCreation = defineFault({
     'The operator first sees the Database when it has 15Gi. If the result differs from that of the resize, you get a warning.',
   stopsAfterItsStep: true,
   isSlow: true,
-  plan({ baseline, index }) {
+  plan({ expectation, index }) {
     const isUpdate =
-      index > firstUserStepIndex && baseline.changedByStep(index).some(isUpdatedByStep);
+      index > firstUserStepIndex && expectation.changedByStep(index).some(isUpdatedByStep);
     const description = 'the controller sees only the result of all steps so far';
     return isUpdate ? [{ index: firstUserStepIndex, description }] : [];
   },

@@ -31,11 +31,11 @@ export const kindLag = defineFault<RequestMatch>({
 });
 
 /** Plans one run for each watched resource that the controller writes. */
-function planKindLag({ baseline, index }: PlanContext): RunPlan<RequestMatch>[] {
+function planKindLag({ expectation, index }: PlanContext): RunPlan<RequestMatch>[] {
   // A watch that is open during this step may have started in an earlier one.
-  const checkpointsSoFar = baseline.runs[0]?.slice(0, index + 1) ?? [];
+  const checkpointsSoFar = expectation.runs[0]?.slice(0, index + 1) ?? [];
   const watched = resourcesOf(checkpointsSoFar.flatMap(({ requests }) => requests).filter(isWatch));
-  const requests = baseline.checkpoints(index).flatMap((checkpoint) => checkpoint.requests);
+  const requests = expectation.checkpoints(index).flatMap((checkpoint) => checkpoint.requests);
   const written = resourcesOf(requests.filter(({ changed }) => changed === true));
   return [...written]
     .filter(([name]) => watched.has(name))

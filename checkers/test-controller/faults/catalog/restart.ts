@@ -32,9 +32,9 @@ export const restart = defineFault({
       severity: 'note',
       summary:
         'After a restart, the operator wrote a field that it also writes at intervals in the clean runs.',
-      explain: ({ type, object, field }, { baseline }) =>
+      explain: ({ type, object, field }, { expectation }) =>
         type === 'write' &&
-        baseline.periodicWrites.some((it) => it.object === object && it.field === field) &&
+        expectation.periodicWrites.some((it) => it.object === object && it.field === field) &&
         'this is the write that a clean run also repeats from time to time',
     },
     {

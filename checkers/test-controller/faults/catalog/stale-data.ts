@@ -78,11 +78,11 @@ export const staleList = defineFault<StaleView>({
     'As with `restart`, but lists with `resourceVersion=0` then return [old data](#stale-views).',
   // At that step, the old lists hold the deleted objects.
   isPlannedAtRecreation: true,
-  plan: ({ baseline, steps, step, index }) => [
+  plan: ({ expectation, steps, step, index }) => [
     {
       description: 'restart onto a stale list when the step is finished',
       params: { matches: allResources, step: steps[index - 1] ?? step, edge: 'after' },
-      notApplicable: baseline.requests.some(acceptsStaleData) ? undefined : noStaleListsReason,
+      notApplicable: expectation.requests.some(acceptsStaleData) ? undefined : noStaleListsReason,
     },
   ],
   apply: restartOntoStaleData,
@@ -117,14 +117,14 @@ export const staleView = defineFault<StaleView>({
 });
 
 function planStaleViews(context: PlanContext): RunPlan<StaleView>[] {
-  const { baseline, steps, step, index } = context;
-  const streamedResources = baseline.runs
+  const { expectation, steps, step, index } = context;
+  const streamedResources = expectation.runs
     .flat()
     .flatMap((checkpoint) => checkpoint.streamedResources);
   const matches = selectStaleResources(context, streamedResources);
   const notApplicable =
     matches.length === 0 ? `${noStaleListsReason} what the steps write` : undefined;
-  const changed = baseline.changedByStep(index);
+  const changed = expectation.changedByStep(index);
   const hidesUpdate = changed.length > 0 && changed.every(isUpdatedByStep);
   const previous = steps[index - 1] ?? step;
   const prefix = "restart onto a view of the scenario's objects from";
@@ -168,11 +168,11 @@ function planStaleViews(context: PlanContext): RunPlan<StaleView>[] {
 
 /** Selects the resources that the steps write, if the controller could read a stale list of them. */
 function selectStaleResources(
-  { baseline, steps }: PlanContext,
+  { expectation, steps }: PlanContext,
   streamedResources: readonly string[],
 ): RequestMatch[] {
-  const scenarioObjects = steps.flatMap((_, index) => baseline.changedByStep(index));
-  const reads = baseline.requests.filter((request) => {
+  const scenarioObjects = steps.flatMap((_, index) => expectation.changedByStep(index));
+  const reads = expectation.requests.filter((request) => {
     const isKindOfScenario = scenarioObjects.some((object) => isKind(object, request));
     const isStreamed = streamedResources.includes(resourceNameOf(request));
     return isKindOfScenario && (acceptsStaleData(request) || isStreamed);

@@ -4,7 +4,7 @@
 //   skipped-step   The controller sees no event until step 3 is done, so it never sees 3 replicas.
 //   overlap        Step 3 begins right after one of the controller's writes for step 2.
 //   recreate       For a deletion and an apply: the objects return as soon as they are gone.
-import type { Baseline } from '../../compare/baseline.js';
+import type { Expectation } from '../../compare/expectation.js';
 import { isIrreversible, isOnSide, type Difference } from '../../model/difference.js';
 import { isAnnotation, isStatusPath, wholeObject } from '../../model/field-path.js';
 import type { Step } from '../../model/scenario.js';
@@ -126,11 +126,11 @@ const createsAgain = (step: Step, next: Step): boolean =>
 
 /** Calls `plan` if this step and the next both change objects, and extends its runs to both. */
 function planSpan(
-  { baseline, steps, index }: PlanContext,
+  { expectation, steps, index }: PlanContext,
   plan: (next: Step, span: Span) => RunPlan[],
 ): RunPlan<Span>[] {
   const next = steps[index + 1];
-  const span = summarizeSpan(baseline, index);
+  const span = summarizeSpan(expectation, index);
   if (next === undefined || span === undefined) return [];
   return plan(next, span).map((run) => ({ ...run, endIndex: index + 1, params: span }));
 }
@@ -144,25 +144,25 @@ const overwrites = (earlier: ObjectHistory, later: ObjectHistory): boolean =>
   earlier.stepChanges.some((path) => path === wholeObject || later.stepChanges.includes(path));
 
 /** Sums up the changes of a step and the next one. Returns undefined if either has none. */
-function summarizeSpan(baseline: Baseline, index: number): Span | undefined {
-  const first = baseline.changedByStep(index);
-  const second = baseline.changedByStep(index + 1);
+function summarizeSpan(expectation: Expectation, index: number): Span | undefined {
+  const first = expectation.changedByStep(index);
+  const second = expectation.changedByStep(index + 1);
   if (first.length === 0 || second.length === 0) return undefined;
   return {
     startsWithCreation: first.every(({ isNew }) => isNew),
     isOverwritten: first.some((earlier) => second.some((later) => overwrites(earlier, later))),
     endsWithDeletion: second.some(isDeletedByStep),
     // There is one state for each clean run. They agree, so the first stands for all.
-    intermediate: baseline.states(index)[0],
-    final: baseline.states(index + 1)[0],
+    intermediate: expectation.states(index)[0],
+    final: expectation.states(index + 1)[0],
   };
 }
 
 /** Plans one run for each of the controller's writes. */
-function planOverlaps({ baseline, index, writes }: PlanContext, next: Step): RunPlan[] {
+function planOverlaps({ expectation, index, writes }: PlanContext, next: Step): RunPlan[] {
   // The recreation step only tests the return of deleted objects, so no overlap leads into it.
   if (next.isRecreation === true) return [];
-  const checkpoints = baseline.checkpoints(index);
+  const checkpoints = expectation.checkpoints(index);
   return writes.points.map((point) => {
     const [target] = findTargets(checkpoints, point.match, { isAfterCommit: true });
     return {

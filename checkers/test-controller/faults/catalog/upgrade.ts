@@ -27,9 +27,9 @@ export const upgrade = defineFault({
   apply: upgradeAfterSteps,
   // The new version may write whatever it needs, so it does not count how often an object was
   // created or changed. A replaced Pod or a rejected write does.
-  differences: ({ baseline, cleanStates, before, state, found, requestsSinceFault }) => [
+  differences: ({ expectation, cleanStates, before, state, found, requestsSinceFault }) => [
     ...(before ? findReplaced(cleanStates, before, state) : []),
-    ...findRejected(requestsSinceFault, baseline.requests),
+    ...findRejected(requestsSinceFault, expectation.requests),
     ...found.filter(isCorrectable),
   ],
   assumptions: [

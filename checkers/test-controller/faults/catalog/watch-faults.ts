@@ -55,8 +55,8 @@ export const watchStall = defineFault({
   },
 });
 
-function planIfWatching({ baseline }: PlanContext, description: string): RunPlan[] {
-  const isWatching = baseline.requests.some(isWatch);
+function planIfWatching({ expectation }: PlanContext, description: string): RunPlan[] {
+  const isWatching = expectation.requests.some(isWatch);
   return [{ description, notApplicable: isWatching ? undefined : 'the controller does not watch' }];
 }
 

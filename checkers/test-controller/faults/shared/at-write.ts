@@ -30,12 +30,12 @@ export const planAtWrites = (context: PlanContext, options: AtWriteOptions): Run
   context.writes.points.flatMap((point) => planAtWrite(context, point, options));
 
 function planAtWrite(
-  { baseline, index, writes }: PlanContext,
+  { expectation, index, writes }: PlanContext,
   point: WritePoint,
   { prefix, isAfterCommit, needsPrecondition = false }: AtWriteOptions,
 ): RunPlan[] {
   const match = { ...point.match, ...(needsPrecondition && { hasPrecondition: true }) };
-  const checkpoints = baseline.checkpoints(index);
+  const checkpoints = expectation.checkpoints(index);
   const [first, ...later] = findTargets(checkpoints, match, { isAfterCommit });
   const isSampledOut = writes.sampledOut.has(point);
   const firstRun: RunPlan = {

@@ -35,11 +35,11 @@ export function isUntouched(
   return earlier.locations.length === delivery.locations.length && !isTouched(delivery, earlier);
 }
 
-/** @param isFailureExcused Whether no error fails the run for what is still held back. */
+/** @param isFailureTolerated Whether no error fails the run for what is still held back. */
 export function listUncheckedChanges(
   version: DeliveredVersion,
   old: DeliveredVersion,
-  isFailureExcused: boolean,
+  isFailureTolerated: boolean,
 ): RuleProblem[] {
   const explain = (delivery: Delivery): string | undefined => {
     const earlier = old.byKey.get(delivery.key);
@@ -47,7 +47,7 @@ export function listUncheckedChanges(
     if (omitted !== undefined) return omitted;
     if (delivery.locations.length === 0 || hasSameDigest(delivery, old)) return undefined;
     const state = version.reconciled.stateOf(delivery);
-    if (isFailureExcused && state.type === 'held-back')
+    if (isFailureTolerated && state.type === 'held-back')
       return `it was not applied, because ${state.reason}`;
     return (
       explainHiddenValue('new', delivery, version, earlier) ??

@@ -20,7 +20,7 @@ export const misspelledFieldRule: Rule = {
   fix: 'Correct the field.',
 };
 
-/** A failure that nothing excuses is one of the report's `errors`, and not a finding. */
+/** A failure that no assumption or option accepts is one of the report's `errors`, and not a finding. */
 export const deliveryFailedRule: Rule = {
   name: 'delivery-failed',
   severity: 'error',

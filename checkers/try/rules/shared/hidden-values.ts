@@ -1,4 +1,4 @@
-// Excuses a problem that quotes the substitute of an unknown value.
+// Downgrades a problem that quotes the substitute of an unknown value.
 import { hasHiddenValue } from '../../../repository/model/hidden-values.js';
 import type { RuleAssumption, RuleProblem } from '../rule.js';
 import { splitComplaints, withoutObject } from './complaints.js';

@@ -3,7 +3,7 @@ import {
   findStuckSteps,
   toStuckNote,
 } from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
-import { Baseline } from '../../../../checkers/test-controller/compare/baseline.js';
+import { Expectation } from '../../../../checkers/test-controller/compare/expectation.js';
 import { drift } from '../../../../checkers/test-controller/faults/catalog/drift.js';
 import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
 import { object, snapshotOf } from '../snapshots.js';
@@ -198,8 +198,8 @@ it.each([
       objects: [{ ...child, isCreatedByController: true }, ...(input.objects ?? [])],
       requests: [creation, ...twice({ name, code: 404 })],
     });
-    const baseline = new Baseline([run], { ignore: [], steps });
-    const runs = planRuns(baseline, steps, [drift], stuckSteps);
+    const expectation = new Expectation([run], { ignore: [], steps });
+    const runs = planRuns(expectation, steps, [drift], stuckSteps);
     expect(runs.map(({ notApplicable }) => notApplicable)).toEqual([reason]);
   },
 );

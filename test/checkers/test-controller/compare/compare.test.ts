@@ -5,13 +5,13 @@ import {
   findVaryingFields,
 } from '../../../../checkers/test-controller/compare/compare.js';
 import { describeCoverage } from '../../../../checkers/test-controller/report/coverage.js';
-import { baselineOf, nowMs, object, snapshotOf } from '../snapshots.js';
+import { expectationOf, nowMs, object, snapshotOf } from '../snapshots.js';
 
 /** `clean` builds the objects of the runs 0 to 2, and `faulty` those of run 3. */
 function differences(clean, faulty = clean, check = compare) {
-  const baseline = baselineOf(clean);
-  const state = baseline.normalize(snapshotOf(faulty(3)));
-  return check(baseline.states(0), state).map(({ message }) => message);
+  const expectation = expectationOf(clean);
+  const state = expectation.normalize(snapshotOf(faulty(3)));
+  return check(expectation.states(0), state).map(({ message }) => message);
 }
 
 const widget = (status, metadata = {}) => object('Widget', { name: 'w', ...metadata }, { status });
@@ -53,9 +53,9 @@ describe('the comparison with clean runs', () => {
         const spec = { versions: [{ name: 'v1', schema }] };
         return [object('CustomResourceDefinition', { name: 'c' }, { spec })];
       };
-      const baseline = baselineOf(() => crd('a', 'object'), {}, [], [{ field }]);
-      const state = baseline.normalize(snapshotOf(crd('b', 'string')));
-      expect(compare(baseline.states(0), state).map((it) => it.field)).toEqual([
+      const expectation = expectationOf(() => crd('a', 'object'), {}, [], [{ field }]);
+      const state = expectation.normalize(snapshotOf(crd('b', 'string')));
+      expect(compare(expectation.states(0), state).map((it) => it.field)).toEqual([
         'spec.versions[v1].schema.openAPIV3Schema.type',
       ]);
     },
@@ -213,8 +213,8 @@ describe('the comparison with clean runs', () => {
   });
 
   it('lists the masked fields', () => {
-    const baseline = baselineOf((run) => [widget({ id: run, size: 1, [`key-${run}`]: 1 })]);
-    expect([...findVaryingFields(baseline.states(0))]).toEqual([
+    const expectation = expectationOf((run) => [widget({ id: run, size: 1, [`key-${run}`]: 1 })]);
+    expect([...findVaryingFields(expectation.states(0))]).toEqual([
       ['Widget default/w', ['status.id', 'status.key-*']],
     ]);
   });
@@ -232,8 +232,8 @@ describe('the normalization of values', () => {
       conditions: [],
     }));
   const compareValues = (clean, actual, steps) => {
-    const baseline = baselineOf(() => [withSpec(clean)], {}, steps);
-    return compare(baseline.states(0), baseline.normalize(snapshotOf([withSpec(actual)])));
+    const expectation = expectationOf(() => [withSpec(clean)], {}, steps);
+    return compare(expectation.states(0), expectation.normalize(snapshotOf([withSpec(actual)])));
   };
 
   it.each([
@@ -264,7 +264,7 @@ describe('the normalization of values', () => {
 
   it('lists each field with a mask, and does not call a differing field masked', () => {
     const steps = stepsWith('a');
-    const baseline = baselineOf((run) => [
+    const expectation = expectationOf((run) => [
       ...secret(day(0)),
       widget({ id: run, at: day(0), ip: '10.0.0.1' }),
     ]);
@@ -272,7 +272,7 @@ describe('the normalization of values', () => {
     const linesWith = (differing) =>
       describeCoverage({
         selection: { replay: 'clean' },
-        baseline,
+        expectation,
         scenario,
         runs: new Map(),
         differing,

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { compareStep } from '../../../../checkers/test-controller/verdict/compare-step.js';
-import { baselineOf, object, snapshotOf } from '../snapshots.js';
+import { expectationOf, object, snapshotOf } from '../snapshots.js';
 
 const widgets = (value) => [object('Widget', { name: 'demo' }, { status: { value } })];
 
@@ -15,9 +15,9 @@ it.each([
 ])('if a status changes late from %s to %s, %s differs in %j', (...row) => {
   const [early, late, value, expected, changeCount = 1] = row;
   const afterWait = { latest: widgets(late)[0], changes: new Map([['status.value', changeCount]]) };
-  const baseline = baselineOf(() => widgets(early));
-  baseline.addLongRun(baseline.runs[0], baseline.normalize(snapshotOf([afterWait])));
-  const state = baseline.normalize(snapshotOf(widgets(value)));
-  const differences = compareStep({ stepIndex: 0, state, unmetConditions: [] }, baseline);
+  const expectation = expectationOf(() => widgets(early));
+  expectation.addLongRun(expectation.runs[0], expectation.normalize(snapshotOf([afterWait])));
+  const state = expectation.normalize(snapshotOf(widgets(value)));
+  const differences = compareStep({ stepIndex: 0, state, unmetConditions: [] }, expectation);
   expect(differences.map(({ field }) => field)).toEqual(expected);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { Baseline } from '../../../../checkers/test-controller/compare/baseline.js';
+import { Expectation } from '../../../../checkers/test-controller/compare/expectation.js';
 import { allFaults } from '../../../../checkers/test-controller/faults/catalog.js';
 import {
   staleList,
@@ -39,8 +39,8 @@ it.each([
       streamedResources,
     };
     const steps = ['start', 'apply'].map((type, number) => ({ number, action: { type } }));
-    const baseline = new Baseline([[checkpoint, checkpoint]], { ignore: [], steps: [] });
-    const runs = planRuns(baseline, steps, [staleList, staleView]).filter(
+    const expectation = new Expectation([[checkpoint, checkpoint]], { ignore: [], steps: [] });
+    const runs = planRuns(expectation, steps, [staleList, staleView]).filter(
       (run) => !run.notApplicable,
     );
     expect(
@@ -61,8 +61,8 @@ it.each([
     streamedResources: [],
   };
   const steps = ['start', type, 'apply'].map((type, number) => ({ number, action: { type } }));
-  const baseline = new Baseline([steps.map(() => checkpoint)], { ignore: [], steps: [] });
-  const run = planRuns(baseline, steps, allFaults).find(({ id }) => id === '1/skipped-step');
+  const expectation = new Expectation([steps.map(() => checkpoint)], { ignore: [], steps: [] });
+  const run = planRuns(expectation, steps, allFaults).find(({ id }) => id === '1/skipped-step');
   expect(run.faultDetails).toEqual(details);
 });
 

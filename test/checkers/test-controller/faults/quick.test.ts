@@ -40,8 +40,8 @@ it.each([
   'if a later command %s, a quick crash ends accordingly, and a restart goes on',
   (_, changed, lastIndex) => {
     const steps = ['start', 'apply', 'run', 'delete'].map((type) => ({ action: { type } }));
-    const baseline = { changedByStep: () => changed };
-    const plan = reduceToQuickPlan([crashAt('pods', 'a'), runOf(restart)], baseline, steps);
+    const expectation = { changedByStep: () => changed };
+    const plan = reduceToQuickPlan([crashAt('pods', 'a'), runOf(restart)], expectation, steps);
     expect(plan.map((planned) => planned.lastIndex)).toEqual([lastIndex, undefined]);
   },
 );

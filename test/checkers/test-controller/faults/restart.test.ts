@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { restart } from '../../../../checkers/test-controller/faults/catalog/restart.js';
 import { rate } from '../../../../checkers/test-controller/verdict/assumptions.js';
-import { baselineOf, object, snapshotOf } from '../snapshots.js';
+import { expectationOf, object, snapshotOf } from '../snapshots.js';
 
 const times = ['2026-06-01T11:59:00Z', '2026-06-01T11:59:30Z'];
 
@@ -10,13 +10,13 @@ it.each([
   ['metadata.annotations.sync', ['a', 'b'], 'error'],
   ['spec.template.metadata.annotations.sync', times, 'error'],
 ])('after a restart, a change of %s between %j is rated as %s', (field, values, severity) => {
-  const baseline = baselineOf(() => []);
+  const expectation = expectationOf(() => []);
   const [before, state] = values.map((sync) => {
     const metadata = { name: 'demo', annotations: { sync } };
-    return baseline.normalize(
+    return expectation.normalize(
       snapshotOf([object('Widget', metadata, { spec: { template: { metadata } } })]),
     );
   });
   const write = { type: 'write', object: 'Widget default/demo', field };
-  expect(rate(write, restart, { baseline, before, state })).toMatchObject({ severity });
+  expect(rate(write, restart, { expectation, before, state })).toMatchObject({ severity });
 });

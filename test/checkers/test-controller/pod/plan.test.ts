@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { expect, it } from '@jest/globals';
 import { planPod } from '../../../../checkers/test-controller/pod/plan.js';
-import { findMountObstacle } from '../../../../checkers/test-controller/pod/sandbox.js';
+import { explainUnmountable } from '../../../../checkers/test-controller/pod/sandbox.js';
 
 const deployment = (namespace, name) => ({
   apiVersion: 'apps/v1',
@@ -34,14 +34,14 @@ it.each(['/', '/usr/lib', '/etc', '/etc/ld.so.preload', '/tmp/../bin', '.', home
   'a manifest may not mount a volume at %s',
   (path) => {
     const mountPath = path === '.' ? `${process.cwd()}/main.js` : path;
-    expect(findMountObstacle(mountPath, ['node'])).toMatch(/would hide|overlaps/);
+    expect(explainUnmountable(mountPath, ['node'])).toMatch(/would hide|overlaps/);
   },
 );
 
 it.each(['/tmp', '/tmp/certs', '/etc/operator', '/config.yaml', '/var/run/secrets/a'])(
   'a manifest may mount a volume at %s',
   (path) => {
-    expect(findMountObstacle(path, ['node'])).toBeUndefined();
+    expect(explainUnmountable(path, ['node'])).toBeUndefined();
   },
 );
 

@@ -14,7 +14,7 @@ import { allFaults } from '../../../../checkers/test-controller/faults/catalog.j
 import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
 import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
 import { allAssumptions, rate } from '../../../../checkers/test-controller/verdict/assumptions.js';
-import { baselineOf, object, snapshotOf } from '../snapshots.js';
+import { expectationOf, object, snapshotOf } from '../snapshots.js';
 
 const widget = (fields, metadata = {}) => object('Widget', { name: 'w', ...metadata }, fields);
 const spec = (value) => [widget({ spec: { size: 1, ...value } })];
@@ -49,20 +49,20 @@ function judge({
   periodic = [],
   varies,
 }) {
-  const baseline = baselineOf(typeof clean === 'function' ? clean : () => clean);
-  const [state, earlier] = [actual, before ?? []].map((it) => baseline.normalize(snapshotOf(it)));
+  const expectation = expectationOf(typeof clean === 'function' ? clean : () => clean);
+  const [state, earlier] = [actual, before ?? []].map((it) => expectation.normalize(snapshotOf(it)));
   const writes = fault === 'restart' ? writesBetween(earlier, state) : [];
   const circumstances = {
-    baseline: { periodicWrites: periodic, variesInSomeStep: () => varies === true },
+    expectation: { periodicWrites: periodic, variesInSomeStep: () => varies === true },
     state,
     before: earlier,
     params: span ?? { hidesUpdate },
   };
   const applied = allFaults.find(({ name }) => name === fault);
-  const commands = compareWork(baseline.states(0), state).filter(({ object }) =>
+  const commands = compareWork(expectation.states(0), state).filter(({ object }) =>
     object.includes('exec'),
   );
-  const differences = [...writes, ...compare(baseline.states(0), state), ...commands];
+  const differences = [...writes, ...compare(expectation.states(0), state), ...commands];
   return differences
     .map((difference) => rate(difference, applied, { ...circumstances, differences }))
     .map((rated) => rated.assumption ?? rated.severity);
@@ -205,13 +205,13 @@ it.each([
   [3, ['note']],
   [100, ['warning']],
 ])('%i more creations for a deleted owner give %j', (count, severities) => {
-  const baseline = baselineOf(() => [named('a', gone)]);
+  const expectation = expectationOf(() => [named('a', gone)]);
   const again = Array.from({ length: count }, () =>
     named(randomUUID(), { ...gone, hadDeletedOwner: true }),
   );
-  const state = baseline.normalize(snapshotOf([named('a', gone), ...again]));
-  const differences = compare(baseline.states(0), state);
-  expect(differences.map((it) => rate(it, crash, { baseline }).severity)).toEqual(severities);
+  const state = expectation.normalize(snapshotOf([named('a', gone), ...again]));
+  const differences = compare(expectation.states(0), state);
+  expect(differences.map((it) => rate(it, crash, { expectation }).severity)).toEqual(severities);
 });
 
 describe('a condition that only the clean runs have', () => {
@@ -231,9 +231,9 @@ describe('a condition that only the clean runs have', () => {
 
 it("a deleted object's UID in an annotation's key is masked, and the value is compared", () => {
   const annotated = (value) => [widget({}, { annotations: { [`a.io/${randomUUID()}`]: value } })];
-  const baseline = baselineOf(() => annotated('done'));
+  const expectation = expectationOf(() => annotated('done'));
   const compareWith = (value) =>
-    compare(baseline.states(0), baseline.normalize(snapshotOf(annotated(value))));
+    compare(expectation.states(0), expectation.normalize(snapshotOf(annotated(value))));
   expect(compareWith('done')).toEqual([]);
   expect(compareWith('new')).toMatchObject([{ field: 'metadata.annotations["a.io/<uid>"]' }]);
 });
@@ -270,9 +270,9 @@ describe('the notes about the clean runs', () => {
     [ready('True'), { requests: [request('watch', 'Job')] }, /watches jobs, but nothing wrote any/],
     [ready('True'), { requests: [request('watch', 'Widget')] }, undefined],
   ])('names a sign that they tested little, and no other (%#)', (objects, checkpoint, message) => {
-    const baseline = baselineOf(() => objects, checkpoint);
-    const stuck = findStuckSteps(baseline.runs, scenario).map(toStuckNote);
-    const notes = [...stuck, ...findUnwrittenKinds(baseline)];
+    const expectation = expectationOf(() => objects, checkpoint);
+    const stuck = findStuckSteps(expectation.runs, scenario).map(toStuckNote);
+    const notes = [...stuck, ...findUnwrittenKinds(expectation)];
     expect(notes.map((note) => note.message)).toEqual(
       message ? [expect.stringMatching(message)] : [],
     );
@@ -291,17 +291,17 @@ describe('the notes about the clean runs', () => {
     [log('ERROR no master found', 3), 'keeps logging the same error'],
     [log('INFO assigned 10.0.0.1', 3), undefined],
   ])('gives the reason for the log %j in plain words', (lines, reason) => {
-    const stuck = findStuckSteps(baselineOf(() => [], { log: lines }).runs, scenario);
+    const stuck = findStuckSteps(expectationOf(() => [], { log: lines }).runs, scenario);
     expect(stuck.map((it) => it.sign.reason)).toEqual(reason ? [`the controller ${reason}`] : []);
   });
 
   it('samples numbered writes, but not the one that stands out', () => {
     const names = [...Array.from({ length: 100 }, (_, number) => `copy-${number}`), 'marker'];
     const requests = names.map((name) => request('create', 'Secret', { name, changed: true }));
-    const baseline = baselineOf(() => names.map((name) => object('Secret', { name })), {
+    const expectation = expectationOf(() => names.map((name) => object('Secret', { name })), {
       requests,
     });
-    const crashes = planRuns(baseline, steps, [crash]);
+    const crashes = planRuns(expectation, steps, [crash]);
     expect(crashes).toHaveLength(101);
     expect(crashes.filter(({ isSampledOut }) => !isSampledOut).map(({ id }) => id)).toEqual(
       ['copy-0', 'copy-50', 'copy-99', 'marker'].map(

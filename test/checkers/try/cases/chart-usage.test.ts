@@ -35,13 +35,13 @@ const files = {
   'charts/common/values.yaml': { global: {} },
 };
 
-function findGap(name: string, chart = '.') {
+function explainUnchecked(name: string, chart = '.') {
   const root = enterRepository(files);
   const usage = new ChartUsage();
   usage.add({ type: 'chart', path: root });
   usage.add({ type: 'template', path: resolve('templates/config.yaml') });
   const path = resolve(chart, name);
-  const gap = usage.findGap({ path, chart: resolve(chart), text: readFileSync(path, 'utf8') });
+  const gap = usage.explainUnchecked({ path, chart: resolve(chart), text: readFileSync(path, 'utf8') });
   return gap && `${gap.reason}; ${gap.advice}`;
 }
 
@@ -57,7 +57,7 @@ describe('ChartUsage', () => {
     ['hack/sync.py', '.'],
     ['values.yaml', 'charts/common'],
   ])('finds no gap for %s of the chart in %s', (name, chart) => {
-    expect(findGap(name, chart)).toBeUndefined();
+    expect(explainUnchecked(name, chart)).toBeUndefined();
   });
 
   it.each([
@@ -74,7 +74,7 @@ describe('ChartUsage', () => {
     ['templates/db.yaml', 'charts/db', /sets size for the subchart db/],
     ['values.yaml', 'charts/db', /no case enables its subchart/],
   ])('explains why %s of the chart in %s is unchecked', (name, chart, expected) => {
-    expect(findGap(name, chart)).toMatch(expected);
+    expect(explainUnchecked(name, chart)).toMatch(expected);
   });
 });
 

@@ -27,7 +27,7 @@ export interface Attempted extends Outcome {
         readonly unready: readonly UnreadyWorkload[];
       }
     | undefined;
-  /** For a failure that another delivery may cure, whether one has been applied since. */
+  /** For a failure that another delivery may resolve, whether one has been applied since. */
   readonly retry?: 'waiting' | 'due';
   /** For a failure, whether the base has it too, so that it is taken for a limit of the simulation. */
   readonly isTolerated?: boolean;

@@ -15,7 +15,7 @@ const lengthLimitError = /no more than \d+ (characters|bytes)/;
  */
 const truncatedName = /(?=[a-z\d]*-)[a-z\d-]{62}/;
 
-export const excuses: readonly Assumption<RuleProblem, UserInput>[] = [
+export const assumptions: readonly Assumption<RuleProblem, UserInput>[] = [
   {
     name: 'behaviors-name-first-installation',
     explain: ({ rule }) =>
@@ -37,7 +37,7 @@ export const excuses: readonly Assumption<RuleProblem, UserInput>[] = [
     name: 'input-names-first-installation',
     // The user's values and -f manifests are the same in both installations. A value such as
     // `existingSecret: shop-db` may fit only the release `shop`. A symptom cannot be traced to one
-    // value, so any mention of the first name or namespace excuses it.
+    // value, so any mention of the first name or namespace downgrades it.
     explain: (problem, userInput) =>
       (problem.rule.isSymptom ? userInput.namesFirstInstallation : userInput.explains(problem)) &&
       'your values or -f have the first name or namespace',

@@ -1,6 +1,6 @@
 // With --simulation-strict, a simulated Pod waits for its Secrets and ConfigMaps, as a real one
 // does. A flag such as `--ignore missing-secret:Secret/db` declares that something creates one at
-// run time. This file then creates a placeholder with empty values for it, so that the Pod can
+// run time. This file then creates a stub with empty values for it, so that the Pod can
 // start.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { requiredReferences } from '../../../simulation/kubelet/references.js';
@@ -9,16 +9,16 @@ import type { Target } from '../rules/rule.js';
 import { podOf } from '../snapshot/pods.js';
 import {
   findRoot,
-  isPlaceholder,
+  isStub,
   nameOf,
-  placeholderAnnotation,
+  stubAnnotation,
   toEntry,
   type Entry,
 } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 
-/** From now on, creates the placeholders that each new Pod needs. */
-export function providePlaceholders(trial: Trial): void {
+/** From now on, creates the stubs that each new Pod needs. */
+export function provideStubs(trial: Trial): void {
   trial.cluster.recorder.onWrite((record, { effect }) => {
     if (effect !== 'created') return;
     const entry = toEntry(record);
@@ -43,22 +43,22 @@ async function provideForPod(trial: Trial, podEntry: Entry): Promise<void> {
     const rule = kind === 'Secret' ? missingSecretRule : missingConfigMapRule;
     const target = { kind, namespace, name };
     if (trial.isIgnored({ rule, object: nameOf(workload), target }))
-      await createPlaceholder(trial, target, keys);
+      await createStub(trial, target, keys);
   }
 }
 
-async function createPlaceholder(
+async function createStub(
   { client }: Trial,
   { kind, namespace, name }: Target,
   keys: readonly string[],
 ): Promise<void> {
   const data = Object.fromEntries(keys.map((key) => [key, '']));
-  const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
-  const placeholder = { apiVersion: 'v1', kind, metadata, data };
-  await client.create(placeholder).catch(async (error: unknown) => {
+  const metadata = { name, namespace, annotations: { [stubAnnotation]: 'true' } };
+  const stub = { apiVersion: 'v1', kind, metadata, data };
+  await client.create(stub).catch(async (error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== 409) throw error;
-    // The object exists. If it is the placeholder for another Pod, it may lack this Pod's keys.
-    const existing = await client.get(placeholder);
-    if (isPlaceholder(existing)) await client.patch(placeholder, { data });
+    // The object exists. If it is the stub for another Pod, it may lack this Pod's keys.
+    const existing = await client.get(stub);
+    if (isStub(existing)) await client.patch(stub, { data });
   });
 }

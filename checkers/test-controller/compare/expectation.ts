@@ -24,7 +24,7 @@ import {
 type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
 
 /** Steps are identified by their index in `Scenario.steps`. */
-export class Baseline {
+export class Expectation {
   /** The checkpoints of the three clean runs, as `runs[run][step]`. Long runs are not added. */
   readonly runs: readonly (readonly Checkpoint[])[];
   /** The resources that the controller watches once it has started, such as `deployments.apps`. */
