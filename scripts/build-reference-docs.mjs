@@ -16,6 +16,7 @@ import { formatPage } from './format-page.mjs';
 import { controllerFiles } from './controller-reference.mjs';
 import { fromRoot } from './project.mjs';
 import { tryFiles } from './try-reference.mjs';
+import { validateFiles } from './validate-reference.mjs';
 
 const program = fromRoot('dist/bundle/frontdesk/main.js');
 /** @type {typeof import('../cli/command-table.js')} */
@@ -342,6 +343,7 @@ const pages = {
   'docs/reference/metrics.md': metricsPage,
   ...controllerFiles,
   ...tryFiles,
+  ...validateFiles,
 };
 for (const [name, generate] of Object.entries(pages)) {
   const path = fromRoot(name);

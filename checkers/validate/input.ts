@@ -122,7 +122,7 @@ export async function stdinInput(): Promise<Input> {
 
 /** A placeholder alone changes no severity, but a rule may soften an error with any other fact. */
 const isPlainError = (diagnostic: FoundDiagnostic): boolean =>
-  isError(diagnostic) && (diagnostic.facts ?? []).every((it) => it === 'from-placeholder');
+  isError(diagnostic) && (diagnostic.facts ?? []).every((it) => it === 'from-placeholder' || it === 'refers-to-key');
 
 /** The subject of the diagnostics counts as one invalid object if it has a plain error. */
 export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {

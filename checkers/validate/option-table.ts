@@ -53,7 +53,7 @@ export const validateOptionTable = {
   ignore: {
     ...repeatable(
       'CODE[:KIND/NAME]',
-      'Accept the diagnostics of a code, which -o short shows. CODE:KIND/NAME accepts them for one object, and CODE:PATH in a file or directory.',
+      'Accept the diagnostics of a code, which the report shows. CODE:KIND/NAME accepts them for one object, and CODE:PATH in a file or directory.',
     ),
     parseEach: (text: string) => text.split(',').map((it) => parseIgnorePattern(it.trim())),
   },

@@ -145,6 +145,8 @@ export class LanguageServer {
   #initialize(params: InitializeParams): InitializeResult {
     this.#state = 'running';
     this.#capabilities = params.capabilities;
+    this.#results.supportsRelatedInformation =
+      params.capabilities.textDocument?.publishDiagnostics?.relatedInformation === true;
     // oxlint-disable-next-line typescript/no-deprecated -- Some editors send only this.
     const { workspaceFolders, rootUri } = params;
     this.#setFolders(workspaceFolders?.map(({ uri }) => uri) ?? (rootUri ? [rootUri] : []));

@@ -13,6 +13,7 @@ import type {
   FileReport,
   EditorDiagnostic,
 } from '../../checkers/validate/workspace/file-report.js';
+import { diagnosticCodes } from '../../client/diagnostics/codes.js';
 import { describeDiagnostic } from '../../client/diagnostics/render.js';
 import { printable } from '../../runtime/sanitize.js';
 
@@ -34,6 +35,17 @@ export function toProtocolDiagnostic(diagnostic: EditorDiagnostic): ProtocolDiag
     code,
     message: describeDiagnostic(diagnostic),
   };
+}
+
+/**
+ * Also attaches the summary of the code, which an editor shows below the message. The protocol's
+ * `codeDescription` cannot hold it, because that takes only a URL.
+ */
+export function toDescribedDiagnostic(diagnostic: EditorDiagnostic, uri: string): ProtocolDiagnostic {
+  const converted = toProtocolDiagnostic(diagnostic);
+  const location = { uri, range: converted.range };
+  const { summary } = diagnosticCodes[diagnostic.code];
+  return { ...converted, relatedInformation: [{ location, message: summary }] };
 }
 
 /** Returns a diagnostic on the first line for each check that a file has not had. */

@@ -1,11 +1,11 @@
 // Keeps the last report of each open document, and sends the editor what follows from them.
 import { resolve } from 'node:path';
-import { MessageType, ShowMessageNotification, type Connection } from 'vscode-languageserver/node';
+import { MessageType, ShowMessageNotification, type Connection, type Diagnostic as ProtocolDiagnostic } from 'vscode-languageserver/node';
 import type { Diagnostic } from '../../checkers/validate/types.js';
 import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import { append, uniqueBy } from '../../runtime/collections.js';
 import { printable } from '../../runtime/sanitize.js';
-import { listNotes, toProtocolDiagnostic } from './protocol-types.js';
+import { listNotes, toDescribedDiagnostic, toProtocolDiagnostic } from './protocol-types.js';
 
 export interface CheckedDocument {
   readonly uri: string;
@@ -22,6 +22,8 @@ const listOwn = ({ file, report }: Result): Diagnostic[] =>
   report.diagnostics.filter((it) => resolve(report.directory, it.file) === file);
 
 export class Results {
+  /** Whether the editor has declared that it accepts `relatedInformation` in a diagnostic. */
+  supportsRelatedInformation = false;
   readonly #connection: Connection;
   readonly #uriOf: (file: string) => string;
   readonly #waiting = new Map<string, (() => void)[]>();
@@ -56,7 +58,7 @@ export class Results {
     this.#byUri.set(uri, result);
     // This comes first, because it clears a file that has just been opened.
     this.#publishClosedFiles();
-    const diagnostics = [...listOwn(result).map(toProtocolDiagnostic), ...listNotes(report)];
+    const diagnostics = [...this.#convert(uri, listOwn(result)), ...listNotes(report)];
     void this.#connection.sendDiagnostics({ uri, version, diagnostics });
     for (const onResult of this.#waiting.get(uri) ?? []) onResult();
     this.#waiting.delete(uri);
@@ -98,10 +100,16 @@ export class Results {
       });
   }
 
+  #convert(uri: string, diagnostics: readonly Diagnostic[]): ProtocolDiagnostic[] {
+    return diagnostics.map((it) =>
+      this.supportsRelatedInformation ? toDescribedDiagnostic(it, uri) : toProtocolDiagnostic(it),
+    );
+  }
+
   #publish(uri: string, diagnostics: readonly Diagnostic[]): void {
     void this.#connection.sendDiagnostics({
       uri,
-      diagnostics: diagnostics.map(toProtocolDiagnostic),
+      diagnostics: this.#convert(uri, diagnostics),
     });
   }
 }

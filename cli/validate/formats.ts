@@ -8,20 +8,20 @@ import {
 } from '../../checkers/repository/files/root.js';
 import { stdinName } from '../../checkers/validate/input.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
-import { diagnosticCodes } from '../../client/diagnostics/diagnostic.js';
+import { diagnosticCodes, type CodeDescription } from '../../client/diagnostics/codes.js';
 import {
   describeDiagnostic,
-  renderDiagnostic,
   renderShort,
 } from '../../client/diagnostics/render.js';
 import { append } from '../../runtime/collections.js';
 import type { Annotation } from '../output/annotation.js';
 import { formatJson } from '../output/checker-report.js';
 import { defuseCommands, formatAnnotation } from '../output/github.js';
-import { formatSarifLog } from '../output/sarif.js';
+import { formatSarifLog, type RuleTexts } from '../output/sarif.js';
 import { plainScreen } from '../output/screen.js';
 import { summarizeNotRendered } from './not-rendered.js';
 import {
+  formatFinding,
   formatText,
   summarizeBaseline,
   summarizeTemplates,
@@ -32,7 +32,18 @@ import {
 
 type Format = (report: ValidateReport, options: ValidateOptions) => string;
 
-const summaries: Readonly<Record<string, string>> = diagnosticCodes;
+const descriptions: Readonly<Record<string, CodeDescription>> = diagnosticCodes;
+
+/** Describes `run-failed`, which stands for the report's `errors` and is not in the catalog. */
+const runFailed: CodeDescription = {
+  summary: 'An input could not be checked.',
+  fix: 'Correct the cause that the message names, and run `frontdesk validate` again.',
+};
+
+function describeCode(code: string): RuleTexts {
+  const { summary, fix } = descriptions[code] ?? runFailed;
+  return { summary, help: fix };
+}
 
 export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'github', Format>> = {
   short: ({ diagnostics }) => defuseCommands(diagnostics.map(renderShort).join('')),
@@ -42,10 +53,7 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
   sarif: (report, options) =>
     formatSarifLog(
       [...listAnnotations(report), ...listSuppressed(report)],
-      (code) => ({
-        summary: summaries[code] ?? 'An input could not be checked.',
-        help: 'Run `frontdesk validate` on the file to see the excerpt.',
-      }),
+      describeCode,
       [
         ...summarizeNotRendered(report, options),
         ...summarizeTemplates(report, options),
@@ -112,7 +120,7 @@ function listCases(
   for (const diagnostic of diagnostics) append(byFile, diagnostic.file, diagnostic);
   const unlisted = new Set(unlistedFiles);
   const cases = [...byFile].map(([name, found]): JUnitCase => {
-    const details = found.map((it) => renderDiagnostic(it)).join('\n');
+    const details = found.map((it) => formatFinding(it)).join('\n');
     const failure = found.find(({ severity }) => causesFailure(severity, options));
     const note = unlisted.has(name) ? 'No kustomization lists this file.\n' : '';
     return failure === undefined

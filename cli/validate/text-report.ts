@@ -21,12 +21,15 @@ export function formatText(
   const { diagnostics, counts, errors } = report;
   const sections = [
     formatMissingSchemas(diagnostics.filter(onlyLacksSchema), screen),
-    ...diagnostics.filter((it) => !onlyLacksSchema(it)).map((it) => renderDiagnostic(it, screen)),
+    ...diagnostics.filter((it) => !onlyLacksSchema(it)).map((it) => formatFinding(it, screen)),
     formatNotChecked(report, options),
     counts.objects === 0 && errors.length > 0 ? '' : formatVerdict(report),
   ];
   return sections.filter((section) => section !== '').join('\n');
 }
+
+export const formatFinding = (diagnostic: Diagnostic, screen?: Screen): string =>
+  renderDiagnostic(diagnostic, { ...screen, showsCode: true });
 
 /** A hint names a kind that is spelled almost the same, so that warning may be a mistake. */
 const onlyLacksSchema = ({ code, hint }: Diagnostic): boolean =>
@@ -42,7 +45,7 @@ function formatMissingSchemas(warnings: readonly Diagnostic[], screen: Screen): 
       ? first.message
       : `no schema for these kinds, so only their metadata is checked: ${kinds}`;
   const hint = 'set schemaLocation to ecosystem, or name the CRDs in crds';
-  return renderDiagnostic(
+  return formatFinding(
     { ...first, message, hint, excerpt: undefined, roots: undefined, cases: undefined },
     screen,
   );

@@ -59,10 +59,13 @@ export function renderShort(diagnostic: Diagnostic): string {
   return `${locationOf(diagnostic)}${range === undefined ? ':1:1' : ''}: ${severity}: ${describeDiagnostic(diagnostic)} [${code}]\n`;
 }
 
-/** Returns the message, the excerpt and the hint. Each line ends with a line break. */
+/**
+ * Returns the message, the excerpt and the hint. Each line ends with a line break. The code has a
+ * line of its own, because scripts parse the first line.
+ */
 export function renderDiagnostic(
   diagnostic: Diagnostic,
-  { hasColors = false, columns = maxLineWidth } = {},
+  { hasColors = false, columns = maxLineWidth, showsCode = false } = {},
 ): string {
   const { severity, excerpt = [], range } = diagnostic;
   const paint = (style: keyof typeof styles, text: string): string =>
@@ -73,6 +76,7 @@ export function renderDiagnostic(
   const lines = [
     `${paint('location', `${locationOf(diagnostic)}:`)} ${paint(severity, `${severity}:`)} ${toVisible(headlineOf(diagnostic))}`,
   ];
+  if (showsCode) lines.push(paint('margin', `  code: ${diagnostic.code}`));
   let pendingHint = toVisible(diagnostic.hint ?? '');
   for (const { line, text, mark } of excerpt) {
     lines.push(`${margin(range === undefined ? '' : String(line))} ${text}`);

@@ -17,7 +17,7 @@ export const allPages = [
 ];
 
 export const handwrittenPages = allPages.filter(
-  (path) => !/^docs\/(reference\/(cli|metrics)\.md|lessons\/)/.test(path),
+  (path) => !/^docs\/(reference\/(cli|metrics|validate-codes)\.md|lessons\/)/.test(path),
 );
 
 export interface Block {

@@ -88,6 +88,8 @@ export type RuleProblem = Problem<{
   readonly isCertain?: boolean;
   /** The file that was not checked, relative to the repository's root, by which --ignore can name it. */
   readonly changedFile?: string;
+  /** Whether the rendering of a delivery has found it, and not a check of the cluster. */
+  readonly isFromRendering?: boolean;
 }>;
 
 export const problemOf = <Facts>(rule: Rule<Facts>, problem: Problem<Facts>): RuleProblem => ({

@@ -2,7 +2,7 @@
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { diagnosticCodes } from '../../../client/diagnostics/diagnostic.js';
+import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { didYouMean } from '../../../runtime/suggest.js';
 import { syncPath } from '../../../runtime/sync-path.js';

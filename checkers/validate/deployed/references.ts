@@ -25,7 +25,7 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import { correctTypo } from '../../suggest-name.js';
-import type { WithFacts } from '../findings/facts.js';
+import type { Fact, WithFacts } from '../findings/facts.js';
 import { isUnrendered, type Cluster } from './cluster.js';
 import type { Provenance } from './provenance.js';
 
@@ -189,10 +189,13 @@ function judgeMissing(
   if (correction === undefined && (cluster.type !== 'whole' || isOftenElsewhere)) return undefined;
   const supplier = findSupplier(target, cluster);
   const isCertain = cluster.type === 'whole' && !isData(target) && supplier === undefined;
+  const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
+  if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
+  if (target.kind === 'Secret') facts.push('refers-to-secret');
   const field = [...path, correction?.field ?? 'name'];
   return {
     code: 'missing-reference',
-    ...(!isCertain && { facts: ['may-be-supplied'] }),
+    facts,
     path: memberAt(delivery.manifest, field) === undefined ? [...path, 'name'] : field,
     message: `${delivery.key} needs ${describeObject(target)}, which ${cluster.name} does not deliver`,
     hint:

@@ -32,7 +32,7 @@ import {
 } from '../../repository/model/not-rendered.js';
 import { suggest } from '../../suggest-name.js';
 import type { ChartChecksDeps } from '../charts/chart-checks.js';
-import type { WithFacts } from '../findings/facts.js';
+import { withFact, type WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
 import { findText } from './provenance.js';
 
@@ -108,7 +108,7 @@ function checkValuesFrom(
       if (!(error instanceof NotRendered)) throw error;
       if (error.mistake === undefined || hasPlaceholder(message)) return [];
       const hint = suggest(getString(reference, 'valuesKey'), keys, 'it has').replace(/^; /, '');
-      return place({ code: 'missing-reference', message, hint });
+      return withFact(place({ code: 'missing-reference', message, hint }), 'refers-to-key');
     }
   });
 }

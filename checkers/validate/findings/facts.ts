@@ -27,7 +27,11 @@ export type Fact =
   /** No cluster applies the delivery. */
   | 'undeployed-delivery'
   /** Something that was not rendered may supply what a delivery lacks. */
-  | 'may-be-supplied';
+  | 'may-be-supplied'
+  /** These three say what a `missing-reference` lacks, because `try` has a name for each. */
+  | 'refers-to-configmap'
+  | 'refers-to-secret'
+  | 'refers-to-key';
 
 export interface WithFacts {
   readonly facts?: readonly Fact[] | undefined;

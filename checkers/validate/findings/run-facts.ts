@@ -111,20 +111,21 @@ export class RunFacts {
     return getOrCompute(this.#accepted, open, () => baseline.match(open)).has(finding);
   }
 
-  isIgnored({ diagnostic, input: { listBuiltNames } }: Finding): boolean {
+  isIgnored(finding: Finding): boolean {
+    const { diagnostic, input } = finding;
     const patterns = this.#run.settings.ignore;
     if (patterns.length === 0) return false;
     const isMatched = (it: Diagnostic): boolean =>
-      patterns.some((pattern) => pattern.matches(it, this.#ignoreContext));
+      patterns.some((pattern) => pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext));
     if (isMatched(diagnostic)) return true;
     // A pattern names the built object, and must also apply while an editor cannot build it.
-    const names = (diagnostic.object && listBuiltNames?.(diagnostic.object)) ?? [];
+    const names = (diagnostic.object && input.listBuiltNames?.(diagnostic.object)) ?? [];
     return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
   }
 
   listUnusedPatterns(ignored: readonly Finding[]): IgnorePattern[] {
     return this.#run.settings.ignore.filter(
-      (pattern) => !ignored.some((it) => pattern.matches(it.diagnostic, this.#ignoreContext)),
+      (pattern) => !ignored.some((it) => pattern.matches(it, this.#ignoreContext)),
     );
   }
 }

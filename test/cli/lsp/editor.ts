@@ -78,6 +78,7 @@ export class Editor {
       rootUri: null,
       workspaceFolders: folders.map((name) => ({ name, uri: uriOf(name) })),
       capabilities: {
+        textDocument: { publishDiagnostics: { relatedInformation: true } },
         workspace: { workspaceFolders: true, didChangeWatchedFiles: { dynamicRegistration: true } },
       },
     });

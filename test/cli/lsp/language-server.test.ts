@@ -53,6 +53,14 @@ describe('a manifest', () => {
     expect(await editor.diagnostics('web.yaml')).toMatchObject([{ severity: 1 }, hint]);
   });
 
+  it("has the summary of a diagnostic's code as related information", async () => {
+    const editor = await edit({ 'web.yaml': misspelled }, ['web.yaml']);
+    const [{ range, relatedInformation }] = await editor.diagnostics('web.yaml');
+    expect(relatedInformation).toEqual([
+      { location: { uri: uriOf('web.yaml'), range }, message: 'The kind has no such field.' },
+    ]);
+  });
+
   it('is checked without a damaged baseline, whose line is marked', async () => {
     const editor = await edit(
       { 'web.yaml': misspelled, '.frontdesk-baseline.yaml': 'accepted:\n- {a: 1}\n- {a: ]\n' },

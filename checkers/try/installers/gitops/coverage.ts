@@ -49,6 +49,7 @@ function toProblem({
     severity: severity ?? rule.severity,
     target,
     source,
+    isFromRendering: true,
   });
 }
 

@@ -9,12 +9,14 @@ import {
   splitIgnorePattern,
   withDirectories,
 } from '../../../ignore-pattern.js';
+import { sharedMistakes, type SharedRuleName } from '../../../shared-mistakes.js';
 import { upgradeNotCheckedRule } from '../later-phases/upgrade-not-checked.js';
 import type { IgnorableNames } from '../moments.js';
 import type { RuleProblem } from '../rule.js';
 
 /** A problem to match against a pattern. `assumption` is set if the problem is a note. */
-export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target' | 'changedFile'> & {
+export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target' | 'changedFile' | 'isFromRendering'> & {
+  severity?: RuleProblem['severity'];
   assumption?: string | undefined;
 };
 
@@ -27,6 +29,23 @@ export interface IgnorePattern {
   matches(candidate: Candidate, aliasesOf: (kind: string) => string[]): boolean;
 }
 
+const isFromRendering = (candidate: Candidate): boolean => candidate.isFromRendering === true;
+
+/** A rule may cover more mistakes than its code in `validate`. Each test picks the one that they share. */
+const isSharedMistake: Readonly<Record<SharedRuleName, (candidate: Candidate) => boolean>> = {
+  'image-not-matched': () => true,
+  'too-large-for-apply': () => true,
+  // A dropped field is a warning, and a rejected object is an error.
+  'kubernetes-version': ({ severity }) => severity === 'warning',
+  'misspelled-field': () => true,
+  // It is an error if Flux fails to build, which `validate` calls `build-failed`.
+  'variable-not-expanded': (it) => isFromRendering(it) && it.severity === 'warning',
+  'missing-path': () => true,
+  'missing-configmap': isFromRendering,
+  'missing-secret': isFromRendering,
+  'missing-key': isFromRendering,
+};
+
 /**
  * Parses `RULE`, `RULE:KIND/NAME`, `RULE:KIND/NAMESPACE/NAME` or `upgrade-not-checked:PATH`.
  * @throws Error with the reason.
@@ -34,12 +53,14 @@ export interface IgnorePattern {
 export function parseIgnorePattern(text: string, known: IgnorableNames): IgnorePattern {
   const { name, path } = splitIgnorePattern(text);
   const names = [...known.rules, ...known.assumptions];
-  if (!names.includes(name)) {
+  const shared = sharedMistakes.filter(({ code }) => code === name);
+  if (!names.includes(name) && shared.length === 0) {
     const advice = didYouMean(name, names) || `; the rules are ${known.rules.join(', ')}`;
     throw new Error(`unknown rule ${JSON.stringify(name)}${advice}`);
   }
-  const matchesName = ({ rule, assumption }: Candidate): boolean =>
-    [rule.name, assumption].includes(name);
+  const matchesName = (candidate: Candidate): boolean =>
+    [candidate.rule.name, candidate.assumption].includes(name) ||
+    shared.some(({ rule }) => rule === candidate.rule.name && isSharedMistake[rule](candidate));
   if (path === undefined) return { text, name, matches: matchesName };
   const mayBeFile = name === upgradeNotCheckedRule.name && path !== '';
   if (!isObjectPath(path) && !mayBeFile)
