@@ -1,4 +1,6 @@
-// Turns the paths and kustomizations that the user names into inputs.
+// Turns the paths that the user names into inputs, in four steps: find the files, render the charts
+// and deliveries that use them, build the kustomizations that use them, and give each remaining
+// file an input of its own.
 import { basename, resolve } from 'node:path';
 import {
   isJsonObject,
@@ -43,9 +45,14 @@ import { realPathOf, surveyRepositories, type SurveyedRepository } from './surve
 
 export interface Inputs {
   readonly all: readonly Input[];
-  /** The directories and streams, each of which must have an object, with their inputs. */
+  /**
+   * The inputs of each named directory, each argument of `-k`, and standard input. A group without
+   * any object is an error, because its path is probably wrong.
+   */
   readonly groups: ReadonlyMap<string, readonly Input[]>;
-  /** The files that the user has asked about, in order. A root may lead to others. */
+  /**
+   * The selected files, in the order of the report. A build may also have findings in other files.
+   */
   readonly selectedNames: readonly string[];
   /** The number of roots that were built, or that needed no build. */
   readonly rootCount: number;
@@ -77,11 +84,16 @@ export interface InputOptions {
   readonly postpone?: RunContext['postpone'];
   /** An editor keeps the builds from one check to the next. */
   readonly builds?: BuildCache;
-  /** Whether no program may run now, which leaves out charts, deliveries and edits without effect. */
+  /**
+   * Whether kustomize and Helm must not run, as for an unsaved file in an editor. Charts and
+   * deliveries are then not rendered, and edits are not checked for their effect.
+   */
   readonly isWithoutPrograms?: boolean;
   /** The result of `searchPaths`, if the caller already has it. */
   readonly searches?: readonly PathSearch[] | undefined;
-  /** The paths with which the user has asked for a chart. Default: `paths`. */
+  /**
+   * A chart that one of these paths names gets a warning for each unchecked part. Default: `paths`.
+   */
   readonly namedPaths?: readonly string[];
 }
 
@@ -109,7 +121,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     for (const surveyed of options.isWithoutPrograms === true ? [] : repositories) {
       const { charts, gitOps } = surveyed;
       const count = charts.length + gitOps.deliveries.size + gitOps.releases.size;
-      // A root may have remote `helmCharts`.
+      // Even without a local chart, a kustomization may have remote `helmCharts` to download.
       if (count === 0 && !usesRemoteCharts(run)) continue;
       const { renderDeployed } = await import('./deployed/render-deployed.js');
       deployed.push(await renderDeployed(surveyed, hosted));
@@ -143,10 +155,12 @@ async function toInputs(
   const requests = kustomize.map(selectRequestedTree);
   const requested = requests.filter((it) => 'tree' in it);
   const requestErrors = requests.flatMap((it) => ('error' in it ? it.error : []));
-  // A directory that is delivered is judged through its deliveries, and not also alone.
+  // A root that a delivery has built is not built again, because it may need that delivery's
+  // patches.
   const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
   const trees = [...roots, ...requested];
-  // Resolving the links of thousands of plain files would take time for nothing.
+  // A file's key is its real path, by which builds know it. If nothing is built, the absolute path
+  // is enough, and saves resolving the links of thousands of files.
   const hasRenderings = trees.length + deployed.length + selection.unlistedPatches.size > 0;
   const keyOf = hasRenderings ? realPathOf : resolve;
   const namesByKey = new Map(files.toReversed().map((file) => [keyOf(file), file]));
@@ -226,8 +240,8 @@ async function buildTrees(
     isNamed: (file: string) => names.has(file),
     hasAllUsers: run.settings.exclude.length === 0,
   };
-  for (const finding of await findUnmatchedEdits(outcomes, scope, options))
-    inputs.addSharedFinding(finding);
+  for (const problem of await findUnmatchedEdits(outcomes, scope, options))
+    inputs.addSharedProblem(problem);
   return inputs;
 }
 
@@ -251,6 +265,7 @@ export async function findManifests(path: string, mayRunGit: boolean): Promise<s
   });
 }
 
+/** Whether a file such as `old-values.yaml` is in a rendered chart, but no case has used it. */
 function isUnusedValues(file: string, { roles, deployed }: Found): boolean {
   const isFurtherValues =
     deployed.length > 0 &&
@@ -260,12 +275,16 @@ function isUnusedValues(file: string, { roles, deployed }: Found): boolean {
   return key !== undefined && deployed.some((it) => it.hasRendered(key) && !it.usedValues.has(key));
 }
 
-/** Returns nothing for a template or a values file that a rendering has checked. */
+/**
+ * Returns the input for a file that no kustomization lists, or undefined for a template or a values
+ * file that the rendering of its chart has already checked.
+ * @param key The file's real path.
+ */
 function inputOf(
   file: string,
   key: string,
   { roles, deployed, repositories }: Found,
-  { unlistedPatches, leftovers }: Selection,
+  { unlistedPatches, unlistedFluxFiles }: Selection,
   { host: { sources }, isWithoutPrograms = false }: HostedOptions,
 ): Input | undefined {
   const unsavedText = sources.unsavedTexts.get(key);
@@ -285,7 +304,8 @@ function inputOf(
   if (role === 'patch') return patchInput('this file is a patch for kubeadm');
   if (unlistedPatches.has(key))
     return { ...patchInput('no kustomization uses this patch'), facts: ['unused-patch'] };
-  if (isWithoutPrograms && !leftovers.has(key)) {
+  // An editor cannot render the file's deliveries now, so it estimates what their patches change.
+  if (isWithoutPrograms && !unlistedFluxFiles.has(key)) {
     const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
     if (edits !== undefined)
       return {
@@ -295,7 +315,8 @@ function inputOf(
   }
   const input = fileInput(file, {}, unsavedText);
   if (deployed.some((it) => it.hasRendered(key))) return input;
-  if (leftovers.has(key)) return { ...input, facts: ['unlisted-flux-file'] };
+  if (unlistedFluxFiles.has(key)) return { ...input, facts: ['unlisted-flux-file'] };
+  // If a delivery that could not be rendered patches an object, that object may lack fields.
   const [findCompletingDelivery] = repositories.flatMap(
     (it) => createCompletingDeliveryFinder(key, it, sources, deployed) ?? [],
   );

@@ -1,4 +1,4 @@
-// Counts the objects and the files of a run.
+// Computes the numbers of a report, as in "2 errors in 1 of 14 objects".
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
 import { groupBy } from '../../runtime/collections.js';
@@ -6,12 +6,15 @@ import type { Inputs } from './collect-inputs.js';
 import type { Decisions } from './findings/filters.js';
 import type { RunFacts } from './findings/run-facts.js';
 import type { Input, Results } from './input.js';
-import type { ValidateCounts } from './types.js';
+import type { Diagnostic, ValidateCounts } from './types.js';
 
 export const hasObjects = (result: FileResult | undefined): boolean =>
   result !== undefined && result.objects + result.skippedObjects > 0;
 
-/** Returns the results with only the reported findings, and without the excluded files that have none. */
+/**
+ * Updates each input's result after the filters have run, so that it has only the reported findings.
+ * An excluded file is removed, unless it still has a reported or an accepted finding.
+ */
 export function applyDecisions(
   results: Results,
   { reported, endedBy }: Decisions,
@@ -25,41 +28,66 @@ export function applyDecisions(
   for (const [input, result] of results) {
     const diagnostics = (reportedByInput.get(input) ?? []).map(({ diagnostic }) => diagnostic);
     if (diagnostics.length === 0 && !withAccepted.has(input) && isExcluded(input.name)) continue;
-    const invalidObjects = Math.min(result.invalidObjects, diagnostics.filter(isError).length);
-    // A kustomization counts as an object only for the sake of its error.
-    const hasLostFindings = diagnostics.length < result.diagnostics.length;
     const templateCount = withTemplates.has(input) ? facts.listTemplates(input.name).length : 0;
-    const objects =
-      input.role === 'kustomize' && hasLostFindings
-        ? invalidObjects
-        : Math.max(result.objects - templateCount, invalidObjects);
-    const skippedObjects = result.skippedObjects + templateCount;
-    decided.set(input, { ...result, diagnostics, objects, invalidObjects, skippedObjects });
+    decided.set(input, recount(input, result, diagnostics, templateCount));
   }
   return decided;
 }
+
+/**
+ * Returns a result whose counts agree with the diagnostics that the filters have left.
+ * @param templateCount The number of unparsable documents that `preprocessed` declares to be
+ *   templates. They now count as skipped, and no longer as checked.
+ */
+function recount(
+  input: Input,
+  result: FileResult,
+  diagnostics: Diagnostic[],
+  templateCount: number,
+): FileResult {
+  // Each invalid object needs at least one remaining error.
+  const invalidObjects = Math.min(result.invalidObjects, diagnostics.filter(isError).length);
+  const skippedObjects = result.skippedObjects + templateCount;
+  const updated = { ...result, diagnostics, invalidObjects, skippedObjects };
+
+  // An error such as a failed build has no object. `resultOf` counts one anyway, so that no report
+  // says "1 error in 0 objects". If a filter has removed the error, that object is removed too.
+  const hasLostFindings = diagnostics.length < result.diagnostics.length;
+  if (input.role === 'kustomize' && hasLostFindings) return { ...updated, objects: invalidObjects };
+  return { ...updated, objects: Math.max(result.objects - templateCount, invalidObjects) };
+}
+
+/** Reads one number from a result. True counts as 1. */
+type Counter = (result: FileResult, input: Input) => number | boolean;
+
+/**
+ * Counts over the inputs of one file, without counting an object twice. For example, a Deployment in
+ * a base has an input for each overlay that builds it, and its file may also be checked as a whole.
+ */
+function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): number {
+  let ofWholeFile = 0;
+  const byObject = new Map<string, number>();
+  for (const [input, result] of inputs) {
+    const { objectId } = input;
+    const count = Number(counter(result, input));
+    if (objectId === undefined) ofWholeFile = Math.max(ofWholeFile, count);
+    else byObject.set(objectId, Math.max(byObject.get(objectId) ?? 0, count));
+  }
+  const ofBuiltObjects = [...byObject.values()].reduce((a, b) => a + b, 0);
+  return Math.max(ofWholeFile, ofBuiltObjects);
+}
+
+/** Whether an input is a file that has nothing to do with Kubernetes, such as a CI workflow. */
+const isOtherFile: Counter = (result, { role, objectId }) =>
+  objectId === undefined && role !== 'chart-template' && role !== 'kustomize' && !hasObjects(result);
 
 export function countResults(
   results: Results,
   { rootCount, deployed }: Inputs,
 ): Omit<ValidateCounts, 'ignoredDiagnostics'> {
   const files = [...groupBy([...results], ([{ name }]) => name).values()];
-  // The objects of one file may be checked in several builds, and also alone.
-  const sum = (count: (result: FileResult, input: Input) => number | boolean): number => {
-    let total = 0;
-    for (const checks of files) {
-      const largest = new Map<string | undefined, number>();
-      for (const [input, result] of checks)
-        largest.set(
-          input.objectId,
-          Math.max(largest.get(input.objectId) ?? 0, Number(count(result, input))),
-        );
-      const alone = largest.get(undefined) ?? 0;
-      const inBuilds = [...largest.values()].reduce((a, b) => a + b) - alone;
-      total += Math.max(alone, inBuilds);
-    }
-    return total;
-  };
+  const sum = (counter: Counter): number =>
+    files.reduce((total, inputs) => total + countInFile(inputs, counter), 0);
   const chartCount = deployed.reduce((total, { charts }) => total + charts.size, 0);
   const deliveryCount = deployed.reduce((total, { deliveryCount: count }) => total + count, 0);
   return {
@@ -69,13 +97,7 @@ export function countResults(
     objectsWithoutSchema: sum((it) => it.objectsWithoutSchema),
     skippedObjects: sum((it) => it.skippedObjects),
     unknownValues: sum((it) => it.unknownValues),
-    otherFiles: sum(
-      (it, { role, objectId }) =>
-        objectId === undefined &&
-        role !== 'chart-template' &&
-        role !== 'kustomize' &&
-        !hasObjects(it),
-    ),
+    otherFiles: sum(isOtherFile),
     chartTemplates: sum((_, { role }) => role === 'chart-template'),
     kustomizations: rootCount,
     ...(chartCount > 0 && { charts: chartCount }),

@@ -18,19 +18,24 @@ const maxAbsenceAgeMs = 3600_000;
 /** A parser throws this for a response such as an HTML page, which some servers send for a 404. */
 export class WrongContentError extends Error {}
 
-/** A `Download` that does not wait, as in an editor, rejects with this until the server answers. */
+/**
+ * An editor's `Download` does not wait for the server. It rejects with this while it is running.
+ */
 export class DownloadPendingError extends Error {}
 
 export type Download = (url: string) => Promise<Buffer>;
 
-/** Whether a download has failed for a reason other than the server's answer about that file. */
+/**
+ * Whether the server is unreachable or overloaded, as opposed to refusing one file with a 404 or
+ * 403.
+ */
 export const isOutage = (error: unknown): boolean =>
   !(error instanceof HttpStatusError) || error.isTemporary;
 
 type Parser<T> = (text: string) => T;
 
 interface Entry<T> {
-  /** It is undefined if the server had no such file. */
+  /** The parsed body, or undefined for a cached 404. */
   readonly value: T | undefined;
   readonly isExpired: boolean;
 }
@@ -80,7 +85,8 @@ export class DownloadCache {
         return undefined;
       }
       if (error instanceof WrongContentError && entry?.value === undefined) {
-        // The page may be a network's login page, so the next run asks again if it can.
+        // The response may be the login page of a captive portal. The entry is written as already
+        // expired, so that the next run tries again.
         await writeEntry(url, '', { isExpired: true });
         this.#deps.onWarning(`ignoring a response of ${new URL(url).origin}: ${error.message}`);
         return undefined;

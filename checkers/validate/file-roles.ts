@@ -7,6 +7,10 @@ import { isInside } from '../repository/files/root.js';
 import { readText } from '../repository/files/source-files.js';
 import { mentionsFile } from '../repository/helm/chart-file.js';
 
+/**
+ * The use of a file. `chart-data` is a file that a template reads with `.Files`, `chart-crd` has
+ * CRDs that Helm installs as they are, and `other` has no Kubernetes objects.
+ */
 export type FileRole =
   | 'manifest'
   | 'patch'
@@ -32,7 +36,10 @@ export function listChartsAround(directory: string): string[] {
   return isTop ? own : [...own, ...listChartsAround(dirname(directory))];
 }
 
-/** The pre-commit hook passes these files for the sake of charts, but other tools have them too. */
+/**
+ * Matches a template outside a chart. The pre-commit hook passes every `.tpl` file, because it
+ * cannot tell Helm's from those of other tools.
+ */
 const otherTemplate = /\btemplates[\\/].*\.tpl$/;
 
 /** A chart has its values beside its Chart.yaml, and those for its tests in `ci/`. */
@@ -42,7 +49,9 @@ function isChartValues(path: string): boolean {
   return isChart(basename(directory) === 'ci' ? dirname(directory) : directory);
 }
 
-/** It follows no symbolic link, which could lead out of the repository. */
+/**
+ * Reads all files below a path. It skips symbolic links, which could lead out of the repository.
+ */
 function readTextsBelow(path: string): string[] {
   return fallBackOnError([], () => {
     const stats = lstatSync(path);
@@ -75,7 +84,8 @@ export class FileRoles {
     const templates = getOrCompute(this.#templateTexts, chart, () =>
       readTextsBelow(join(chart, 'templates')),
     );
-    // A template may compute the name that it gives to `.Files`.
+    // A template may compute the name that it passes to `.Files`, so any use of `.Files` counts as
+    // reading everything in `files/`.
     const isRead = (text: string): boolean =>
       mentionsFile(text, { path, chart, text: '' }) ||
       (text.includes('.Files') && isInside(join(chart, 'files'), path));

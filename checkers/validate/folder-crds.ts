@@ -1,5 +1,6 @@
-// Gives a few files the CRDs that they would have in a check of their whole folder. Checking every
-// CRD of a large repository takes seconds, so only those of the groups in use are loaded.
+// Loads the CRDs of a folder for a run on only a few of its files, so that those get the same
+// verdict as in a run on the whole folder. Loading every CRD of a large repository takes seconds,
+// so only those of the API groups in use are loaded.
 import { resolve } from 'node:path';
 import { checkFile } from '../../client/diagnostics/check-file.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
@@ -11,7 +12,7 @@ import type { Host } from './host.js';
 
 export const mentionsCrd = (text: string): boolean => text.includes('CustomResourceDefinition');
 
-/** This only chooses the files to load, so a match in a comment or a description does no harm. */
+/** Matches the `group:` of a CRD. A false match, as in a comment, only loads a file needlessly. */
 const definedGroup = /\bgroup["']?\s*:\s*["']?([\w.-]+)/g;
 
 export class FolderCrds {
@@ -34,14 +35,15 @@ export class FolderCrds {
     for (const [file, defined] of this.#files) {
       if (!groups.some((group) => defined.has(group))) continue;
       this.#files.delete(file);
-      // The check adds each valid CRD to the catalog, even one that it skips.
+      // `checkFile` adds each valid CRD to the catalog as a side effect, even if it skips all
+      // kinds.
       checkFile(pathNameOf(file), this.#read(file), catalog, { skipsKind: () => true });
     }
   }
 
   async #findFiles(): Promise<Map<string, ReadonlySet<string>>> {
     const found = new Map<string, ReadonlySet<string>>();
-    // A command gets a relative name, so that --exclude does not match the directories above it.
+    // The search starts at a relative path, so that --exclude cannot match a parent directory.
     const start = pathNameOf(this.#directory) || '.';
     const { files } = await findFiles(start, this.#matchesExclude, this.#host.mayRunGit);
     const roles = new FileRoles();

@@ -1,5 +1,5 @@
-// The access of a check to the repository. A command reads the disk once. An editor's workspace
-// (workspace/) adds unsaved text, and keeps its searches between checks.
+// A `Host` gives a run its view of the repository's files. The command reads them from the disk. An
+// editor (workspace/) overlays its unsaved text, and reuses the host for many checks.
 import type { GitOpsFiles } from '../repository/clusters/gitops-files.js';
 import type { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
 import type { Repository } from '../repository/files/root.js';
@@ -11,7 +11,7 @@ export interface Survey {
   readonly repository: Repository;
   /** The YAML and JSON files, as the search names them. */
   readonly files: readonly string[];
-  /** It is undefined if the repository has no kustomization. */
+  /** The kustomizations, or undefined if the repository has none. */
   readonly index: KustomizationIndex | undefined;
   /** The real directories of the charts, including subcharts. */
   readonly charts: readonly string[];
@@ -21,9 +21,11 @@ export interface Survey {
 export interface Host {
   readonly sources: SourceFiles;
   readonly roles: FileRoles;
-  /** The searches of repositories that are done. */
+  /** A cache of the surveys, which survey.ts fills. */
   readonly surveys: Map<string, Survey>;
-  /** Without git, a search leaves out all that `.gitignore` matches, even a tracked file. */
+  /**
+   * Whether git may run. Without it, a search also skips tracked files that `.gitignore` matches.
+   */
   readonly mayRunGit: boolean;
 }
 

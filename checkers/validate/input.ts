@@ -15,7 +15,7 @@ import type { FoundDiagnostic, WithFacts } from './findings/facts.js';
 
 export const stdinName = '<stdin>';
 
-/** The options that come from the run, and not from the role of an input. */
+/** The options of a check that are the same for all inputs of a run. */
 export type RunOptions = Pick<
   FileOptions,
   'skipsKind' | 'cache' | 'checkWithoutSchema' | 'mayBeFilledIn' | 'locate'
@@ -23,13 +23,16 @@ export type RunOptions = Pick<
 
 export type ObjectName = NonNullable<Diagnostic['object']>;
 
-/** Its `facts` hold for all its findings. */
+/** The `facts` of an input apply to each of its findings. */
 export interface Input extends WithFacts {
   /** The file, as the report names it. */
   readonly name: string;
   /**
-   * How the report counts it. The objects of an `incomplete` one may lack fields. A `kustomize`
-   * input has only findings about a kustomization or a chart, its build, or the text of its files.
+   * How the report counts the input.
+   * - `complete`: its objects must have all required fields.
+   * - `incomplete`: its objects may lack fields, as those of a patch do.
+   * - `kustomize`: it has no objects, only findings such as a failed build or a repeated key.
+   * - `chart-template` and `other`: it is not checked.
    */
   readonly role: 'complete' | 'incomplete' | 'kustomize' | 'chart-template' | 'other';
   /** The kustomization in whose build the input was found. */
@@ -42,27 +45,44 @@ export interface Input extends WithFacts {
   readonly writtenName?: string | undefined;
   /** Identifies an object in its file, so that it counts once however many roots build it. */
   readonly objectId?: string;
-  /** Whether the object is written outside the repository, so that no position identifies it. */
+  /** Whether the object comes from outside the repository, as from a remote base. */
   readonly isExternal?: boolean;
-  /** A failed build is not reported if one of these files has an error that makes builds fail. */
+  /**
+   * For a failed build, the files that it reads. If one of them has an error such as broken YAML,
+   * the report shows that error instead of the failed build.
+   */
   readonly explainedBy?: ReadonlySet<string>;
-  /** It runs again if a schema is loaded later. @throws Error if the file cannot be read. */
+  /**
+   * Checks the input. It is called again if the schema of one of its kinds is loaded later.
+   * @throws Error if the file cannot be read.
+   */
   readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
-  /** Whether the check of an `incomplete` file has found that nothing can complete its objects. */
+  /** After `check`, whether no edit targets any object of this `incomplete` file after all. */
   readonly hasOnlyCompleteObjects?: () => boolean;
-  /** Why it is `incomplete`. The text follows "because". */
+  /** Why the input is `incomplete`, as a clause that can follow "because". */
   readonly incompleteReason?: string;
-  /** The unrendered delivery whose edits may complete its objects. */
+  /** The delivery that was not rendered, and whose patches may add the missing fields. */
   readonly completingDelivery?: string | undefined;
-  /** The real paths of the roots or the file, of which a cluster must deploy one to get it. */
+  /**
+   * The real paths of the input's roots, or of its own file. The input is deployed if a cluster
+   * deploys any of them.
+   */
   readonly deployedAs?: readonly string[];
-  /** Whether the check has left out the error of a value that a build may replace. */
+  /**
+   * After `check`, whether it has left out an error because a patch may replace the faulty value.
+   */
   readonly hasOverriddenErrors?: () => boolean;
-  /** Returns an object's name in each root or delivery. For a postponed build, it is an estimate. */
+  /**
+   * Returns the names that an object gets in the builds, with their prefixes and namespaces. They
+   * are estimates while an editor has postponed a build.
+   */
   readonly listBuiltNames?: (written: ObjectName) => ObjectName[];
-  /** Finds the positions of the last check's mistakes, if that needs further renderings. */
+  /**
+   * For a chart's output, moves the diagnostics of `check` to the template or value that causes
+   * them.
+   */
   readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
-  /** Checks a built object as its own file has it. */
+  /** Checks a built object as it is written in its own file, without the patches. */
   readonly checkOrigin?: Input['check'];
 }
 
@@ -80,10 +100,17 @@ export const skippedInput = (name: string, role: 'chart-template' | 'other'): In
   check: emptyResult,
 });
 
-/** @param unsavedText Stands in for the file's content. */
+/**
+ * Returns the input for a whole file.
+ * @param own The options that are specific to this file.
+ * @param unsavedText An editor's text, which is checked instead of the file on the disk.
+ */
 export function fileInput(name: string, own: FileOptions, unsavedText: string | undefined): Input {
-  // A pipe cannot be read twice. Files are not kept, to bound the memory.
+  // The content of a pipe is kept for a second check, because it cannot be read twice. A regular
+  // file is read again, which bounds the memory.
   let piped: Content | undefined;
+  // The two callbacks are wrapped to record their answers, so that an editor can say what was
+  // skipped.
   let hasOnlyCompleteObjects = true;
   const isComplete: FileOptions['isComplete'] = (object) => {
     const isWhole = own.isComplete?.(object) === true;
@@ -120,11 +147,14 @@ export async function stdinInput(): Promise<Input> {
   };
 }
 
-/** A placeholder alone changes no severity, but a rule may soften an error with any other fact. */
+/** Whether a diagnostic is an error without any fact for which a filter may make it a warning. */
 const isPlainError = (diagnostic: FoundDiagnostic): boolean =>
   isError(diagnostic) && (diagnostic.facts ?? []).every((it) => it === 'from-placeholder' || it === 'refers-to-key');
 
-/** The subject of the diagnostics counts as one invalid object if it has a plain error. */
+/**
+ * Wraps diagnostics that belong to no checked object, such as a failed build. If they include an
+ * error, they count as one invalid object, so that no report says "1 error in 0 objects".
+ */
 export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
   const count = Number(diagnostics.some(isPlainError));
   return { ...emptyResult(), diagnostics, objects: count, invalidObjects: count };

@@ -10,7 +10,7 @@ const keepsUnknown = 'x-kubernetes-preserve-unknown-fields';
 const intOrString = 'x-kubernetes-int-or-string';
 /** These keywords hold a number in JSON Schema. In a CRD, each is a flag beside the bound. */
 const exclusiveBounds = { exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' };
-/** References can expand exponentially. */
+/** Limits the size of a schema after its `$ref`s are inlined, which can grow exponentially. */
 const maxNodes = 500_000;
 
 /** @throws Error if the value is not the schema of an object, or refers to another file. */
@@ -36,7 +36,7 @@ export function toStructuralSchema(root: Json): JsonObject {
     return convert(target, [...references, reference]);
   };
   const schema: JsonObject = { ...convert(root, []), type: 'object' };
-  // Catalogs leave the root open, although the API server rejects unknown fields there too.
+  // Catalogs allow unknown fields at the top level, but the API server rejects them there too.
   if (valueAt(schema, ['properties', 'spec']) !== undefined)
     schema[keepsUnknown] = root[keepsUnknown] ?? false;
   return schema;
@@ -53,7 +53,8 @@ function convertNode(
   if (constant !== undefined) node['enum'] = [constant];
   if (type === 'array' || items !== undefined) node['items'] = convert(items);
   if (isJsonObject(properties)) {
-    // Converters add `additionalProperties: false` beside a field that is named "properties".
+    // If a CRD has a field named "properties", the catalogs' converters mistake it for the keyword,
+    // and add `additionalProperties: false` to the list of fields. That entry is removed here.
     const fields = Object.entries(properties).filter(([, child]) => child !== false);
     node['properties'] = Object.fromEntries(fields.map(([name, child]) => [name, convert(child)]));
   }
@@ -69,6 +70,7 @@ function convertNode(
       node[bound] = node[exclusive];
       node[exclusive] = true;
     }
+  // JSON Schema writes a CRD's int-or-string as two types, or as a `oneOf` of them.
   const alternatives = [...types, ...getObjects(node, 'oneOf').map((branch) => branch['type'])];
   if (
     alternatives.length === 2 &&

@@ -44,7 +44,7 @@ export interface SchemaSources {
   readonly kubernetesVersion: string | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly mayRunGit?: boolean;
-  /** The default waits for the server. */
+  /** Replaces the default, which waits for the server. An editor downloads in the background. */
   readonly download?: Download;
 }
 
@@ -58,7 +58,9 @@ export interface LoadProblems {
 const crdKind = 'CustomResourceDefinition';
 const maxParallelDownloads = 8;
 
-/** Loads only what `wanted` needs. */
+/**
+ * Adds the `wanted` kinds to the catalog: from `crds` if possible, and else from `schemaLocation`.
+ */
 export async function loadSchemas(
   catalog: KindCatalog,
   wanted: readonly KindName[],
@@ -129,12 +131,15 @@ const findMissingLocations = (templates: readonly string[]): string[] =>
     .filter((directory) => !existsSync(directory))
     .map((directory) => `the schema location ${directory} does not exist`);
 
-/** A CRD is also loaded for a misspelled kind, so that the diagnostic can name the right one. */
+/** Whether a CRD defines the kind, or one with almost that name, which a hint can then suggest. */
 const defines = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
   isTypoOf(kind, getString(crd, 'spec', 'names', 'kind')) &&
   getString(crd, 'spec', 'group') === parseApiVersion(apiVersion).group;
 
-/** The name becomes part of a path. A catalog must not revive a version that is no longer served. */
+/**
+ * Whether to look up a schema for a kind. Its name must be safe to use in a path. If the kind is
+ * known in another version, this version is not served, and an old schema must not make it pass.
+ */
 const mayHaveSchema = ({ apiVersion, kind }: KindName, { resources }: KindCatalog): boolean =>
   /^[\w-]+(?:\.[\w-]+)+\/\w+ [\w-]+$/.test(`${apiVersion} ${kind}`) &&
   !resources.some((it) => it.kind === kind && it.group === parseApiVersion(apiVersion).group);
@@ -153,7 +158,10 @@ async function readCrds(
   return requireSome(files.flatMap((file) => parseCrds(readInside(root, file), file)));
 }
 
-/** A glob, a template or a link in the settings may lead anywhere, so each file is checked. */
+/**
+ * Reads a file, which must be inside `root` if that is given. A path from the settings is
+ * untrusted, and a glob or a symbolic link could lead it out of the repository.
+ */
 function readInside(root: string | undefined, file: string): string {
   if (root !== undefined && leadsOut(root, file)) throw new Error('it leaves the repository');
   return decodeText(readFileSync(file));
@@ -168,8 +176,8 @@ function parseCrds(text: string, name: string): KubeObject[] {
 }
 
 /**
- * The CRD is not being installed, so only the parts that decide a verdict must be valid. Installers
- * often complete the others, such as the Service and the CA of a conversion webhook.
+ * Validates a CRD and adds it to the catalog. Its metadata and its conversion webhook are ignored:
+ * they do not affect the check of an object, and an installer often completes them later.
  */
 function addCrd(catalog: KindCatalog, written: KubeObject): void {
   const { apiVersion, kind, metadata } = written;

@@ -25,9 +25,9 @@ export interface Run extends CombinedOptions {
   readonly baseline?: Baseline | undefined;
   /** The real paths of the directories that a command has searched. An editor has no such list. */
   readonly searchedDirectories?: readonly string[];
-  /** An editor has a cache for each open file. */
+  /** Returns an editor's cache of the checked documents of an open file. */
   readonly cacheOf?: (name: string) => DocumentCache | undefined;
-  /** Is called often, with a text such as `rendering apps/web`. */
+  /** Receives the current activity, such as `rendering apps/web`. It is called often. */
   readonly onProgress?: ((activity: string) => void) | undefined;
 }
 
@@ -60,7 +60,9 @@ export function prepareRun(
   };
 }
 
-/** An entry such as `v1/Pod/web` is not an error, because scripts may pass one. */
+/**
+ * Warns about a malformed `skip` entry such as `v1/Pod/web`. An error would break existing scripts.
+ */
 const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>
   skip
     .filter((entry) => !/^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/.test(entry))

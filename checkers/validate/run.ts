@@ -39,11 +39,14 @@ import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
 const filesPerStep = 200;
 
 export interface LoadResult extends LoadProblems {
-  /** Why a schema may be missing only for now. Then `ignoreMissingSchemas` does not hide its kind. */
+  /**
+   * Why schemas are unavailable for now, such as a running download. A `missing-schema` warning
+   * with this hint is shown even with `ignoreMissingSchemas`.
+   */
   readonly missingSchemaHint?: string | undefined;
 }
 
-/** Adds the kinds that the inputs have left unknown to the catalog. */
+/** Loads the schemas of the kinds that the first check of the inputs did not know. */
 type SchemaLoader = (unknown: readonly KindName[]) => Promise<LoadResult>;
 
 export interface RunObserver extends Pick<Run, 'onProgress'> {
@@ -56,7 +59,7 @@ export async function runValidate(
   nameOf: OptionNamer,
   observer: RunObserver = {},
 ): Promise<ValidateReport> {
-  // The settings are found by the paths, so those must be valid first.
+  // The paths determine which settings file applies, so they are validated first.
   const { paths, kustomize } = parseOptions(validateOptionTable, given, nameOf);
   if (paths.length + kustomize.length === 0)
     throw new UsageError('name the files or directories to check, or - for standard input');
@@ -138,7 +141,8 @@ async function checkPaths(
   const inputs = await collectInputs({ paths, kustomize, run, signal, searches });
   await onInputsFound?.(inputs.all.length);
   const loadSchemas: SchemaLoader = async (unknown) => {
-    // A hook names only the changed files, and must still get the verdict of a whole run.
+    // A pre-commit hook names only the changed files. To give the same verdict as a run on the
+    // whole repository, such a run also loads the repository's other CRDs.
     const groups = unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group);
     const hasOwnCrds = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
     const partlyChecked = [...inputs.partlyCheckedRoots, ...findUnsearchedBaselineRoot(run)];
@@ -149,14 +153,17 @@ async function checkPaths(
   return reportOn(inputs, run, loadSchemas, signal);
 }
 
-/** The baseline has no entry for a kind whose CRD a whole run finds, so each run needs those CRDs. */
+/**
+ * Returns the baseline's directory, unless the run has searched all of it. The baseline was written
+ * with the CRDs in that directory, so a run without them would have new `missing-schema` warnings.
+ */
 function findUnsearchedBaselineRoot({ baseline, searchedDirectories = [] }: Run): string[] {
   if (baseline === undefined) return [];
   const root = resolveLinks(dirname(baseline.file));
   return searchedDirectories.some((it) => isInside(it, root)) ? [] : [root];
 }
 
-/** Loads from the options `crds` and `schemaLocation`. */
+/** Loads schemas from the sources that the options `crds` and `schemaLocation` name. */
 export async function loadNamedSchemas(
   unknown: readonly KindName[],
   { catalog, bounds, settings: { crds, schemaLocation }, options: { kubernetesVersion } }: Run,

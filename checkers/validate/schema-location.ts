@@ -33,7 +33,10 @@ const isLocalCatalog = (path: string): boolean =>
     (entry) => entry.isDirectory() && /\w\.\w|-standalone/.test(entry.name),
   );
 
-/** Returns the templates to try. `default` has none, because the built-in kinds need no schema. */
+/**
+ * Returns the templates to try for one --schema-location. kubeconform's `default` yields none,
+ * because the built-in kinds need no schema.
+ */
 export function parseSchemaLocation(text: string): string[] {
   if (text === 'default') return [];
   if (text === ecosystem && !isLocalCatalog(text))
@@ -57,8 +60,8 @@ export function parseSchemaLocation(text: string): string[] {
 }
 
 /**
- * Tries the release as it is written, then its first patch version, and then `master`, which is
- * kubeconform's default.
+ * Returns the paths or URLs to try for a kind. For the release 1.32.4, they have `v1.32.4`, then
+ * `v1.32.0`, and then `master`, which is kubeconform's default.
  */
 export function expandSchemaLocation(
   template: string,
@@ -69,7 +72,7 @@ export function expandSchemaLocation(
   const expand = (version: string): string =>
     literal +
     pattern.replaceAll(variable, (_, key: string) => variables[key]?.(name, version) ?? '');
-  // The patch version becomes part of a path or a URL, and may come from a pull request.
+  // The version may come from a pull request and becomes part of a path, so it must have no slash.
   const [, minor, patch = '0'] = /^v?(1\.\d+)(?:\.([\w.+-]+)$)?/.exec(kubernetesVersion) ?? [];
   const releases = [patch, '0'].map((it) => `v${minor}.${it}`);
   return [...new Set([...releases, 'master'].map(expand))];

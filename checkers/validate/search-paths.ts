@@ -25,7 +25,7 @@ export async function searchPath(
   matchesExclude: ExcludeMatcher,
   host: Host,
 ): Promise<PathSearch> {
-  // A new file exists only in the editor.
+  // An unsaved file may not exist on the disk yet, so it is not searched for.
   if (host.sources.unsavedTexts.has(resolve(path))) {
     const files = matchesExclude(path, path) ? [] : [path];
     return { path, directory: undefined, files, errors: [], roots: [], outsideLinks: [] };
@@ -43,7 +43,10 @@ export const describeOutsideLinks = ({ outsideLinks }: FoundFiles): string[] =>
     (link) => `the link ${link} leads out of the repository, so it is checked only if you name it`,
   );
 
-/** A search does not enter an excluded directory, so this searches again without the patterns. */
+/**
+ * Counts the files that `exclude` leaves out. The normal search does not enter an excluded
+ * directory, so this searches again without the patterns.
+ */
 export async function countExcludedFiles(
   paths: readonly string[],
   { settings, matchesExclude }: Run,

@@ -1,6 +1,7 @@
-// If the working directory has no settings, a file has those of the nearest directory above it. A run
-// whose files have different settings is then one run for each, so that no verdict depends on the
-// other files that a hook names.
+// Splits a run whose files have different settings, and merges the reports of the parts. If the
+// working directory has no .frontdesk.yaml, each file uses the nearest one above it. For example,
+// `validate shop/a.yaml wiki/b.yaml` may become two parts. A file's verdict then does not depend on
+// which other files are named with it.
 import { basename, dirname, resolve } from 'node:path';
 import { getOrCompute, uniqueBy } from '../../runtime/collections.js';
 import { isKustomizationFile } from '../repository/kustomize/program.js';
@@ -21,7 +22,7 @@ export interface SettingsPart {
   readonly roots: readonly string[];
 }
 
-/** Groups the files by their settings file, if they have one. */
+/** Groups the files by their settings file. The files without one have the key undefined. */
 function groupBySettings(searches: readonly PathSearch[]): Map<string | undefined, string[]> {
   const byDirectory = new Map<string, string | undefined>();
   const groups = new Map<string | undefined, string[]>();
@@ -37,7 +38,10 @@ function groupBySettings(searches: readonly PathSearch[]): Map<string | undefine
 const ifForValidate = (file: string | undefined): string | undefined =>
   file !== undefined && hasSection(readText(file)) ? file : undefined;
 
-/** The search of one directory lists the settings below it, so most runs need no further search. */
+/**
+ * A quick test of whether the files can have different settings. They cannot if the working
+ * directory has settings, or if the only named path contains no settings file.
+ */
 const mayDiffer = (searches: readonly PathSearch[]): boolean =>
   findNearestFile(resolve()) === undefined &&
   (searches.length > 1 ||
@@ -70,7 +74,7 @@ export function planBySettings(
   return { type: 'split', parts };
 }
 
-/** Without git, the search goes up as far as the directory that the user has named. */
+/** Searches upward as far as the repository root, or without git as far as the named directory. */
 const findSettingsAround = (directory: string, named: string | undefined): string | undefined =>
   findNearestFile(directory, findRepositoryRoot(directory) ?? resolve(named ?? directory));
 
@@ -80,7 +84,8 @@ export function mergeReports(
 ): ValidateReport {
   const uncheckedFiles = all.flatMap((it) => it.uncheckedFiles ?? []);
   const files = new Set(all.flatMap((it) => it.files));
-  // The objects of a kustomization may all be in a base elsewhere.
+  // A named directory is an error if it has no content. A kustomization counts as content, because
+  // all its objects may be in a base elsewhere.
   const hasContent = (file: string): boolean =>
     files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
   const notRendered = all.flatMap((it) => it.notRendered ?? []);
@@ -120,7 +125,7 @@ export function mergeReports(
   };
 }
 
-/** A root may reach files of two parts. */
+/** Removes the duplicates that arise if two parts build the same root. */
 const withoutRepeats = (diagnostics: readonly Diagnostic[]): Diagnostic[] =>
   uniqueBy(diagnostics, (it) => JSON.stringify([it.file, it.range, it.message]));
 

@@ -14,7 +14,10 @@ import type { ValidateOptions } from './types.js';
 
 const baselineOptions = ['writeBaseline', 'noBaseline'] as const;
 
-/** The file cannot choose the inputs of a run, make it write a file, or permit a download. */
+/**
+ * The options that the file may set. A pull request can change the file, so it cannot choose the
+ * inputs of a run, make it write a file, or permit a download.
+ */
 type Settings = Omit<
   ValidateOptions,
   | 'paths'
@@ -27,13 +30,19 @@ type Settings = Omit<
 export interface CombinedOptions {
   readonly options: ValidateOptions;
   readonly settingsFile?: string;
-  /** The directory of the settings file, for each option of patterns that comes from it. */
+  /**
+   * The directory to which each option's patterns are relative. It is set only for an option that
+   * comes from the settings file.
+   */
   readonly directories: {
     readonly exclude?: string;
     readonly ignore?: string;
     readonly preprocessed?: string;
   };
-  /** The repository that the files must be in, for each option of paths that comes from the file. */
+  /**
+   * The repository root that each option's paths must stay inside. It is set only for an option
+   * that comes from the settings file, because a flag is trusted.
+   */
   readonly bounds?: {
     readonly crds?: string;
     readonly schemaLocation?: string;
@@ -53,7 +62,10 @@ export function applySettings(given: ValidateOptions): Promise<CombinedOptions> 
   );
 }
 
-/** This reads the text, so that a mistake in a file that is only for `try` does not stop `validate`. */
+/**
+ * Whether a settings file has the key `validate`. The text is not parsed, so that a syntax error in
+ * a file that is only for `try` does not stop `validate`.
+ */
 export const hasSection = (text: string): boolean =>
   /(?:^|[{,])[ \t"']*validate["']?[ \t]*:/m.test(text);
 
@@ -90,8 +102,9 @@ export async function applySettingsOf(
 }
 
 /**
- * The working directory's file comes first, so that a hook and a whole run agree. It does not apply
- * to a path in another repository.
+ * Returns the settings file of the working directory, or else the one nearest to the first path.
+ * That order gives a run on a few files the same settings as `validate .`. A path in another
+ * repository always uses its own.
  */
 export function findSettingsFile(paths: readonly string[]): string | undefined {
   const named = findFirstDirectory(paths);
@@ -119,7 +132,7 @@ export function findNearestFile(
   }
 }
 
-/** `try` reads these at the top level. */
+/** These keys are valid at the top level too, where they are settings of `try`. */
 const sharedKeys = ['ignore', 'failOnWarning'];
 
 /** Explains why settings that seem to be for `validate` have no effect. */

@@ -16,7 +16,7 @@ import { pathNameOf, workingDirectory } from '../repository/files/working-direct
 import { listChartsAround } from './file-roles.js';
 import type { Host, Survey } from './host.js';
 
-/** The files that one of the user's paths has led to. */
+/** The files found for one named path. */
 export interface Search {
   readonly files: readonly string[];
   /** The path, if it is a directory, and not a file or a glob. */
@@ -26,11 +26,14 @@ export interface Search {
 /** A repository with the files in it that the user has selected. */
 export interface SurveyedRepository extends Survey {
   readonly selectedFiles: readonly string[];
-  /** Whether a search has covered the root, so that all files are selected. */
+  /** Whether the user has named the repository root, so that all its files are selected. */
   readonly isSearched: boolean;
 }
 
-/** A kustomization is known by its directory, because several may link to one file. */
+/**
+ * Resolves symbolic links. For a kustomization.yaml, it resolves only the directory: two
+ * directories may link to the same file, and are still different kustomizations.
+ */
 export const realPathOf = (path: string): string =>
   isKustomizationFile(path) ? join(realPathOf(dirname(path)), basename(path)) : resolveLinks(path);
 
@@ -81,7 +84,10 @@ function commonDirectory(files: readonly string[]): string {
   return directory;
 }
 
-/** The working directory's repository comes first, because a path in it may link to another one. */
+/**
+ * Returns the root of a directory's Git repository. For a path inside the working directory's
+ * repository it is always that root, even if the path is a link to another repository.
+ */
 export function findGitRoot(directory: string): string | undefined {
   const workingRoot = findRepositoryRoot(workingDirectory());
   const isInWorkingRoot = workingRoot !== undefined && isInside(workingRoot, directory);
@@ -90,8 +96,10 @@ export function findGitRoot(directory: string): string | undefined {
 }
 
 /**
- * Without git, the working directory is taken for the repository. A path that the user has named
- * outside it is trusted, as in `try`. A kustomization or a chart further up extends either.
+ * Returns the repository that confines the reads for a directory. Without git, that is the working
+ * directory, or the named directory if it lies elsewhere. In the latter case its bases may be
+ * anywhere, as in `try`. If a kustomization or a chart encloses that directory, the outermost one
+ * is the repository.
  */
 function findRepository(directory: string): Repository {
   const gitRoot = findGitRoot(directory);
@@ -110,6 +118,9 @@ function findKustomizationsAbove(start: string): string[] {
   return dirname(start) === start ? own : [...own, ...findKustomizationsAbove(dirname(start))];
 }
 
+/**
+ * Lists the kustomizations, charts and deliveries of a repository, or returns the cached result.
+ */
 async function findSurvey(
   { repository, files: selected, isSearched }: RepositoryFiles,
   isExcluded: (path: string) => boolean,
@@ -121,7 +132,9 @@ async function findSurvey(
   const namedCharts = directories
     .flatMap(listChartsAround)
     .filter((it) => isInside(root, realPathOf(it)));
-  // Without git, the root may be a home directory, which is searched only for a good reason.
+  // If the user has named only some files, a further search finds what uses them. Without git, the
+  // root may be a huge home directory, so it is searched only if a kustomization or a chart is
+  // near.
   const needsSearch =
     !isSearched &&
     (kustomizations.length + namedCharts.length > 0 ||
@@ -135,9 +148,9 @@ async function findSurvey(
   const known = surveys.get(key);
   if (known !== undefined) return known;
 
-  // A command gets a relative name, so that --exclude does not match the directories above the root.
+  // The search starts at a relative path, so that --exclude cannot match a parent directory.
   const start = pathNameOf(root) || '.';
-  // A search finds only regular files, but the user may name a pipe, which can be read only once.
+  // A named pipe is left out. It can be read only once, and its check needs the content.
   const listSelected = (): readonly string[] =>
     isSearched ? selected : selected.filter((it) => !isPipe(it));
   const files = needsSearch ? await listYamlFiles(start, isExcluded, mayRunGit) : listSelected();

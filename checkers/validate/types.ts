@@ -90,7 +90,10 @@ export interface ValidateReport {
   readonly unlistedFiles?: readonly string[];
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */
   readonly unusedValuesFiles?: readonly string[];
-  /** The files and roots that pass only with a gap, due to `preprocessed` or the baseline. Absent if none. */
+  /**
+   * The files and roots that `preprocessed` or an accepted finding kept from a full check. Absent
+   * if none.
+   */
   readonly uncheckedFiles?: readonly UncheckedFile[];
 }
 
@@ -109,7 +112,7 @@ export interface NotRenderedSource {
   /** The Chart.yaml, or the file of the object. */
   readonly file: string;
   readonly cause: 'remote' | 'missing-dependency' | 'needs-values' | 'other';
-  /** It completes "not rendered, because". */
+  /** A clause that can follow "not rendered, because". */
   readonly reason: string;
 }
 

@@ -1,5 +1,6 @@
-// Renders the deliveries of one cluster. A run on a few files builds only those that the files
-// affect, and those that may have an object which an affected one needs.
+// Renders the deliveries of one cluster. A run on a few files saves time by building only the
+// deliveries that those files affect, and those that may define an object to which an affected one
+// refers.
 import { resolve } from 'node:path';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -39,13 +40,13 @@ type ClusterStart = Pick<Cluster, 'type' | 'name' | 'entry' | 'impliedNames'>;
 
 export class ClusterCollector {
   readonly dataFiles: DataFiles;
-  /** The names of --source that no cluster has had so far. */
+  /** The names in --source that have matched no source of any cluster so far. */
   unusedSources: readonly string[];
   readonly #deps: ClusterCollectorDeps;
   readonly #rendersReleases: boolean;
   readonly #sharedSources: readonly KubeObject[];
   readonly #localSources: ReadonlyMap<string, string>;
-  /** The files that a delivery applies, so that they are no entrypoint. */
+  /** The files that some delivery applies. Such a file cannot be an entrypoint. */
   readonly #delivered = new Set<string>();
 
   constructor(deps: ClusterCollectorDeps) {
@@ -64,13 +65,20 @@ export class ClusterCollector {
     return this.#delivered.has(file);
   }
 
+  /**
+   * Follows the deliveries of an entrypoint.
+   * @param entry The rendered objects of the entrypoint itself.
+   */
   async collect(entrypoint: Entrypoint, entry: Rendering): Promise<Cluster> {
     const { results, selected, provenance, survey } = this.#deps;
     const type = results.coverage.classify(entrypoint, entry);
-    // `flux bootstrap` writes to a subdirectory of the cluster's own.
+    // `flux bootstrap` writes to `clusters/prod/flux-system`, but the cluster is named
+    // `clusters/prod`.
     const name = portableNameOf(entrypoint.directory).replace(/\/flux-system$/, '') || '.';
     const ofFlux = survey.gitOps.bootstrap.syncNames.map((it) => `flux-system/${it}`);
     const start = { type, entry, name, impliedNames: [...ofFlux, ...this.#localSources.keys()] };
+    // A skipped tree may define an object that now seems to be missing. The cluster is then
+    // rendered again with that tree, until no such tree is left.
     const wanted = new Set<string>();
     for (;;) {
       const cluster = await this.#follow(start, wanted);
@@ -81,7 +89,8 @@ export class ClusterCollector {
       for (const { top } of suppliers) wanted.add(top.file);
       if (suppliers.length > 0) continue;
       for (const file of cluster.files) this.#delivered.add(file);
-      // If the build has failed, each part of the directory is tried as an entrypoint.
+      // The files that a FluxInstance syncs count as delivered only if their build succeeds.
+      // Otherwise, they remain candidates for entrypoints of their own.
       if (entrypoint.type === 'synced' && entry.errors.length === 0)
         for (const { roles } of entry.trees ?? [])
           for (const file of roles.keys()) this.#delivered.add(file);
@@ -135,7 +144,8 @@ export class ClusterCollector {
         deliveries.set(key, delivery);
         const all = [...delivery.manifests, ...preview];
         provenance.add(objects, all, { trees, owner }, manifests);
-        // Another cluster may have built the tree.
+        // The files are recorded here too, because `requireBuildable` is not called for a cached
+        // build.
         for (const { roles } of trees) for (const file of roles.keys()) files.add(file);
         for (const { position } of all) if (position) files.add(resolve(position.file));
         if (release !== undefined) this.#markChartDelivered(release);
@@ -159,8 +169,9 @@ export class ClusterCollector {
     const { context, survey, charts } = this.#deps;
     return {
       ...context,
-      // The server of a chart that nothing deploys may be long gone.
-      ...(type === 'parked' && { charts: noRemoteCharts }),
+      // No charts are downloaded for a cluster that nothing applies, because their servers may be
+      // gone.
+      ...(type === 'undeployed' && { charts: noRemoteCharts }),
       manifests: new KnownManifests(),
       flux: findFluxInstallation([]),
       defaultNamespace: undefined,
@@ -181,7 +192,10 @@ export class ClusterCollector {
     this.#delivered.add(resolve(displayPath, 'Chart.yaml'));
   }
 
-  /** Whether a tree may have a further delivery that can be rendered, or an input of one. */
+  /**
+   * Whether a tree must be built to find further deliveries, or the sources and values that they
+   * use.
+   */
   leadsToDeliveries({ roles }: Tree): boolean {
     const { gitOps } = this.#deps.survey;
     return [...roles.keys()].some(
@@ -193,6 +207,7 @@ export class ClusterCollector {
     );
   }
 
+  /** Whether a selected file is part of the trees or their charts, or can change their delivery. */
   isAffected(owner: KubeObject | undefined, trees: readonly Tree[]): boolean {
     const { selected, charts, provenance } = this.#deps;
     const isSelected = (tree: Tree): boolean =>
@@ -202,7 +217,7 @@ export class ClusterCollector {
   }
 }
 
-/** Returns the charts of the work tree of which a delivery uses another revision. */
+/** Returns the local charts that a delivery uses at a pinned Git tag or commit. */
 const listPinnedCharts = ({ locations, omissions = [] }: Delivery): string[] => [
   ...locations.flatMap((it) => it.pathInWorkTree ?? []),
   ...omissions.flatMap((it) => (it instanceof Pinned ? (it.chart ?? []) : [])),
@@ -214,8 +229,9 @@ export const listChartEntries = ({ layers }: Tree): HelmChartEntry[] =>
   );
 
 /**
- * A build can go on without a remote base, and renders `helmCharts` without kustomize's own Helm.
- * @throws NotRendered for any other build blocker, such as a plugin whose paths are not known.
+ * Checks that a tree can be built offline. Two build blockers are allowed: a remote base is left
+ * out, and `helmCharts` are rendered separately.
+ * @throws NotRendered for any other, such as a plugin, which could read any path.
  */
 export function requireOnlyLocalWork({ buildBlockers, references }: Tree): void {
   const isRemote = (at: SourceField): boolean =>

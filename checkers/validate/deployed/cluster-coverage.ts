@@ -1,4 +1,5 @@
-// Knows which files the clusters of a repository deploy. In doubt, a file counts as deployed.
+// Records which files the clusters of a repository deploy. A missing field in an undeployed file is
+// only a warning, so an uncertain case counts as deployed.
 import { join } from 'node:path';
 import { groupKindOf } from '../../group-kind.js';
 import { isBootstrapKustomization } from '../../repository/clusters/bootstrap.js';
@@ -11,13 +12,13 @@ import type { Survey } from '../host.js';
 import { isUnrendered, type Cluster } from './cluster.js';
 import type { Entrypoint } from './entrypoints.js';
 
-/** Its methods take real paths. */
+/** All paths are real paths. */
 export class ClusterCoverage {
   readonly #survey: Survey;
   readonly #deployed = new Set<string>();
   /** The paths that an ArtifactGenerator copies for a delivery that was not rendered. */
   readonly #copiedPaths = new Set<string>();
-  /** Whether all the deliveries of a file have been rendered. A file that none came from is absent. */
+  /** For each file that defines deliveries, whether all of them were rendered. */
   readonly #followed = new Map<string, boolean>();
 
   constructor(survey: Survey) {
@@ -35,7 +36,10 @@ export class ClusterCoverage {
     this.#followed.set(file, isFollowed && this.#followed.get(file) !== false);
   }
 
-  /** Whether the run knows all that the deliveries of a file apply. A patch has none of its own. */
+  /**
+   * Whether all deliveries that a file defines were rendered. That also holds for a deployed patch
+   * of a delivery, which defines none itself.
+   */
   hasFollowed(file: string): boolean {
     return this.#followed.get(file) ?? this.#isFollowedPatch(file);
   }
@@ -49,6 +53,7 @@ export class ClusterCoverage {
     );
   }
 
+  /** Whether it is certain that no cluster deploys a file. */
   isUndeployed(file: string): boolean {
     const { gitOps, repository } = this.#survey;
     if (!isInside(repository.root, file) || this.#deployed.has(file)) return false;
@@ -56,23 +61,28 @@ export class ClusterCoverage {
     if (gitOps.listFilesNaming(file, { includesRoot: false }).some(mayDeliver)) return false;
     if ([...this.#copiedPaths].some((path) => isInside(path, file))) return false;
     if (gitOps.bootstrap.isBootstrapped) return true;
-    // Flux's default list has `.github`, whose manifests a workflow may apply.
+    // Without a bootstrapped cluster, only `.sourceignore` shows that a file is undeployed. Flux's
+    // default exclusions do not, because a workflow may apply the manifests in `.github`.
     return isExcluded(file, repository.root, '') && !isExcludedByDefault(file, repository.root);
   }
 
-  /** Terraform may start a further cluster, which then has no bootstrap, but usually its place. */
+  /**
+   * Returns the type of an entrypoint's cluster. A tool such as Terraform may apply an entrypoint
+   * without leaving a trace in the repository, so one below `clusters/` is assumed to be applied.
+   */
   classify(
     { type, directory, mainFile, files }: Entrypoint,
     { manifests }: Rendering,
   ): Cluster['type'] {
     const { gitOps, repository } = this.#survey;
     const objects = manifests.map(({ object }) => object);
-    if (objects.some(isBootstrapKustomization) || type === 'synced') return 'whole';
+    if (objects.some(isBootstrapKustomization) || type === 'synced') return 'bootstrapped';
     const mayBeApplied =
-      // A start that cannot be built has no objects.
+      // The bootstrap files are also recognized by their paths, because a failed build has no
+      // objects.
       files.some((it) => gitOps.bootstrap.startFiles.has(it)) ||
       /(?:^|\/)clusters?(?:\/|$)/.test(portablePath(repository.root, directory)) ||
       objects.some((it) => groupKindOf(it).group === 'argoproj.io' && gitOpsKindOf(it));
-    return mayBeApplied || !this.isUndeployed(mainFile) ? 'partial' : 'parked';
+    return mayBeApplied || !this.isUndeployed(mainFile) ? 'partial' : 'undeployed';
   }
 }

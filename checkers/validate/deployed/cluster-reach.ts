@@ -1,6 +1,6 @@
-// Decides without a build whether a cluster can deliver a selected file. It follows every path that
-// the cluster's deliveries and patches name, with every value that the cluster gives its variables.
-// In doubt, a cluster counts as reaching the file.
+// Decides, without a build, whether a cluster can deliver a selected file. If not, a run on a few
+// files skips that cluster. It follows each path that the cluster's deliveries and patches name,
+// with each value of their variables. An uncertain case counts as delivered.
 import { dirname, join, posix } from 'node:path';
 import {
   getObject,
@@ -30,16 +30,19 @@ import type { SelectedFiles } from './selected-files.js';
 /** The paths, components and variables that the deliveries and patches of one file set. */
 interface Mentions {
   readonly paths: string[];
-  /** A patch may change a path, so each of these may be relative to any of `paths`. */
+  /**
+   * A component is relative to its delivery's path. A patch may change that, so all paths are
+   * tried.
+   */
   readonly components: string[];
   readonly variables: (readonly [name: string, value: string])[];
   /** Whether a variable may have a value that is not among `variables`. */
   hasOtherVariables: boolean;
-  /** Whether only a rendering can tell a path. */
+  /** Whether the file may lead to a path that is not among `paths`, as through a replacement. */
   hasOtherPaths: boolean;
 }
 
-/** More combinations of variables than this stand for any directory. */
+/** If a path has more expansions than this, its remaining variables are treated as unknown. */
 const maxExpansions = 100;
 
 export class ClusterReach {
@@ -48,7 +51,7 @@ export class ClusterReach {
   readonly #index: KustomizationIndex;
   readonly #mentionsByFile = new Map<string, Mentions>();
   readonly #filesByPath = new Map<string, readonly string[]>();
-  /** The patches and other inputs of the kustomizations found so far, even of excluded ones. */
+  /** The files that a kustomization uses as anything but a resource, such as patches. */
   readonly #edits = new Set<string>();
   #searchedFiles: ReadonlySet<string> | undefined;
 
@@ -61,7 +64,8 @@ export class ClusterReach {
   mayReachSelection(entrypoint: Entrypoint): boolean {
     if (this.#selected.hasAll || entrypoint.type === 'chart') return true;
     const files = new Set(entrypoint.files);
-    // A new file can give an earlier path a new variable, so all paths are expanded again.
+    // This repeats until no file is added. A new file may define a variable of an earlier path, so
+    // each round expands all paths again.
     for (let count = 0; count < files.size;) {
       count = files.size;
       if ([...files].some((file) => this.#selected.has(file))) return true;
@@ -82,12 +86,15 @@ export class ClusterReach {
     );
   }
 
-  /** This reads the disk, because a delivery also applies the files that the search has excluded. */
+  /**
+   * Lists a directory from the disk, because a delivery also applies the files that --exclude
+   * hides.
+   */
   #readDirectory(path: string): string[] {
     const { root } = this.#survey.repository;
     const directory = resolveInside(root, path);
     if (directory === undefined) return [];
-    // The directory stands for the selected files in it.
+    // The directory has a selected file, so returning it is enough to end the search.
     if (this.#selected.has(directory)) return [directory];
     return fallBackOnError([], () => listEntries(directory, () => false))
       .filter((file) => isKustomizationFile(file) || /\.(?:ya?ml|json)$/.test(file))
@@ -101,7 +108,7 @@ export class ClusterReach {
   }
 
   #addEdit(file: string): void {
-    // The file may have been taken for irrelevant.
+    // `#mentionsOf` may have skipped the file before it was known to be a patch.
     if (!this.#edits.has(file)) this.#mentionsByFile.delete(file);
     this.#edits.add(file);
   }
@@ -113,12 +120,14 @@ export class ClusterReach {
       const roles = (index?.treesByFile.get(file) ?? []).map((tree) => tree.roles.get(file));
       const isPatch = roles.length > 0 && !roles.includes('resource');
       this.#searchedFiles ??= new Set(this.#survey.files.map(realPathOf));
+      // For speed, a file is not read if the survey shows that it has only ordinary resources.
       const isRelevant =
         !this.#searchedFiles.has(file) ||
         this.#edits.has(file) ||
         roles.some((it) => it !== 'resource') ||
         [gitOps.deliveries, gitOps.releases, gitOps.sources].some((it) => it.has(file));
-      // The CRDs of Flux are large, and have the names of all its fields.
+      // CRDs are left out. Those of Flux name all its fields, and so would match each pattern
+      // below.
       const text = (isRelevant ? readText(file) : '')
         .split(/^(?=---)/m)
         .filter((it) => !/^kind: CustomResourceDefinition$/m.test(it))
@@ -144,18 +153,28 @@ export class ClusterReach {
   }
 }
 
+/** Each setting of interest is below `spec`, so a text without that word is not parsed. */
 const pathSetting = /spec\b/;
-/** Matches the target of a replacement, and a source whose root is not that of the repository. */
+/**
+ * Matches a replacement of a path, such as `spec.path`, and an ExternalArtifact, whose paths differ
+ * from those of the repository.
+ */
 const computedPath = /\bspec\.(?:path|components|sources?)\b|\bExternalArtifact\b/;
 /** Matches a replacement of a whole `spec`. */
 const replacedSpec = /\bfieldPaths\b[^:]*:[^:]*\bspec\b(?![.:])/;
-/** The field specs of a transformer name a field as a JSON patch does, but have no value for it. */
+/**
+ * Whether a transformer's configuration names a field such as `spec/path`, and so computes its
+ * value.
+ */
 const transformsPath = (text: string): boolean =>
   /\b(?:fieldSpecs|namePrefix|nameSuffix|targets)\b/.test(text) &&
   /\bspec\/(?:path|components|sources?|postBuild)\b/.test(text);
-/** A local chart can read values anywhere, and can yield further deliveries. */
+/** Matches an object that may use a local chart, which can yield any further delivery. */
 const chartUser = /\b(?:HelmRelease|Application|helmCharts)\b/;
 
+/**
+ * Adds the paths, components and variables at any depth of a value, including its inline patches.
+ */
 function addMentions(
   value: Json | undefined,
   mentions: Mentions,
@@ -169,7 +188,7 @@ function addMentions(
   if (isSet(value, 'op')) {
     const keys = getString(value, 'path').split('/').slice(1);
     const path = keys.map((key) => (/^(?:-|\d+)$/.test(key) ? 0 : key));
-    // The result of `copy`, `move` and `remove` is not written anywhere.
+    // The operations `copy`, `move` and `remove` have no value, so their result is unknown.
     mentions.hasOtherPaths ||= !('value' in value) && computedPath.test(keys.join('.'));
     mentions.hasOtherVariables ||= !('value' in value) && keys.includes('postBuild');
     addMentions(withValueAt({}, path, value['value'] ?? null), mentions, { isPatch: true });
@@ -178,10 +197,10 @@ function addMentions(
   const spec = getObject(value, 'spec');
   const isWhole = !isPatch && spec !== undefined && value['kind'] === 'Kustomization';
   for (const source of [spec, getObject(spec, 'source'), ...getObjects(spec, 'sources')]) {
-    // A delivery without a path has the root of its repository.
+    // A delivery without a path delivers the repository root.
     const hasRoot = isWhole ? source === spec : isSet(source, 'repoURL') && !isSet(source, 'chart');
     if (source?.['path'] !== undefined || hasRoot) mentions.paths.push(getString(source, 'path'));
-    // Another source may take its values from any file of this one.
+    // In Argo CD, `ref` lets another source read values from any file of this repository.
     if (isSet(source, 'repoURL') && isSet(source, 'ref')) mentions.paths.push('');
     mentions.components.push(
       ...getStrings(source, 'components'),
@@ -193,7 +212,10 @@ function addMentions(
   for (const member of Object.values(value)) addMentions(member, mentions, { isPatch });
 }
 
-/** A path with an unknown variable is cut to the directory before that variable. */
+/**
+ * Returns the mentioned directories, with their variables expanded. A path with an unknown variable
+ * is cut before it, so `apps/${ENV}/web` becomes `apps/`.
+ */
 function listDirectories(mentions: readonly Mentions[]): string[] {
   const variables = mentions.some((it) => it.hasOtherVariables)
     ? []
@@ -201,7 +223,7 @@ function listDirectories(mentions: readonly Mentions[]): string[] {
   const expand = (written: string): string[] => {
     let paths = [written];
     for (const [use, name] of written.matchAll(/\$\{(\w+)\}/g)) {
-      // A delivery often passes a variable on, as in `ENV: ${ENV}`.
+      // A definition such as `ENV: ${ENV}` only passes the variable on, and adds no value.
       const values = new Set(
         variables.flatMap(([key, it]) => (key === name && it !== use ? it : [])),
       );

@@ -6,15 +6,17 @@ import type { Rendering } from '../../repository/model/rendering.js';
 
 export interface Cluster {
   /**
-   * Flux starts a `whole` cluster from this repository, so it has no other deliveries. Something
-   * unknown applies a `partial` one, and nothing applies a `parked` one.
+   * - `bootstrapped`: Flux manages itself from this entrypoint, so all deliveries are known.
+   * - `partial`: another tool may apply the entrypoint, and may add further objects.
+   * - `undeployed`: nothing applies the entrypoint, as for a directory of retired apps.
    */
-  readonly type: 'whole' | 'partial' | 'parked';
+  readonly type: 'bootstrapped' | 'partial' | 'undeployed';
   /** The directory of its entrypoint, as the report names it. */
   readonly name: string;
   /** The sources and Kustomizations that exist without a manifest, each as `NAMESPACE/NAME`. */
   readonly impliedNames: readonly string[];
   readonly context: DeliveryContext;
+  /** The rendered objects of the entrypoint itself. */
   readonly entry: Rendering;
   readonly deliveries: readonly Delivery[];
   /** The tree of each delivery that was not built, because no selected file affects it. */
@@ -25,9 +27,14 @@ export interface Cluster {
   readonly fileNames: ReadonlySet<string>;
 }
 
-/** No selected file is an input of a delivery, and no other delivery needs its objects. */
+/**
+ * The reason for skipping a delivery that no selected file affects, and that no other one needs.
+ */
 export class Unaffected extends NotRendered {}
 
-/** Whether a delivery may have objects that the run does not know, although it has looked for them. */
+/**
+ * Whether a part of a delivery could not be rendered. One that was skipped as unaffected does not
+ * count.
+ */
 export const isUnrendered = ({ omissions = [] }: Delivery): boolean =>
   omissions.some((it) => !(it instanceof Unaffected));

@@ -1,4 +1,5 @@
-// Finds the files that may define a ConfigMap or a Secret from which a delivery takes values.
+// Finds the files that may define a ConfigMap or a Secret of a `substituteFrom` or a `valuesFrom`.
+// A run on a few files must build those too, to get a delivery's variables and values.
 import { getOrCompute } from '../../../runtime/collections.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -8,13 +9,15 @@ export class DataFiles {
   readonly #names: readonly string[];
   readonly #results = new Map<string, boolean>();
 
-  /** @param rendersReleases Whether any chart is at hand. Otherwise, no rendering needs values. */
+  /**
+   * @param rendersReleases Whether any chart is available. If not, `valuesFrom` does not matter.
+   */
   constructor({ gitOps }: Survey, sources: SourceFiles, rendersReleases: boolean) {
     const declaring = [...gitOps.deliveries, ...(rendersReleases ? gitOps.releases : [])];
     const names = declaring
       .filter((file) => /substituteFrom|valuesFrom/.test(readText(file)))
       .flatMap((file) => sources.documentsOf(file))
-      // The reference may be in a patch, which is a string.
+      // Each `name:` in the text counts, because the reference may be inside the string of a patch.
       .flatMap(({ document }) => document.text.match(/(?<=\bname["']?:\s*["']?)[\w.-]+/g) ?? []);
     this.#names = [...new Set(names)];
   }

@@ -1,4 +1,5 @@
-// Turns what a delivery has built into outcomes of its trees, and its failures into findings.
+// Records the result of rendering a delivery. Its built objects are passed on to be checked, and
+// its failures become findings at the line that causes them.
 import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -53,7 +54,7 @@ export interface DeliveryChecksDeps {
   readonly results: DeployedResults;
 }
 
-/** A finding without its place. */
+/** A problem whose position is not known yet. */
 type Mistake = Omit<KustomizeProblem, 'at'>;
 
 export class DeliveryChecks {
@@ -101,6 +102,11 @@ export class DeliveryChecks {
     }
   }
 
+  /**
+   * Returns the problem for a part that was not rendered, if it is more than a line of "Not
+   * checked". That is so for a wrong path, a chart version that does not exist, or a requested
+   * download.
+   */
   #explainOmission(
     reason: NotRendered,
     owner: KubeObject,
@@ -117,7 +123,7 @@ export class DeliveryChecks {
       );
       return { ...describeMissingPath(mistake), path: exact ?? fields[0] ?? ['spec'] };
     }
-    if (!reason.needsDownload || type === 'parked') return undefined;
+    if (!reason.needsDownload || type === 'undeployed') return undefined;
     const [path = ['spec']] = [...findFields(versionField), ...findFields(/^spec\.chart(?:Ref)?$/)];
     const { run, provenance } = this.#deps;
     if (reason.isCertain && (usesRemoteCharts(run) || provenance.isDelivered(owner)))
@@ -132,7 +138,10 @@ export class DeliveryChecks {
       : undefined;
   }
 
-  /** @param owner The Flux or Argo CD object. A root with `helmCharts` has none. */
+  /**
+   * Records the objects and the errors of one build.
+   * @param owner The Flux or Argo CD object, or undefined for a root with `helmCharts`.
+   */
   addBuild(
     build: Rendering & Partial<DeliveryContent>,
     owner: KubeObject | undefined,
@@ -141,8 +150,9 @@ export class DeliveryChecks {
     const { index, provenance, results } = this.#deps;
     const { trees = [], errors, manifests } = build;
     const isFlux = owner?.kind === 'Kustomization';
-    // Any other Kustomization may get variables or a namespace from a patch that is not known.
-    const isFinal = isFlux && (provenance.isDelivered(owner) || cluster?.type === 'whole');
+    // A Flux Kustomization is final if the run has seen whatever applies it. Otherwise, an unknown
+    // patch may still give it variables or a namespace.
+    const isFinal = isFlux && (provenance.isDelivered(owner) || cluster?.type === 'bootstrapped');
     const isLiteral = isFinal && build.variables === undefined && provenance.isDelivered(owner);
     const applying = {
       isServerSide: isFlux,
@@ -153,6 +163,8 @@ export class DeliveryChecks {
       owner === undefined
         ? noDelivery
         : { ...provenance.deliveryOf(owner, { isLiteral }), applying };
+    // An error about a single manifest, such as a bad substitution, leaves the other objects
+    // usable.
     const hasFailed = errors.some((it) => it.type !== 'unspecific' || it.manifest === undefined);
     for (const tree of trees) {
       const selected = { tree, index, delivery };
@@ -169,7 +181,7 @@ export class DeliveryChecks {
       owner,
     );
     for (const error of errors) this.#addError(error, trees, delivery, owner);
-    if (cluster !== undefined && cluster.type !== 'parked')
+    if (cluster !== undefined && cluster.type !== 'undeployed')
       this.#addUndefinedVariables(build, cluster);
   }
 
@@ -179,7 +191,7 @@ export class DeliveryChecks {
   ): void {
     for (const { severity, use, message, advice = '' } of mistakes) {
       const hint = advice.replace(/^; /, '');
-      // Before Flux 2.9, an undefined variable is empty.
+      // An undefined variable fails the build since Flux 2.9. Before, it becomes an empty string.
       const verdict =
         severity === 'error' ? ({ code: 'build-failed' } as const) : undefinedVariable;
       // The descriptions in a CRD often have examples with variables, as those of Flux itself do.
@@ -189,6 +201,8 @@ export class DeliveryChecks {
       if (use !== undefined && !isHarmless)
         this.#addAtUse(use, { ...verdict, message, hint }, tree);
     }
+    // A source outside the repository may define any variable, so then only likely typos are
+    // reported.
     for (const use of variables?.uses ?? []) {
       const intended =
         use.value === 'unknown' ? this.#variableNames.findIntended(use, cluster) : undefined;
@@ -202,7 +216,11 @@ export class DeliveryChecks {
     }
   }
 
-  /** The variable may be in a long string, in a patch, or in a generator's file. */
+  /**
+   * Reports a problem at the text `${NAME}`. If the written object has that text, its line is
+   * searched from the start of the string. Otherwise, the tree's patches and generator files are
+   * searched.
+   */
   #addAtUse(
     { name, written }: Pick<VariableUse, 'name' | 'written'>,
     mistake: Mistake,
@@ -241,7 +259,7 @@ export class DeliveryChecks {
       const message = `built only in part, because ${downloadReason ?? reason}`;
       this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
     }
-    // The build has succeeded, so it was that of Flux, which drops such a field.
+    // Kustomize rejects an unknown field in a kustomization, but Flux drops it, so it is a warning.
     for (const mistake of index.read(tree.top.file).mistakes)
       if (mistake.code === 'unknown-field')
         this.#add(
@@ -256,7 +274,7 @@ export class DeliveryChecks {
     delivery: TreeDelivery,
     owner: KubeObject | undefined,
   ): void {
-    // The renderer of charts has reported the failure of a release.
+    // charts/chart-failures.ts has already reported the failure of a Helm release.
     if (error.type === 'helm') return;
     const { message, manifest, buildFailure, helmFailure } = error;
     const tree =
@@ -270,32 +288,37 @@ export class DeliveryChecks {
     } else if (tree !== undefined && buildFailure !== undefined) {
       const explain = (): KustomizeProblem =>
         explainBuildFailure(buildFailure, withPatchesOf(delivery, tree), this.#deps.index.sources);
-      for (const finding of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
-        this.#addFailure(finding, tree, owner);
+      for (const problem of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
+        this.#addFailure(problem, tree, owner);
     } else if (error.source !== undefined) {
-      // The files of a plain Argo CD directory are checked as they are.
+      // A plain Argo CD directory has no tree. The check of each file reports its own errors.
       if (tree !== undefined) this.#addUnreadable(message, error.source, tree);
     } else if (owner !== undefined) {
       this.addAtOwner(owner, findBadInput(owner), { code: 'build-failed', message });
     }
   }
 
-  /** A failure about a field that only the delivery sets, such as a component, is placed there. */
-  #addFailure(finding: KustomizeProblem, tree: Tree, owner: KubeObject | undefined): void {
-    const { at, ...mistake } = finding;
+  /**
+   * Reports a failed build. If the faulty field is not in the kustomization's file, the delivery
+   * has added it, as with `spec.components`, and it is reported there.
+   */
+  #addFailure(problem: KustomizeProblem, tree: Tree, owner: KubeObject | undefined): void {
+    const { at, ...mistake } = problem;
     const { content } = tree.top;
     const isInTop = at.document === content.document;
     const isWritten =
       content.document.value !== null && memberAt(content.value, at.path) !== undefined;
     if (owner === undefined || !isInTop || isWritten) {
-      this.#add(finding, tree, tree.mistakes.length === 0);
+      this.#add(problem, tree, tree.mistakes.length === 0);
       return;
     }
     const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (value) => value === at.value);
     this.addAtOwner(owner, path, mistake);
   }
 
-  /** The check of the file explains most such errors better. */
+  /**
+   * Reports a file that the build cannot read, unless the file's own check gives a clearer error.
+   */
   #addUnreadable(message: string, source: FilePosition, tree: Tree): void {
     const diagnostic = placeAtLine(message, source, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained: true });
@@ -306,8 +329,8 @@ export class DeliveryChecks {
     results.addFinding(provenance.place(owner, path, mistake), undefined);
   }
 
-  #add(finding: KustomizeProblem, tree: Tree | undefined, mayBeExplained = false): void {
-    const diagnostic = placeFinding(finding, this.#deps.selected.nameOf);
+  #add(problem: KustomizeProblem, tree: Tree | undefined, mayBeExplained = false): void {
+    const diagnostic = placeFinding(problem, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained });
   }
 }
@@ -319,7 +342,7 @@ const pathField =
 const versionField = /^spec\.(?:chart\.spec\.version|sources?\.(?:\d+\.)?targetRevision)$/;
 
 const withClusterFacts = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
-  type === 'parked' ? withFact(diagnostic, 'undeployed-delivery') : diagnostic;
+  type === 'undeployed' ? withFact(diagnostic, 'undeployed-delivery') : diagnostic;
 
 /** With `directory`, Argo CD runs no kustomize, and applies a kustomization.yaml as an object. */
 function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): Problem[] {
@@ -342,6 +365,7 @@ function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): P
   ];
 }
 
+/** Stands in for the delivery of a root with `helmCharts`, which has none. */
 const noDelivery: TreeDelivery = {
   isLiteral: false,
   listPatches: () => [],
@@ -365,9 +389,9 @@ function toOutcome(tree: Tree, all: readonly RenderedManifest[]): TreeOutcome {
     ({ helmRun, written }) =>
       helmRun === undefined && tree.roles.has(written?.file ?? tree.top.file),
   );
-  // A manifest has its `origin` only if kustomize has not run.
+  // `origin` is set only for a manifest that was read directly, without running kustomize.
   const plain = manifests.filter(({ origin }) => origin !== undefined);
-  // Flux's own build would fail, and the check of the file explains why.
+  // A repeated key fails Flux's own build. The check of the file reports that key.
   if (plain.some(({ origin }) => origin?.parsed.overwritesKeys)) return { type: 'undelivered' };
   const isAsWritten = ({ object, written }: RenderedManifest): boolean =>
     equalJson(object, written?.value) && !hasPlaceholder(written?.document.text);

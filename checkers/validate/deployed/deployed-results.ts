@@ -1,4 +1,5 @@
-// Collects the inputs, the outcomes and the gaps that the renderings of one repository yield.
+// Collects the results of rendering one repository's charts and deliveries. deployed.ts documents
+// the members that the rest of `validate` reads.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -40,7 +41,10 @@ export class DeployedResults implements Deployed {
   /** The files, and the directories of the charts, that a rendering has used. */
   readonly #rendered = new Set<string>();
   readonly #inputsByPath = new Map<string, Input[]>();
-  /** Several clusters often share an object, which counts once. */
+  /**
+   * The key is the name and the file, so that a delivery which several clusters share is listed
+   * once.
+   */
   readonly #notRendered = new Map<string, NotRenderedSource>();
 
   constructor(survey: Survey, selected: SelectedFiles) {

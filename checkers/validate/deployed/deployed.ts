@@ -1,5 +1,5 @@
-// The results of rendering one repository's charts and deliveries. This file has only the type, so
-// that a run without any of them loads no renderer.
+// The results of rendering one repository's charts and deliveries. The type has a file of its own,
+// so that a run without charts and deliveries does not load the renderers.
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
@@ -23,17 +23,24 @@ export interface Deployed {
   readonly usedPatterns: ReadonlySet<string>;
   /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues: ReadonlySet<string>;
-  /** The root of the repository, if anything was rendered although not all files are selected. */
+  /**
+   * The repository root, if only some files are selected and anything was rendered. The run then
+   * also loads the repository's other CRDs.
+   */
   readonly partlyCheckedRoot: string | undefined;
-  /** Whether a root is a part of `outcomes`. */
+  /**
+   * Whether a root was already built as a part of `outcomes`, so that it needs no build of its own.
+   */
   replaces(root: Tree): boolean;
   /** Whether a rendering has used a file, which is a real path. */
   hasRendered(file: string): boolean;
   /** Returns those of `inputs` that come from one of the files, which are real paths. */
   inputsFor(files: readonly string[]): Input[];
-  /** Only after the check is it known which charts need values. */
+  /**
+   * Returns what was left out. Call it after the check, which finds the charts that need values.
+   */
   listNotRendered(): NotRenderedSource[];
-  /** Those that the user has named come first. */
+  /** Returns the templates that yielded no object, starting with those that the user has named. */
   listUnrenderedTemplates(): string[];
   /** Removes the temporary files. */
   close(): void;

@@ -26,7 +26,10 @@ export type Entrypoint = {
   readonly directory: string;
   /** The real paths of all files that it reads. */
   readonly files: readonly string[];
-  /** One of its files with a Flux or Argo CD object, its kustomization, or else its directory. */
+  /**
+   * The path that stands for the entrypoint. If a delivery applies it, this is no entrypoint after
+   * all.
+   */
   readonly mainFile: string;
 } & (
   | { readonly type: 'root'; readonly tree: Tree }
@@ -36,7 +39,9 @@ export type Entrypoint = {
   | { readonly type: 'synced' }
 );
 
-/** Returns all that may be an entrypoint. Only the rendering of the others shows whether one is. */
+/**
+ * Returns the possible entrypoints. The caller drops each one that another turns out to deliver.
+ */
 export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint[] {
   const { index, gitOps } = survey;
   const declaring = new Set([...gitOps.deliveries, ...gitOps.releases]);
@@ -109,8 +114,9 @@ function toSyncedEntrypoint(directory: string, { index, files }: Survey): Entryp
 }
 
 /**
- * Returns the candidates to render next. Those from which Flux starts come first. One whose directory
- * is named by another must wait, because that one probably delivers it, with patches and variables.
+ * Returns the candidates to render next: Flux's bootstrap directories, or else those that the
+ * fewest other candidates name. If `clusters/prod` names `apps`, it probably delivers `apps` with
+ * patches and variables, so it must come first.
  */
 export function chooseTopmost(
   candidates: readonly Entrypoint[],
@@ -122,16 +128,16 @@ export function chooseTopmost(
   );
   if (starts.length > 0) return starts;
   const pendingFiles = new Set(candidates.flatMap(({ files }) => files));
-  const countNamers = ({ directory, files }: Entrypoint): number =>
+  const countReferrers = ({ directory, files }: Entrypoint): number =>
     gitOps.listFilesNaming(directory).filter((it) => pendingFiles.has(it) && !files.includes(it))
       .length;
-  const byCount = groupBy(candidates, countNamers);
+  const byCount = groupBy(candidates, countReferrers);
   return byCount.get(Math.min(...byCount.keys())) ?? [];
 }
 
 /**
- * Returns the GitRepositories that have one URL throughout the repository. Something other than an
- * entrypoint, such as Terraform, often applies them.
+ * Returns the GitRepositories whose name has the same URL throughout the repository. Each cluster
+ * is assumed to have them, because a tool such as Terraform often applies them separately.
  */
 export function listSharedSources({ gitOps }: Survey, sources: SourceFiles): KubeObject[] {
   const all = [...gitOps.sources]
@@ -143,7 +149,10 @@ export function listSharedSources({ gitOps }: Survey, sources: SourceFiles): Kub
   );
 }
 
-/** Returns the objects of a file as they are written. The check of the file reports what is none. */
+/**
+ * Returns the objects of a file as they are written. A document that is not a Kubernetes object is
+ * skipped here, because the file's own check reports it.
+ */
 export const readWrittenManifests = (file: string, sources: SourceFiles): RenderedManifest[] =>
   sources.objectsOf(file).flatMap((written) =>
     fallBackOnError([], () => toManifests(written.value ?? null, file)).map(({ object }) => ({

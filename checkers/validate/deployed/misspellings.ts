@@ -1,6 +1,6 @@
-// Finds a misspelled kind or field, or a malformed reference, in a Flux or Argo CD object that has no
-// CRD. Each would turn off the check of what the object delivers or needs.
-// A name that resembles none may be newer than our tables.
+// Finds a misspelled kind or field, or a malformed reference, in a Flux or Argo CD object whose CRD
+// is not available. A typo such as `dependOn` would otherwise silently disable a check. A name that
+// resembles no known one is accepted, because it may be newer than our tables.
 import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { keyPath } from '../../../apiserver/apimachinery/json/util.js';
 import {
@@ -96,7 +96,9 @@ function checkFields(object: JsonObject, kind: string): Problem[] {
 
 const referenceList = /^spec\.(?:dependsOn|valuesFrom|postBuild\.substituteFrom)$/;
 
-/** In each version of Flux's CRDs, a reference is a map. */
+/**
+ * Reports a reference that is not a map, as in `dependsOn: [db]`. No version of Flux accepts that.
+ */
 function checkReferenceTypes(object: JsonObject, kind: string): Problem[] {
   if (kind !== 'Kustomization' && kind !== 'HelmRelease') return [];
   const isMalformed = (value: Json | undefined, path: FieldPath): boolean => {

@@ -1,5 +1,6 @@
-// Remembers which rendering each object has come from. A Flux or Argo CD object is often put together
-// by patches, so its own patches, variables and values must be traced to their files in turn.
+// Records which rendering has produced each object, to answer two questions: where is a field of a
+// Flux or Argo CD object written, and can a selected file change it? Such an object is often the
+// output of another build, so its `spec.path`, for example, may come from a patch or a variable.
 import { join } from 'node:path';
 import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -59,7 +60,7 @@ interface Entry extends Producer {
 const editingField =
   /^(?:targetNamespace|namePrefix|nameSuffix|images|commonMetadata|kustomize|destination|postRenderers)$/;
 
-/** Whether a part of a name or a label could be what makes it invalid. */
+/** Whether a text can make a name or a label invalid, by its characters or by its length. */
 export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
 
 export class Provenance {
@@ -73,7 +74,10 @@ export class Provenance {
     this.#selected = selected;
   }
 
-  /** @param objects The manifests as `cluster` has them, in the same order. */
+  /**
+   * Records the output of one rendering.
+   * @param objects The cluster's copy of each of `manifests`, in the same order.
+   */
   add(
     objects: readonly KubeObject[],
     manifests: readonly RenderedManifest[],
@@ -91,7 +95,7 @@ export class Provenance {
     const { manifest, owner } = this.#entries.get(object) ?? {};
     const name = manifest?.position?.file ?? '.';
     const file = getOrCompute(this.#realPaths, name, () => realPathOf(name));
-    // The delivery of a pulled chart stands for its templates.
+    // A downloaded chart has no file in the repository, so the file of its delivery is used.
     const isPulled =
       manifest?.helmRun !== undefined && !isInside(this.#index.repository.root, file);
     return isPulled && owner !== undefined ? this.fileOf(owner) : file;
@@ -125,7 +129,11 @@ export class Provenance {
     );
   }
 
-  /** A Kustomization may deliver the ConfigMap of its own variables, so that one is not followed. */
+  /**
+   * Whether a selected file changes the delivery that applies `object`. The delivery's variables
+   * count only if `object` is a delivery too. For a ConfigMap they could recurse forever, because a
+   * Kustomization may deliver the ConfigMap of its own variables.
+   */
   #isOwnerChanged(owner: KubeObject, object: KubeObject): boolean {
     const data = gitOpsKindOf(object) === undefined ? [] : this.#listData(owner);
     return [owner, ...data].some((it) => this.#isChanged(it));
@@ -141,8 +149,9 @@ export class Provenance {
   }
 
   /**
-   * Returns where a field of an object is written, or else its closest ancestor. It is undefined if
-   * a template has written the object.
+   * Returns where a field of an object is written, or else its closest ancestor. For a value such
+   * as `${NAME}`, it returns the variable's definition. The result is undefined for a chart's
+   * output.
    */
   find(object: KubeObject, path: FieldPath): SourceField | undefined {
     const trace = this.#trace(object, path);
@@ -170,11 +179,12 @@ export class Provenance {
     // With the object, a pattern of `ignore` can accept the mistake for one delivery.
     const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
     if (at !== undefined) return { ...placeFinding({ ...mistake, at }, nameOf), object };
+    // A chart has rendered the object, so its template and its values are searched for the text.
     const file = this.fileOf(owner);
     const text = stringOrEmpty(memberAt(owner, path));
     const range = findText(file, text);
     const value = range === undefined ? this.#findInValuesFiles(owner, text) : undefined;
-    // A neighboring line of a values file may have a credential.
+    // There is no excerpt, because a neighboring line of a values file may have a credential.
     if (value !== undefined)
       return { ...placeFinding({ ...mistake, at: value }, nameOf), excerpt: undefined, object };
     return { file: nameOf(file), ...(range && { range }), severity, code, message, hint, object };
@@ -204,6 +214,7 @@ export class Provenance {
     return new Placement(selected, this.#selected.nameOf).trace({ object, origin }, path);
   }
 
+  /** Returns the definition of a Flux variable. `substitute` overrides `substituteFrom`. */
   #findVariable(
     owner: KubeObject,
     name: string,
@@ -220,7 +231,8 @@ export class Provenance {
     const text = stringOrEmpty(memberAt(object, path));
     const isEncoded = object.kind === 'Secret' && path[0] === 'data';
     const value = isEncoded ? Buffer.from(text, 'base64').toString() : text;
-    // A Kustomization may deliver the ConfigMap of its own variables, so the value is not followed.
+    // A variable inside a ConfigMap's value is not followed. That could recurse forever, because a
+    // Kustomization may deliver the ConfigMap of its own variables.
     return {
       value,
       at: object === owner ? this.find(object, path) : this.#trace(object, path)?.at,
@@ -229,6 +241,7 @@ export class Provenance {
 
   /** Returns where a HelmRelease or an Application sets a chart's value, other than in a values file. */
   findValue(owner: KubeObject, path: FieldPath): SourceField | undefined {
+    // The deepest of these fields, `spec.sources[0].helm.values`, has a path of five keys.
     const inlineMaps = findPaths(owner['spec'], ['spec'], (_, { length }) => length <= 5).filter(
       (it) => /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/.test(it.join('.')),
     );
@@ -260,7 +273,8 @@ export class Provenance {
       const found = isKustomizationFile(at.file)
         ? this.#findInGeneratorFile(at, path)
         : findInText(at, path);
-      // An excerpt of the text in a Secret would show its values.
+      // For a Secret, the key is returned, because an excerpt from inside its text would show
+      // values.
       if (found !== undefined) return reference['kind'] === 'Secret' ? at : found;
     }
     return undefined;
@@ -284,7 +298,10 @@ export class Provenance {
       : readInline(at);
   }
 
-  /** @param entry An item of a generator's `files`, which the build has confined. */
+  /**
+   * Finds a value in the file that an item of a generator's `files` names. The build has already
+   * checked that this file is inside the repository.
+   */
   #findInGeneratorFile(entry: SourceField, path: FieldPath): SourceField | undefined {
     const { references } = this.#index.read(entry.file);
     const target = references.find(({ at }) => isSamePath(at.path, entry.path))?.target;
@@ -301,18 +318,22 @@ export class Provenance {
       listPatches: () =>
         findPaths(owner['spec'], ['spec'], isPatch).flatMap((path) => this.find(owner, path) ?? []),
       findCause: (problem, object, trace) =>
-        this.#findGuiltyVariable(owner, problem, trace) ??
+        this.#findFaultyVariable(owner, problem, trace) ??
         this.#findSetting(owner, problem, object, trace),
     };
   }
 
-  /** Whether no unknown object can have patched this one, because a delivery has applied it. */
+  /** Whether a rendered delivery has applied the object, so that all its patches are known. */
   isDelivered(object: KubeObject): boolean {
     return this.#entries.get(object)?.owner !== undefined;
   }
 
-  #findGuiltyVariable(owner: KubeObject, problem: Problem, { at }: Trace): SourceField | undefined {
-    // A value that only lacks quotes is valid in other places.
+  /**
+   * Returns the definition of the variable that makes a field invalid. That is a variable which is
+   * the whole value apart from a unit, as in `${SIZE}Gi`, or one that is not valid in a name.
+   */
+  #findFaultyVariable(owner: KubeObject, problem: Problem, { at }: Trace): SourceField | undefined {
+    // Missing quotes are reported at the use, because the same variable may be valid elsewhere.
     if (problem.isAtKey === true || needsQuotes(problem)) return undefined;
     const text = stringOrEmpty(at.value);
     const rest = text.replaceAll(/\$\{[^}]*\}/g, '');
@@ -322,6 +343,7 @@ export class Provenance {
       .find(({ value }) => isWholeValue || mayBreakName(value))?.at;
   }
 
+  /** Returns the delivery's setting, such as `targetNamespace`, from which a faulty value comes. */
   #findSetting(
     owner: KubeObject,
     { path }: Problem,
@@ -350,7 +372,7 @@ function existingField(parent: SourceField, path: FieldPath): SourceField | unde
 function findInText(field: SourceField | undefined, path: FieldPath): SourceField | undefined {
   const [values] = field === undefined ? [] : readInline(field);
   if (values === undefined || memberAt(values.value, path) === undefined) return undefined;
-  // The lines of a string other than a block scalar are not known.
+  // Only a block scalar has a line for each of its fields. Any other string is returned as a whole.
   return values.path.length === 0 ? fieldAt(values, ...path) : field;
 }
 

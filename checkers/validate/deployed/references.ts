@@ -1,4 +1,5 @@
-// Checks the references of a delivery against its cluster.
+// Checks that the objects which a Flux delivery names, as in `dependsOn`, `sourceRef` or
+// `valuesFrom`, exist in its cluster, and that its dependencies have no cycle.
 import { posix } from 'node:path';
 import {
   getBool,
@@ -54,9 +55,10 @@ function listReferences({ manifest }: Delivery): Reference[] {
   });
 }
 
+/** Whether a text has a variable whose value is unknown or encrypted. */
 const isUnknown = (text: string): boolean => hasPlaceholder(text) || hasHiddenValue(text);
 
-const isData = ({ kind }: Target): boolean => kind === 'ConfigMap' || kind === 'Secret';
+const isConfigMapOrSecret = ({ kind }: Target): boolean => kind === 'ConfigMap' || kind === 'Secret';
 
 const sourceKinds = [
   'GitRepository',
@@ -127,14 +129,17 @@ export function hasAffectedReferences(
   provenance: Provenance,
 ): boolean {
   const mayBeRenamed = ({ target }: Reference): boolean =>
-    !isData(target) &&
+    !isConfigMapOrSecret(target) &&
     cluster.context.manifests.listManifestsOf(target.kind).some((it) => provenance.isAffected(it));
   return (
     provenance.isAffected(delivery.manifest) || listMissing(delivery, cluster).some(mayBeRenamed)
   );
 }
 
-/** Returns the unbuilt trees that must be built before the references of these deliveries are judged. */
+/**
+ * Returns the skipped trees that may define an object which these deliveries miss. They are chosen
+ * by a search of their text, and must be built before the object is reported as missing.
+ */
 export function findSkippedSuppliers(
   { skippedTrees, ...cluster }: ClusterObjects & Pick<Cluster, 'skippedTrees'>,
   deliveries: readonly Delivery[],
@@ -144,7 +149,7 @@ export function findSkippedSuppliers(
   const missing = deliveries.flatMap((it) => listMissing(it, cluster)).map(({ target }) => target);
   return uniqueBy(missing, describeObject).flatMap((target) => {
     const definesKind = new RegExp(
-      `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b${isData(target) ? '|^\\w+Generator:' : ''}`,
+      `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b${isConfigMapOrSecret(target) ? '|^\\w+Generator:' : ''}`,
       'm',
     );
     const definitionsIn = ({ roles }: Tree): string[] =>
@@ -155,8 +160,10 @@ export function findSkippedSuppliers(
       text.includes(target.name) ||
       correctTypo(target.name, text.match(/(?<=\bname: )[\w.-]+/g) ?? []) !== undefined;
     const likely = skippedTrees.filter((it) => definitionsIn(it).some(hasSimilarName));
-    // A prefix or a variable may give an object its name. Missing data is too common to look that far.
-    return likely.length > 0 || isData(target)
+    // If no tree has a similar name, all that define the kind are built, because a prefix or a
+    // variable may produce the name. ConfigMaps and Secrets are missing too often for that to be
+    // affordable.
+    return likely.length > 0 || isConfigMapOrSecret(target)
       ? likely
       : skippedTrees.filter((it) => definitionsIn(it).length > 0);
   });
@@ -167,13 +174,14 @@ export const checkReferences = (delivery: Delivery, cluster: Cluster): Problem[]
   ...findCycle(delivery, cluster),
 ];
 
+/** Returns the problem for a missing object, or undefined if the object probably exists anyway. */
 function judgeMissing(
   reference: Reference,
   delivery: Delivery,
   cluster: Cluster,
 ): (Problem & WithFacts) | undefined {
   const { path, target, isOptional } = reference;
-  // `generated-name-not-used` reports a missing hash within one build.
+  // If the same build has the name with a generator's hash, `generated-name-not-used` reports it.
   const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
   if (
     siblings.some(
@@ -186,9 +194,9 @@ function judgeMissing(
   const correction = findCorrection(reference, delivery, cluster);
   // Secrets and variables are often created by hand, or by Terraform.
   const isOftenElsewhere = isOptional || target.kind === 'Secret' || path[1] === 'postBuild';
-  if (correction === undefined && (cluster.type !== 'whole' || isOftenElsewhere)) return undefined;
+  if (correction === undefined && (cluster.type !== 'bootstrapped' || isOftenElsewhere)) return undefined;
   const supplier = findSupplier(target, cluster);
-  const isCertain = cluster.type === 'whole' && !isData(target) && supplier === undefined;
+  const isCertain = cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target) && supplier === undefined;
   const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
   if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
   if (target.kind === 'Secret') facts.push('refers-to-secret');
@@ -204,14 +212,14 @@ function judgeMissing(
   };
 }
 
-/** Returns the part of a reference that differs from an object which the cluster has. */
+/** Looks for a similar object in the cluster, and returns the field that differs, with a hint. */
 function findCorrection(
   { target, path }: Reference,
   { key }: Delivery,
   cluster: Cluster,
 ): { field: keyof Target; hint: string } | undefined {
   const { kind, namespace, name } = target;
-  const known = [...listTargets(kind, cluster), ...listPopularData(target, cluster)].filter(
+  const known = [...listTargets(kind, cluster), ...listMoreOftenNamed(target, cluster)].filter(
     (it) => describeObject(it) !== key,
   );
   const names = known.filter((it) => it.namespace === namespace).map((it) => it.name);
@@ -222,14 +230,16 @@ function findCorrection(
       names.map((it) => it.replace(generatedSuffix, '')),
     );
   if (advice !== undefined) return { field: 'name', hint: advice.replace(/^; /, '') };
-  // An unknown overlay may set the namespaces of a partial cluster, and data is often replicated.
+  // Another namespace is suggested only in a bootstrapped cluster, where all namespaces are known,
+  // and not for a ConfigMap or a Secret, which tools often copy between namespaces.
   const moved =
-    cluster.type === 'whole' && !isData(target) ? known.find((it) => it.name === name) : undefined;
+    cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target) ? known.find((it) => it.name === name) : undefined;
   if (moved !== undefined)
     return { field: 'namespace', hint: `it is in the namespace ${moved.namespace ?? ''}` };
-  // A ConfigMap and a Secret often share their name.
+  // Another kind is suggested only for a source. A ConfigMap and a Secret often share a name by
+  // design.
   const other =
-    path[1] === 'dependsOn' || isData(target)
+    path[1] === 'dependsOn' || isConfigMapOrSecret(target)
       ? undefined
       : sourceKinds.find((each) =>
           listTargets(each, cluster).some((it) => it.name === name && it.namespace === namespace),
@@ -241,14 +251,17 @@ function findCorrection(
 
 const dataUsesByCluster = new WeakMap<Cluster, Map<string, Target[]>>();
 
-/** A ConfigMap or a Secret that more deliveries name than this one probably exists. */
-function listPopularData(target: Target, cluster: Cluster): Target[] {
+/**
+ * Returns the ConfigMaps or Secrets that more deliveries name than `target`. They probably exist
+ * even if the repository lacks them, so they are candidates for a "did you mean".
+ */
+function listMoreOftenNamed(target: Target, cluster: Cluster): Target[] {
   const uses = getOrCompute(dataUsesByCluster, cluster, () =>
     groupBy(
       cluster.deliveries
         .flatMap(listReferences)
         .map((it) => it.target)
-        .filter(isData),
+        .filter(isConfigMapOrSecret),
       describeObject,
     ),
   );
@@ -258,7 +271,10 @@ function listPopularData(target: Target, cluster: Cluster): Target[] {
     .filter(({ kind }) => kind === target.kind);
 }
 
-/** Names what may have the object. */
+/**
+ * Returns the name of a delivery or an entrypoint that was not fully rendered, and may have the
+ * object.
+ */
 function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): string | undefined {
   if (entry.remoteBases !== undefined || entry.errors.length > 0) return name;
   return deliveries.find((delivery) => {
@@ -276,7 +292,10 @@ function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): s
   })?.key;
 }
 
-/** A published chart hardly ever has objects of Flux, unless its name or its values say so. */
+/**
+ * Whether an unrendered chart may contain Flux objects. That is assumed for a chart from Git, for
+ * `flux2-sync`, and for one whose values have such objects.
+ */
 function mayChartSupply({ manifest, omissions = [] }: Delivery): boolean {
   if (omissions.some((it) => it instanceof MissingSource)) return false;
   const chart = getObject(manifest, 'spec', 'chart', 'spec');

@@ -36,7 +36,10 @@ import { withFact, type WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
 import { findText } from './provenance.js';
 
-/** Returns the mistakes of a HelmRelease or an Application that no rendering has placed. */
+/**
+ * Returns the mistakes in the values of a HelmRelease or an Application, unless its rendering
+ * reports them.
+ */
 export function checkValues(
   { manifest, omissions = [] }: Delivery,
   context: DeliveryContext,
@@ -61,7 +64,10 @@ export function checkValues(
 
 type ValuesDeps = Pick<ChartChecksDeps, 'provenance' | 'selected'>;
 
-/** Any value may be a credential, so none is shown. */
+/**
+ * Returns the syntax errors of a values document. It hides all values, since any may be a
+ * credential.
+ */
 const explainValuesSyntax = (
   documents: readonly SourceField[],
   { selected }: ValuesDeps,
@@ -84,7 +90,7 @@ function checkValuesFrom(
   return getObjects(release, 'spec', 'valuesFrom').flatMap((reference, index) => {
     const data = context.manifests.findManifest(targetOf(reference, release));
     const keys = ['data', 'stringData'].flatMap((it) => Object.keys(getObject(data, it) ?? {}));
-    // A controller may fill in an empty object.
+    // references.ts reports a missing object, and a controller may fill in an empty one later.
     if (keys.length === 0) return [];
     const place = (mistake: Omit<Problem, 'path'>): Diagnostic =>
       provenance.place(
@@ -113,7 +119,10 @@ function checkValuesFrom(
   });
 }
 
-/** @param helm The path of the source's field `helm`. */
+/**
+ * Checks that each `$ref/path` in an Application's `valueFiles` exists and is valid YAML.
+ * @param helm The path of the source's field `helm`.
+ */
 function checkValueFiles(
   source: JsonObject,
   helm: FieldPath,
@@ -129,7 +138,8 @@ function checkValueFiles(
   return getStrings(source, 'helm', 'valueFiles').flatMap((name, index) => {
     const place = (mistake: Omit<Problem, 'path'>): Diagnostic[] =>
       isAffected ? [provenance.place(application, [...helm, 'valueFiles', index], mistake)] : [];
-    // Any other file is a part of the chart, or depends on Argo CD's build environment.
+    // Only a name such as `$values/prod.yaml` can be checked. Any other is a file of the remote
+    // chart, or has a variable of Argo CD.
     const ref = /^\$(?!ARGOCD_)([\w-]+)\/[^$]*$/.exec(name)?.[1];
     if (ref === undefined) return [];
     if (!refs.includes(ref)) {
@@ -171,7 +181,7 @@ function checkInlineValues(
   const [atCause] = explainValuesSyntax(at === undefined ? [] : readInline(at), deps);
   const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
   const placed = atCause ?? provenance.place(application, [...helm, 'values'], mistake);
-  // If a template has written the Application, only the text of the line can tell its place.
+  // An Application from a chart has no positions, so its template is searched for the faulty line.
   const line = inline.split('\n')[error.line - 1] ?? '';
   return [
     { ...placed, range: placed.range ?? findText(provenance.fileOf(application), line.trim()) },

@@ -1,5 +1,6 @@
-// Gives `validate` the remote charts of `try`'s store. Without a flag, not even the cache is read, so
-// that a verdict does not depend on what another run has left there.
+// Provides remote charts, from the cache that `validate` shares with `try`. Without --download,
+// --download-from or --chart-cache, the cache is not read either, so that a verdict does not depend
+// on an earlier run.
 import { hasPlaceholder } from '../../../client/diagnostics/problem.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { ChartStore } from '../../repository/downloads/chart-store.js';
@@ -22,7 +23,10 @@ export const noRemoteCharts: ChartProvider = {
   findRepositoryUrl: (alias) => Promise.resolve(`@${alias}`),
 };
 
-/** A failed pull is an error of the run, and not a mistake of the repository. */
+/**
+ * Returns the run's provider. A failed download goes into the report's `errors`, and is not a
+ * finding.
+ */
 export function openRemoteCharts(
   run: Run,
   { directory, errors, warnings }: DeployedResults,

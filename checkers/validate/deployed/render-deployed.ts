@@ -1,6 +1,6 @@
-// Renders what a repository deploys besides its roots: the deliveries of each entrypoint, the roots
-// that have `helmCharts`, and the local charts. A run on a few files renders only what they affect,
-// and what is needed to find that out.
+// Renders everything that a plain kustomize build does not cover, in this order: the deliveries of
+// each cluster, the roots that have `helmCharts`, and the local charts. A run on a few files skips
+// what those files cannot affect.
 import { existsSync } from 'node:fs';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -40,7 +40,9 @@ import { SelectedFiles } from './selected-files.js';
 
 interface Options extends RunContext {
   readonly paths: readonly string[];
-  /** The paths with which the user has asked for a chart. Default: `paths`. */
+  /**
+   * A chart that one of these paths names gets a warning for each unchecked part. Default: `paths`.
+   */
   readonly namedPaths?: readonly string[];
   readonly run: Run;
   readonly host: Host;
@@ -94,7 +96,8 @@ class RepositoryRenderer {
       cache,
       secrets,
       isOffline: true,
-      // The search has found each ignored file that git tracks.
+      // A file that `.gitignore` matches may still be tracked, in which case the search has found
+      // it.
       isLocalOnly: (file) => !found.has(file) && isIgnoredByGit(file),
       signal,
     };
@@ -128,9 +131,15 @@ class RepositoryRenderer {
     await this.#charts.renderLocalCharts();
   }
 
+  /**
+   * Renders the possible entrypoints in rounds, and drops those that an earlier round has
+   * delivered.
+   */
   async #renderClusters(): Promise<void> {
     const index = this.#survey.index ?? this.#context.repository.kustomizations;
     const reach = new ClusterReach(this.#survey, this.#selected, index);
+    // With --source, a path may be relative to another directory, which `ClusterReach` cannot
+    // follow.
     const hasOtherRoots = this.#options.run.settings.source.length > 0;
     const collector = this.#collector;
     let candidates = listCandidates(this.#survey, collector.dataFiles);
@@ -143,7 +152,8 @@ class RepositoryRenderer {
           found.push(await collector.collect(entrypoint, entry));
       };
       await inParallel(clusters, follow, maxParallelRenderers);
-      // The first delivery words a mistake that several share, so the order must be the same each time.
+      // If several deliveries share a mistake, the report has the message of the first. The
+      // clusters are therefore added in a fixed order, and not as their renderings finish.
       for (const [entrypoint, found] of clusters)
         for (const cluster of found) this.#addCluster(cluster, entrypoint);
       candidates = candidates.filter(
@@ -154,7 +164,10 @@ class RepositoryRenderer {
       this.#results.warnings.add(`--source ${name} matches no GitRepository or OCIRepository`);
   }
 
-  /** Its own check reports why an entrypoint cannot be rendered. A chart may have several cases. */
+  /**
+   * Returns the entrypoint's own objects: one rendering, or for a chart one for each case. A failed
+   * build is not reported here, because the ordinary check of the root reports it.
+   */
   async #renderEntrypoint(entrypoint: Entrypoint): Promise<Rendering[]> {
     const { sources } = this.#options.host;
     const asWritten = (files: readonly string[]): Rendering[] => {
@@ -167,7 +180,7 @@ class RepositoryRenderer {
     if (entrypoint.type === 'files') return asWritten(entrypoint.files);
     const { directory: path } = entrypoint;
     const resources = entrypoint.type === 'root' ? entrypoint.tree.resources : [];
-    // The HelmReleases of a repository without charts are only counted, which needs no build.
+    // The root has only HelmReleases whose charts are unavailable. Listing those needs no build.
     if (entrypoint.type === 'root' && !this.#collector.leadsToDeliveries(entrypoint.tree))
       return asWritten(resources);
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);
@@ -187,7 +200,7 @@ class RepositoryRenderer {
 
   #addCluster(cluster: Cluster, entrypoint: Entrypoint): void {
     const { coverage } = this.#results;
-    if (cluster.type !== 'parked') coverage.addCluster(cluster, entrypoint);
+    if (cluster.type !== 'undeployed') coverage.addCluster(cluster, entrypoint);
     for (const delivery of cluster.deliveries) {
       if (delivery.manifest.kind !== 'HelmRelease')
         coverage.addDelivery(this.#provenance.fileOf(delivery.manifest), {
@@ -212,7 +225,9 @@ class RepositoryRenderer {
     this.#checks.addBuild(delivery, owner, cluster);
   }
 
-  /** If this fails, the root is checked like any other that cannot be built. */
+  /**
+   * Builds a root that has `helmCharts`. If that is impossible, the root later gets `not-built`.
+   */
   async #renderRootWithCharts(root: Tree): Promise<void> {
     const entries = listChartEntries(root);
     if (
@@ -242,7 +257,7 @@ class RepositoryRenderer {
       const { omittedCharts = [] } = build;
       for (const { name, reason } of omittedCharts) report(name, reason);
       this.#checks.addUnpublishedCharts(build);
-      // Without any of its charts, the ordinary check of a root says as much.
+      // If no chart was rendered, the build is discarded, and the root later gets `not-built`.
       if (omittedCharts.length < entries.length) this.#checks.addBuild(build, undefined);
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
@@ -251,7 +266,7 @@ class RepositoryRenderer {
   }
 }
 
-/** An unlisted file may be a patch of a Flux or Argo CD object, which has no source. */
+/** Whether a Flux or Argo CD object has no source, and so is probably an unlisted patch. */
 const isPatchOfDelivery = (object: KubeObject): boolean =>
   ['Kustomization', 'HelmRelease', 'Application'].includes(object.kind) &&
   ![

@@ -1,9 +1,9 @@
-// Knows which files of a repository the user has selected, and so what a run can leave out.
+// The files of a repository that the user has selected. A run skips what they do not affect.
 import { dirname, relative } from 'node:path';
 import { isInside, type Repository } from '../../repository/files/root.js';
 import { displayNameOf, realPathOf, type SurveyedRepository } from '../survey.js';
 
-/** Its methods take real paths. */
+/** All paths are real paths. */
 export class SelectedFiles {
   /** Whether the whole repository is selected. */
   readonly hasAll: boolean;
@@ -21,7 +21,7 @@ export class SelectedFiles {
   ) {
     this.hasAll = isSearched;
     this.#repository = repository;
-    // `.` stands for the whole repository, even if that is one chart.
+    // `.` does not count as naming a chart, even if the whole repository is one chart.
     this.#namedPaths = paths.filter((path) => relative('.', path) !== '').map(realPathOf);
     for (const name of selectedFiles.toReversed()) {
       const file = realPathOf(name);

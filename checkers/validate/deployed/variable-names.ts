@@ -1,5 +1,5 @@
-// Finds the misspelled variables of a Kustomization that also has a source outside the repository.
-// That source may define any name, so only a slip of one letter counts.
+// Finds the misspelled variables of a Flux Kustomization whose `substituteFrom` names an object
+// outside the repository. That object may define any name, so only an evident typo is reported.
 import { isTypoOf } from '../../../client/diagnostics/unknown-kind.js';
 import { getOrCompute, groupBy } from '../../../runtime/collections.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -7,8 +7,10 @@ import type { VariableUse } from '../../repository/model/delivery.js';
 import { correctTypo } from '../../suggest-name.js';
 import type { Cluster } from './cluster.js';
 
-/** `clusterType` is near `clusterName`, but is no slip. */
-const isSlip = (typed: string, intended: string): boolean =>
+/**
+ * Whether two names differ by one typo. `clusterType` resembles `clusterName`, but does not count.
+ */
+const isOneTypo = (typed: string, intended: string): boolean =>
   correctTypo(typed, [intended]) !== undefined &&
   (isTypoOf(typed, intended) ||
     (typed.length === intended.length &&
@@ -18,9 +20,12 @@ export class VariableNames {
   readonly #usesByFile = new Map<string, string[]>();
   readonly #usesByCluster = new WeakMap<Cluster, Map<string, string[]>>();
 
-  /** Returns a defined variable, or one that the cluster's files use at least twice as often. */
+  /**
+   * Returns the name that was probably meant: a similar variable that is defined, or that the
+   * cluster's files use at least twice as often.
+   */
   findIntended({ name, intended }: VariableUse, cluster: Cluster): string | undefined {
-    if (intended !== undefined && isSlip(name, intended)) return intended;
+    if (intended !== undefined && isOneTypo(name, intended)) return intended;
     const uses = getOrCompute(this.#usesByCluster, cluster, () =>
       groupBy(
         [...cluster.files].flatMap((it) => this.#listUses(it)),
@@ -29,11 +34,14 @@ export class VariableNames {
     );
     const ownCount = uses.get(name)?.length ?? 1;
     return [...uses].find(
-      ([other, { length }]) => length >= 2 * ownCount && isSlip(name, other),
+      ([other, { length }]) => length >= 2 * ownCount && isOneTypo(name, other),
     )?.[0];
   }
 
-  /** This reads the text, so that a run which builds only some trees has the same result. */
+  /**
+   * Returns the variables in a file's text. It needs no build, so a run on a few files counts the
+   * same.
+   */
   #listUses(file: string): string[] {
     return getOrCompute(this.#usesByFile, file, () => readText(file).match(/(?<=\$\{)\w+/g) ?? []);
   }

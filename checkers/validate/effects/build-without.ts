@@ -1,4 +1,5 @@
-// Builds a copy of a tree in which some edits are disabled.
+// Builds a copy of a tree in which some edits are disabled. If the output stays the same, those
+// edits have no effect.
 import { dirname, resolve } from 'node:path';
 import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -11,7 +12,10 @@ import { fieldNameOf, type SourceField } from '../../repository/files/source-fil
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { Selector } from './selectors.js';
 
-/** Removing an edit could leave a list empty, which kustomize rejects. */
+/**
+ * An edit is disabled by giving it one of these selectors. Removing it could leave a list empty,
+ * which kustomize rejects.
+ */
 const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
   patch: { kind: 'MatchesNothing', name: 'matches-nothing' },
   replacement: { kind: 'MatchesNothing' },
@@ -21,7 +25,10 @@ const matchingNothing: Readonly<Record<Selector['type'], Json>> = {
 export const stringifyObjects = (built: readonly { readonly object: Json }[]): string =>
   stringifyJson(built.map(({ object }) => object));
 
-/** Returns the objects as text, or undefined if the copy cannot be built. The tree has no build blockers. */
+/**
+ * Returns the built objects as text, or undefined if the copy cannot be built. The caller must pass
+ * a tree without build blockers, such as a remote base.
+ */
 export async function buildWithout(
   disabled: readonly Selector[],
   { tree, index }: SelectedTree,
@@ -29,7 +36,7 @@ export async function buildWithout(
 ): Promise<string | undefined> {
   const { repository, sources } = index;
   if ([...tree.roles.keys()].some((file) => leadsOut(repository.root, file))) return undefined;
-  // Flux generates the kustomization of a directory that has none, so the top one may have no file.
+  // The top kustomization is always written from memory, because Flux may have generated it.
   const read = (file: string): Buffer => {
     const documents = file === tree.top.file ? [tree.top.content] : sources.documentsOf(file);
     const isRewritten = file === tree.top.file || disabled.some(({ at }) => at.file === file);
@@ -37,6 +44,7 @@ export async function buildWithout(
     return Buffer.from(documents.map((it) => rewrite(it, disabled)).join('\n---\n'));
   };
   const contents = new Map([...tree.roles.keys()].map((file) => [file, read(file)]));
+  // `contents` has real paths. The copy also needs each path that is named through a symbolic link.
   const links = new Map<string, string>();
   for (const { directory, name, target } of tree.references) {
     const path = resolve(directory, name);
@@ -55,6 +63,7 @@ export async function buildWithout(
   }
 }
 
+/** Returns a document as JSON, with each of its disabled selectors replaced. */
 function rewrite(
   { file, document, value = null }: SourceField,
   disabled: readonly Selector[],

@@ -13,13 +13,18 @@ import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { BuiltObject } from '../kustomize/built-object.js';
 
-/** A shell and Docker Compose remove each of these from a value. */
+/**
+ * The parts of a line in an env file that a shell removes, but that kustomize keeps in the value.
+ */
 const keptParts = [
   { pattern: /^(?:"[^"]*"|'[^']*')(?:\s+#.*)?\s*$/, name: 'the quotes', hint: 'remove them' },
   { pattern: /\s#\s/, name: 'the comment', hint: 'move it to a line of its own' },
 ];
 
-/** The diagnostics have no excerpt, because such a file often holds credentials. */
+/**
+ * Reports the quotes and comments in an env file, without excerpts, because it may hold
+ * credentials.
+ */
 export const checkEnvFile = (file: string, name: string): Diagnostic[] =>
   readText(file)
     .split(/\r?\n/)
@@ -55,10 +60,14 @@ const isGenerated = (built: BuiltObject): boolean =>
   hashSuffix.test(nameOf(built)) &&
   !nameOf(built).endsWith(writtenNameOf(built.origin));
 
-/** Returns the references that still have a generator's name, although its object has a hash. */
+/**
+ * Finds the references that kustomize has not updated, such as one to `settings` when the generated
+ * ConfigMap is named `settings-5g7h9k2m4c`.
+ */
 export function findStaleReferences(objects: readonly BuiltObject[]): [BuiltObject, Problem][] {
   return objects.filter(isGenerated).flatMap((generated) => {
     const [kind, name] = [kindOf(generated), writtenNameOf(generated.origin)];
+    // A reference is correct if the build also has an object with the plain name.
     const plain = objects.filter((it) => kindOf(it) === kind && nameOf(it) === name);
     const findsPlain = (user: BuiltObject): boolean =>
       plain.some(
@@ -73,7 +82,8 @@ export function findStaleReferences(objects: readonly BuiltObject[]): [BuiltObje
         const isReference = (value: Json | undefined, path: FieldPath): boolean =>
           value === name &&
           (referencePaths[kind]?.test(path.join('.')) === true ||
-            // As in the `valuesFrom` of a HelmRelease.
+            // A reference may also have the form `{kind, name}`, as in a HelmRelease's
+            // `valuesFrom`.
             (path.at(-1) === 'name' &&
               getString(memberAt(user.object, path.slice(0, -1)), 'kind') === kind));
         const hint =

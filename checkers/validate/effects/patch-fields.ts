@@ -1,5 +1,6 @@
-// Finds the unknown fields in the list items of a strategic merge patch. If such a field is a
-// misspelled merge key, kustomize empties the whole list, and the built object shows no mistake.
+// Finds the unknown fields in the list items of a strategic merge patch. If a merge key is
+// misspelled, as in `env: [{nmae: A}]`, kustomize empties the whole list. The built object is then
+// valid, so the patch itself must be checked.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import { memberAt } from '../../../client/diagnostics/problem.js';
@@ -12,7 +13,10 @@ import {
 import { resultOf, type Input } from '../input.js';
 import { listPatchEntries, readPatches } from '../kustomize/edits.js';
 
-/** Returns the patches that have a document of their own, and the kind of the objects they change. */
+/**
+ * Returns the patches that can be checked as objects: each is a whole YAML document, and its `kind`
+ * is that of its target.
+ */
 export const listMergePatches = (layer: Layer, sources: SourceFiles): SourceField[] =>
   listPatchEntries(layer).flatMap((entry) => {
     const [target] = selectFields(entry, 'target');
@@ -31,7 +35,8 @@ export const patchFieldsInput = ({ document }: SourceField, name: string): Input
     const { diagnostics } = checkDocument(name, document, catalog, {
       ...options,
       completeness: 'patch',
-      // Any other unknown field reaches the built object, unless its null removes it from there.
+      // Only the unknown fields of list items are kept, because the check of the built object finds
+      // the others. A field that is set to null is a deletion, and not a mistake.
       isOverridden: ({ code, path }, object) =>
         code !== 'unknown-field' ||
         typeof path.at(-2) !== 'number' ||

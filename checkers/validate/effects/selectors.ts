@@ -1,4 +1,5 @@
-// Lists the edits of a tree that choose their own objects, and may therefore choose none.
+// Lists the selectors of a tree's patches, replacements and images, and estimates whether each
+// matches anything. unmatched-edits.ts confirms the doubtful ones with a build.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -37,9 +38,9 @@ export interface Selector {
 
 /** A selector in one build. */
 export interface SelectorUse extends Selector {
-  /** An estimate, which only decides whether kustomize is asked. */
+  /** Estimates whether the selector matches. If not, a further build decides. */
   readonly seemsToMatch: () => boolean;
-  /** Finds the field that is to blame, and the values with which it would match. */
+  /** Returns the field of the selector that is probably wrong, and the values that would match. */
   readonly explain: () => { readonly at: SourceField; readonly choices: readonly string[] };
 }
 
@@ -60,7 +61,7 @@ export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
     ...ofType('patch', listPatchEntries(layer), 'target'),
     ...ofType('replacement', replacements, 'targets.select'),
     ...ofType('image', [content], 'images.name'),
-    // The configuration of a plugin within a string has no position of its own.
+    // A selector inside an inline plugin configuration is left out, because it has no position.
   ].filter(({ at }) => memberAt(at.document.value, at.path) === at.value);
 }
 
@@ -124,7 +125,7 @@ function toImageUse(
     listCandidates()
       .flatMap(({ object }) => listImages(object))
       .map(imageNameOf);
-  // After a base has renamed an image, its written name matches no longer.
+  // Once another entry has renamed an image, the name in the manifest no longer matches.
   const isRenamed = others.some(
     (it) => getString(it, 'name') === name && ![name, ''].includes(getString(it, 'newName')),
   );
@@ -142,7 +143,7 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
     listCandidates().filter((candidate) => isSelected(candidate, target));
   const explain: SelectorUse['explain'] = () => {
     const fields = membersOf(at);
-    // A field is to blame if the others match without it.
+    // A field is probably the wrong one if the target matches an object without it.
     const blamed = Object.entries(valuesByKey).flatMap(([key, valuesOf]) => {
       const field = fields.find((it) => fieldNameOf(it) === key);
       const others = fields
@@ -155,7 +156,8 @@ function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): Se
       findSimilarName(stringOrEmpty(field.value), choices) !== undefined;
     return blamed.find(hasTypo) ?? blamed[0] ?? { at, choices: [] };
   };
-  // A layer's own prefix, namespace and labels come after its patches, but the built objects have them.
+  // Kustomize applies a layer's patches before its prefix, namespace and labels. A target that
+  // tests one of those must therefore match the written object, and not only the built one.
   const ownFields = listChangedKeys([layer]);
   const needsOwnField =
     selector.type === 'patch' && membersOf(at).some((it) => ownFields.includes(fieldNameOf(it)));

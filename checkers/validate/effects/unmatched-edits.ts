@@ -1,5 +1,7 @@
-// Finds the patches, replacements and images that match nothing. An estimate picks the suspects, and
-// kustomize decides: each build must be the same without the edit. So most runs need no more builds.
+// Finds the patches, replacements and images that match nothing, in two steps. First, selectors.ts
+// estimates which edits are suspects. Then each tree with suspects is built again without them, and
+// an edit is reported only if no output changes. Most runs have no suspects, and need no more
+// builds.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -20,7 +22,10 @@ import { listSelectors, listUses, type Selector, type SelectorUse } from './sele
 /** Identifies a selector in all trees. */
 const idOf = ({ at }: Selector): string => [at.file, at.document.firstLine, ...at.path].join('\n');
 
-/** Flux's guide has users commit their patches beside an empty file, which `flux bootstrap` fills. */
+/**
+ * Whether gotk-components.yaml is still empty. Flux's guide has users commit patches for it before
+ * `flux bootstrap` fills it, so they cannot match yet.
+ */
 const awaitsBootstrap = ({ tree, index }: SelectedTree): boolean =>
   tree.resources.some(
     (file) =>
@@ -30,7 +35,7 @@ const awaitsBootstrap = ({ tree, index }: SelectedTree): boolean =>
 interface Scope {
   /** Whether the user has named a file. */
   readonly isNamed: (file: string) => boolean;
-  /** Whether `outcomes` has all the trees that reach such a file, because none is excluded. */
+  /** Whether no tree is excluded, so that the run has built every tree that uses a named file. */
   readonly hasAllUsers: boolean;
 }
 
@@ -39,7 +44,9 @@ export async function findUnmatchedEdits(
   { isNamed, hasAllUsers }: Scope,
   context: RunContext,
 ): Promise<KustomizeProblem[]> {
-  /** The selectors that match in some tree, or that a tree without a whole build uses. */
+  /**
+   * The IDs of the selectors that are not reported: they match in some tree, or cannot be judged.
+   */
   const cleared = new Set<string>();
   const suspects = new Map<SelectedTree, SelectorUse[]>();
   for (const [selected, outcome] of outcomes) {
@@ -51,7 +58,8 @@ export async function findUnmatchedEdits(
     }
     for (const use of listUses(tree, outcome.objects, index.sources)) {
       const { file, isComponent } = use.layer.kustomization;
-      // A Component, or a file of edits, sees other objects in each tree that uses it.
+      // An edit in a Component or in a separate file may be meant for only one of the trees that
+      // use it, so it can be judged only if all of them were built.
       const isShared = isComponent || use.at.file !== file;
       const canJudge = isShared
         ? hasAllUsers && isNamed(use.at.file)
@@ -79,10 +87,13 @@ export async function findUnmatchedEdits(
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
-  return listOpen([...suspects.values()].flat()).map(toFinding);
+  return listOpen([...suspects.values()].flat()).map(toProblem);
 }
 
-/** Returns the selectors without which the build differs, or all if kustomize cannot tell. */
+/**
+ * Returns the selectors whose removal changes the build, or all of them if the copy cannot be
+ * built.
+ */
 async function findEffective(
   selectors: readonly Selector[],
   selected: SelectedTree,
@@ -91,8 +102,8 @@ async function findEffective(
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
   const withoutAll = await buildWithout(selectors, selected, context);
-  // The run has already built a root. A delivery's build cannot be reused, because its settings
-  // could undo an edit.
+  // For a root, the result is compared with the build that the run already has. A delivery needs a
+  // new build, because its own settings could hide the effect of an edit.
   const isRoot = outcome?.type === 'built' && selected.delivery === undefined;
   if (isRoot && withoutAll === stringifyObjects(outcome.objects)) return [];
   const whole = await buildWithout([], selected, context);
@@ -131,7 +142,7 @@ function advise(
   return suggest(written, choices, intro).replace(/^; /, '') || undefined;
 }
 
-function toFinding(use: SelectorUse): KustomizeProblem {
+function toProblem(use: SelectorUse): KustomizeProblem {
   const { at, choices } = use.explain();
   const written = stringOrEmpty(at.value);
   const intended = correctTypo(written, choices);

@@ -1,22 +1,23 @@
-// A check reports each mistake with the facts about its source. filters.ts decides what they mean.
+// A fact is a tag that says where a finding comes from. A check only attaches facts. filters.ts
+// reads them, and decides whether the finding is an error, a warning, or not reported.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 
 export type Fact =
   /** Helm installs the object. */
   | 'installed-by-helm'
-  /** The user has asked for the chart neither with a path nor with `eachValues`. */
+  /** A search has found the chart, as in `validate .`. No path and no `eachValues` names it. */
   | 'unrequested-chart'
-  /** The mistake is in the text of a pulled chart. */
+  /** The mistake is in a downloaded or pinned chart, which the user cannot edit. */
   | 'in-pulled-chart'
   /** The mistake disappears without the release name that `helm template` invents. */
   | 'from-release-name'
-  /** The faulty output comes from a value that the case lacks, or of which it has only a dummy. */
+  /** The mistake comes from a chart value that is empty, or is a dummy such as `CHANGE_ME`. */
   | 'from-missing-value'
   /** Only the generated values of `allTemplates` show the mistake. */
   | 'from-generated-values'
-  /** The mistake disappears on top of a values file whose name makes it a base. */
+  /** The mistake disappears if a base file such as `values-common.yaml` is applied first. */
   | 'fixed-by-base-values'
-  /** The mistake disappears on top of another values file. */
+  /** The mistake disappears if another file, such as `values-dev.yaml`, is applied first. */
   | 'fixed-by-other-values'
   /** The mistake depends on a value such as `$HOST` or `__HOST__`. */
   | 'from-placeholder'
@@ -37,7 +38,7 @@ export interface WithFacts {
   readonly facts?: readonly Fact[] | undefined;
 }
 
-/** A diagnostic as a check reports it. No report has the facts. */
+/** A diagnostic as a check returns it. The facts are removed before it goes into the report. */
 export type FoundDiagnostic = Diagnostic & WithFacts;
 
 export const withFact = (diagnostic: FoundDiagnostic, fact: Fact): FoundDiagnostic => ({

@@ -16,7 +16,7 @@ interface Filter {
 /** The filters apply from top to bottom. If none does, a finding keeps the severity of its check. */
 export const filters = [
   {
-    // Helm keeps no copy of an object in an annotation.
+    // The limit is that of kubectl's last-applied annotation, which Helm does not write.
     name: 'helm-size',
     outcome: 'dropped',
     applies: ({ diagnostic, facts }) =>
@@ -44,7 +44,7 @@ export const filters = [
     applies: ({ facts }) => facts.includes('fixed-by-other-values'),
   },
   {
-    // No user may ever give those values.
+    // It is possible that no real installation sets those values.
     name: 'generated-values',
     outcome: 'warning',
     applies: ({ facts }) => facts.includes('from-generated-values'),
@@ -56,7 +56,8 @@ export const filters = [
     applies: ({ diagnostic, facts }) => facts.includes('in-pulled-chart') && !isError(diagnostic),
   },
   {
-    // A run that passed with --fail-on-warning before charts were rendered must still pass.
+    // Earlier releases did not render charts in `validate .`, and such a run must still pass with
+    // --fail-on-warning.
     name: 'unrequested-chart',
     outcome: 'not checked',
     applies: ({ diagnostic: { code }, facts }) =>
@@ -75,7 +76,7 @@ export const filters = [
     applies: (finding, run) =>
       finding.facts.includes('unlisted-flux-file') &&
       finding.diagnostic.object?.apiVersion.includes('.toolkit.fluxcd.io/') === true &&
-      run.isOmission(finding),
+      run.isMissingPart(finding),
     explain: () => 'no kustomization lists this file',
   },
   {
@@ -90,14 +91,16 @@ export const filters = [
     explain: () => 'no cluster deploys this',
   },
   {
-    // An overlay can break an object of an excluded file, such as a vendored base.
+    // An error in an excluded file, such as a vendored base, is kept if the user's overlay causes
+    // it.
     name: 'excluded',
     outcome: 'dropped',
     applies: (finding, run) =>
       run.isExcluded(finding) && !concernsWholeBuild(finding) && !run.isErrorOfOverlay(finding),
   },
   {
-    // A generated value can show a mistake in a helper, which no search selects.
+    // A warning from generated values is kept, because it may be in `_helpers.tpl`, and a search
+    // selects only YAML and JSON files.
     name: 'unselected',
     outcome: 'dropped',
     applies: (finding, run) =>
@@ -110,7 +113,7 @@ export const filters = [
     // A wrong value stays an error, because people also apply files by hand.
     name: 'undeployed',
     outcome: 'warning',
-    applies: (finding, run) => run.isOmission(finding) && run.isUndeployed(finding),
+    applies: (finding, run) => run.isMissingPart(finding) && run.isUndeployed(finding),
     explain: ({ input }) => `no cluster deploys ${input.root ?? 'this'}`,
   },
   {
@@ -148,7 +151,7 @@ export const filters = [
     applies: (finding, run) => run.isIgnored(finding),
   },
   {
-    // A hint names a known kind that is spelled almost the same, or a source that is unavailable.
+    // A warning with a hint is kept: the kind is probably misspelled, or its schema failed to load.
     name: 'ignore-missing-schemas',
     outcome: 'not checked',
     applies: ({ diagnostic: { code, hint } }, { options }) =>
@@ -167,11 +170,13 @@ export const filters = [
   },
 ] as const satisfies readonly Filter[];
 
-/** A finding about a kustomization, a delivery or a missing build concerns each of their files. */
+/**
+ * Whether a finding is about a whole build, so that it matters whichever of its files is selected.
+ */
 const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
   diagnostic.code === 'not-built' || (input.role === 'kustomize' && input.root !== undefined);
 
-/** Kustomize cannot read or patch a file with one of these, and says so less clearly. */
+/** An error with one of these codes also fails the build, whose own message is less clear. */
 const buildStoppers = ['syntax', 'encoding', 'repeated-key', 'not-an-object', 'wrong-type'];
 
 /** Whether the finding is a failed build, and one of the others is an error that causes it. */

@@ -9,7 +9,7 @@ import type { Fact, FoundDiagnostic } from './facts.js';
 export interface Finding {
   readonly diagnostic: Diagnostic;
   readonly input: Input;
-  /** Those of the diagnostic and those of the input. */
+  /** The facts of the diagnostic, followed by those of its input. */
   readonly facts: readonly Fact[];
 }
 
@@ -39,25 +39,37 @@ export function stopsCheck({ diagnostic, input }: Finding): boolean {
   return isError(diagnostic) && input.role === 'kustomize' && diagnostic.object === undefined;
 }
 
-/** Groups the findings that show the same mistake, as those of several roots with one base do. */
+/**
+ * Groups the findings that show the same mistake. For example, three overlays of one base each find
+ * a typo in that base, which the report shows once.
+ */
 export function groupByMistake(findings: readonly Finding[]): Finding[][] {
   const counts = new Map<Input, Map<string, number>>();
-  // Two rules may fail at one place, so the second mistake of an input joins only another second.
+  // One input can have two different findings with the same key, such as a name that is both too
+  // long and malformed. To keep them apart, the findings of each input and key are numbered, and
+  // only those with the same number are grouped.
   const identify = ({ diagnostic, input }: Finding): string => {
     const key = deduplicationKeyOf(diagnostic);
     const countsOfInput = getOrCompute(counts, input, () => new Map());
     const count = (countsOfInput.get(key) ?? 0) + 1;
     countsOfInput.set(key, count);
+    // All objects of a remote base are reported at the line that includes it, so they need their
+    // ID.
     return [count, key, input.isExternal === true ? input.objectId : ''].join('\n');
   };
   return [...groupBy(findings, identify).values()];
 }
 
-/** The message cannot be the key, because each overlay may give the object another name. */
+/**
+ * Identifies a mistake by its position and code. The message is used only as a last resort, because
+ * it has the object's name, which each overlay may change.
+ */
 function deduplicationKeyOf({ file, range, severity, code, field, message }: Diagnostic): string {
-  // One warning is enough for all the roots that lack a program. A build blocker is at its own field.
+  // A `not-built` without a field has a general cause, such as that kustomize is not installed. It
+  // is reported once, and not for each root.
   if (code === 'not-built' && !field) return message;
   if (range === undefined) return [file, code, field, message].join('\n');
+  // All missing fields of a map are reported at that map, so their names must tell them apart.
   const missingKey = code === 'missing-field' ? field?.replace(/.*\./, '') : '';
   return [file, range.line, range.column, severity, code, missingKey].join('\n');
 }

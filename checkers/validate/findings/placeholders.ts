@@ -17,13 +17,16 @@ export const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w
 const templateAction =
   /\{\{[^]{0,2000}?\}\}|\{%[^]{0,2000}?%\}|\{#[^]{0,2000}?#\}|<%[^]{0,2000}?%>/g;
 
-/** A longer value is a script or a file, on which `variable` would take quadratic time. */
+/** A longer value is not tested for placeholders, because `variable` would take quadratic time. */
 const maxPlaceholderLength = 1000;
 
 /** Matches a placeholder without any text around it. */
 const wholeValue =
   /^(?:\$\w+|\$\([^)]*\)|__\w+__|#\{[^}]*\}|<[^>]*>|\{[{%].*[%}]\}|ref\+\S+|(?:change|replace)[ _-]?me|todo)$/is;
 
+/**
+ * Whether a value has a placeholder. With `mustBeWhole`, `$HOST` counts, but `www.$HOST` does not.
+ */
 export const mayBeFilledIn = (text: string, { mustBeWhole = false } = {}): boolean =>
   (!mustBeWhole || wholeValue.test(text)) &&
   text.length <= maxPlaceholderLength &&
@@ -37,7 +40,8 @@ export const withPlaceholderFact = (problem: Problem, diagnostic: Diagnostic): D
 export function isBrokenByTemplate(document: ParsedDocument): boolean {
   const { text, error } = document;
   if (error === undefined) return false;
-  // Each line keeps its number. A line with nothing else stands for any lines, or for none.
+  // Each action becomes the marker NUL, and keeps its line breaks so that line numbers stay the
+  // same. A line with only an action or a placeholder, such as `{{ if .A }}`, becomes empty.
   const marked = text
     .replaceAll(templateAction, (action) => `\0${action.replaceAll(/[^\n]/g, '')}`)
     .replaceAll(/^[ \t\0]+$/gm, (line) => (line.includes('\0') ? '' : line))
@@ -45,6 +49,7 @@ export function isBrokenByTemplate(document: ParsedDocument): boolean {
       hasPlaceholder(line) || mayBeFilledIn(line.trim()) ? '' : line,
     );
   if (marked === text) return false;
+  // An action may print a value or nothing, so the document is parsed in both ways.
   return ['0', ''].some((output) => {
     const filled = parseDocument({ ...document, text: marked.replaceAll('\0', output) });
     return filled.error?.line !== error.line;

@@ -1,4 +1,5 @@
-// Answers the questions of the rules that depend on the whole run, and not on one check.
+// Answers the filters' questions that need the whole run, such as whether a finding's file is
+// excluded, or whether any cluster deploys it.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { getOrCompute } from '../../../runtime/collections.js';
@@ -56,12 +57,13 @@ export class RunFacts {
   }
 
   /** Whether the finding is an error that an overlay could fix by adding something. */
-  isOmission({ diagnostic, input }: Finding): boolean {
+  isMissingPart({ diagnostic, input }: Finding): boolean {
     const { code, object, range } = diagnostic;
     if (!isError(diagnostic)) return false;
     if (code !== 'cel-rule')
       return ['missing-field', 'missing-file', 'build-failed'].includes(code);
-    // A CEL rule often requires one of two fields.
+    // A CEL rule often requires one of two fields. It counts if a field is missing at the same
+    // line.
     return (this.#results.get(input)?.diagnostics ?? []).some(
       (it) =>
         it.code === 'missing-field' &&
@@ -83,7 +85,8 @@ export class RunFacts {
 
   /** Returns the documents of a file that template syntax makes unparsable, unless Helm renders it. */
   listTemplates(file: string): readonly ParsedDocument[] {
-    // The file of a generator may have any text.
+    // Only files with a reported syntax error count. A generator's data file need not be YAML at
+    // all.
     if (!this.#filesWithSyntaxErrors.has(file)) return [];
     const { roles, sources } = this.#inputs.host;
     return getOrCompute(this.#templates, file, () => {
@@ -95,7 +98,7 @@ export class RunFacts {
     });
   }
 
-  /** Whether the finding is in one of `listTemplates`. */
+  /** Whether the finding is in a document that template syntax makes unparsable. */
   isInTemplate({ diagnostic: { file, range } }: Finding): boolean {
     const line = range?.line ?? 0;
     return this.listTemplates(file).some(
@@ -118,7 +121,8 @@ export class RunFacts {
     const isMatched = (it: Diagnostic): boolean =>
       patterns.some((pattern) => pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext));
     if (isMatched(diagnostic)) return true;
-    // A pattern names the built object, and must also apply while an editor cannot build it.
+    // A pattern has the name after the build, such as `prod-web`. While an editor has postponed the
+    // build, the finding has the written name `web`, so the estimated built names are tried too.
     const names = (diagnostic.object && input.listBuiltNames?.(diagnostic.object)) ?? [];
     return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
   }
@@ -133,7 +137,7 @@ export class RunFacts {
 function createIgnoreContext({ catalog, directories }: Run): IgnoreContext {
   const aliasesOf = (kind: string): string[] => listAliases(kind, catalog.resources);
   const listKindNames = (): string[] => {
-    // A pattern must mean the same whichever CRDs a run has loaded.
+    // Only built-in kinds count, so that a pattern means the same whichever CRDs a run has loaded.
     const builtIn = catalog.resources.filter(({ isCustom }) => isCustom !== true);
     const kinds = new Set(builtIn.map(({ kind }) => kind));
     return [...kinds].flatMap((it) => [it.toLowerCase(), ...listAliases(it, builtIn)]);

@@ -1,5 +1,6 @@
-// Turns kustomize's error into a short message at the line that it is about. The error has no
-// position and no code, so this searches its text. That chooses only the words and the place.
+// Turns kustomize's error into a short message at the line that causes it. The error has no
+// position and no code, so this file searches its text. A wrong guess affects only the wording and
+// the line, never the verdict.
 import { sep } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
@@ -19,10 +20,16 @@ import { listPatchEntries, readPatches, readReplacements } from './edits.js';
 
 const maxReasonLength = 300;
 
-/** Kustomize wraps an error once for each kustomization that leads to it. */
+/**
+ * Matches the prefixes that kustomize adds to an error, one for each kustomization from the root
+ * down. The group captures the directory of the innermost one.
+ */
 const wrapping = /^.*(?:(?:accumulation of|merging from|target for) path '([^']+)': )/s;
 
-/** Each pattern is removed. Several would repeat a patch or an object, which may be a Secret. */
+/**
+ * The parts of an error that are removed. Several quote a patch or an object, which may be a
+ * Secret.
+ */
 const noise: readonly RegExp[] = [
   /^(?:error: )?(?:accumulating \w+: )?(?:accumulation err=')?(?:accumulating resources from )?/i,
   /': must build at directory.*/s,
@@ -72,7 +79,8 @@ export function explainBuildFailure(error: string, tree: Tree, sources: SourceFi
     .reduce((rest, pattern) => rest.replace(pattern, ''), text)
     .replaceAll(directory + sep, '')
     .replaceAll(/\s+/g, ' ');
-  // The start of a Secret's value could be too short to be recognized, so no word is cut.
+  // A word that the abbreviation has cut is dropped. It could be the start of a Secret's value,
+  // which the filter for Secrets would no longer recognize.
   const shown = abbreviate(hideUrlSecrets(reword(reason)), maxReasonLength).replace(
     /\S+(?=\.{3}$)/,
     '',
@@ -84,7 +92,10 @@ export function explainBuildFailure(error: string, tree: Tree, sources: SourceFi
   };
 }
 
-/** Kustomize quotes the error of a Component, and some builds of kubectl quote the whole error. */
+/**
+ * Removes the quotes and escapes that kustomize adds to the error of a Component, and that some
+ * builds of kubectl add to every error.
+ */
 function unquote(text: string): string {
   const unescaped = text
     .replaceAll(/^"|(?<!\\)"$/g, '')
@@ -94,6 +105,7 @@ function unquote(text: string): string {
   return isBalanced ? unescaped : unescaped.replace(/"$/, '');
 }
 
+/** Returns the field that an error is about. The most specific clue is tried first. */
 function findPlace(text: string, layer: Layer, sources: SourceFiles): SourceField | undefined {
   const { content } = layer.kustomization;
   const patches = listPatchEntries(layer).flatMap((it) => readPatches(it, layer, sources));
@@ -117,7 +129,10 @@ function findPlace(text: string, layer: Layer, sources: SourceFiles): SourceFiel
   );
 }
 
-/** Kustomize's error for such an operation of a JSON patch names neither it nor its file. */
+/**
+ * Returns the invalid `op` or `path` of a JSON patch operation, which kustomize's error does not
+ * name.
+ */
 function findMalformedMember(operation: SourceField): SourceField | undefined {
   const operationNames = ['add', 'remove', 'replace', 'move', 'copy', 'test'];
   if (!operationNames.includes(getString(operation.value, 'op'))) return fieldAt(operation, 'op');
@@ -126,7 +141,7 @@ function findMalformedMember(operation: SourceField): SourceField | undefined {
 
 const nonStringKey = /(?<=^|[\s{,])(?:\d+(?:\.\d+)?|true|false)(?=:\s)/gi;
 
-/** kubectl converts a key such as the port in `9000: web` to a string, but kustomize does not. */
+/** Finds keys such as the number in `9000: web`, which kubectl accepts and kustomize rejects. */
 export function findNonStringKeys(object: SourceField): SourceField[] {
   const keys = object.document.text.match(nonStringKey)?.map((key) => key.toLowerCase());
   if (keys === undefined) return [];

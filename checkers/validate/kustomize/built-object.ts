@@ -1,4 +1,4 @@
-// An object of a build, in the form that its check needs.
+// An object that kustomize has output, with the place where the user has written it.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -9,8 +9,12 @@ import { toDocument, type SourceField } from '../../repository/files/source-file
 export interface BuiltObject {
   readonly document: ParsedDocument;
   readonly object: JsonObject;
-  /** The object in its own file, the entry that generates or includes it, or the top kustomization. */
+  /**
+   * Where the object is written: its document, or the entry of a generator or of a remote base. If
+   * that is unknown, it is the top kustomization.
+   */
   readonly origin: SourceField;
+  /** Whether the object comes from outside the repository, as from a remote base. */
   readonly isExternal: boolean;
 }
 

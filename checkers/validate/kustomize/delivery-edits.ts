@@ -1,6 +1,7 @@
-// Finds what Flux and Argo CD objects may change in a directory, without rendering them. An editor
-// needs that while a file is unsaved, and any run needs it for a delivery that cannot be rendered.
-// In doubt, a patch counts as applied.
+// Estimates what Flux and Argo CD objects change in a directory, without rendering them. For
+// example, a Deployment may lack its image if a patch in its Flux Kustomization targets it. The
+// estimate is needed for an unsaved file in an editor, and for a delivery that cannot be rendered.
+// If it is unclear whether a patch applies, it counts as applied.
 import { join, posix, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -40,11 +41,11 @@ export interface DeliveryEdits {
   readonly namespaces: readonly string[];
 }
 
-/** The results are kept, because each keystroke asks for them. */
+/** One finder is cached for each survey, because an editor needs its results at each keystroke. */
 const findersBySurvey = new WeakMap<Survey['gitOps'], EditFinder>();
 
 /**
- * Returns undefined if no delivery names the path or a directory above it.
+ * Returns the combined edits of all deliveries that apply a path, or undefined if there is none.
  * @param path The real path of a root's directory, or of a file that no kustomization lists.
  */
 export function findDeliveryEdits(
@@ -69,7 +70,10 @@ const finderOf = (survey: Survey, sources: SourceFiles): EditFinder =>
 /** Returns the name of an unrendered delivery that may add fields to an object. */
 export type CompletingDeliveryFinder = (candidate: Candidate) => string | undefined;
 
-/** Returns undefined if no unrendered delivery names the path, which needs no parsing. */
+/**
+ * Returns undefined if every delivery that names the path was rendered, so nothing needs
+ * estimating.
+ */
 export function createCompletingDeliveryFinder(
   path: string,
   survey: Survey,
@@ -78,12 +82,13 @@ export function createCompletingDeliveryFinder(
 ): CompletingDeliveryFinder | undefined {
   const isRendered = (file: string): boolean =>
     deployed.some((it) => it.coverage.hasFollowed(file));
-  // The path `./` more often means the root of another repository.
+  // A delivery with `path: ./` is left out, because it usually means another repository.
   if (survey.gitOps.listFilesNaming(path, { includesRoot: false }).every(isRendered))
     return undefined;
   return (candidate) => {
     const kind = getString(candidate.object, 'kind');
-    // The check of a root knows exactly which subjects get Flux's `targetNamespace`.
+    // `isCompletedByFlux` in tree-inputs.ts handles this case more exactly: it knows which subjects
+    // of a binding get Flux's `targetNamespace`.
     const isJudgedByRoot = ({ value }: SourceField): boolean =>
       kind === 'ClusterRoleBinding' &&
       hasKustomization(path) &&
@@ -127,11 +132,12 @@ export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): O
   return edits.namespaces.map((it) => ({ ...object, namespace: it || object.namespace }));
 }
 
+/** The edits of one delivery. `owner` is its Flux or Argo CD object. */
 interface OwnEdits extends DeliveryEdits {
   readonly owner: SourceField;
 }
 
-/** The settings that are written in a delivery, or in a patch of one. */
+/** The kustomize settings in one "holder", which is a delivery or a patch of a delivery. */
 interface Settings {
   readonly patches: readonly Edit[];
   readonly setsComponents: boolean;
@@ -160,11 +166,13 @@ class EditFinder {
     );
   }
 
+  /** Returns the Flux and Argo CD objects that may deliver a path. */
   #listOwners(path: string): SourceField[] {
     return getOrCompute(this.#ownersByPath, path, () => {
       const { gitOps } = this.#survey;
       const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
-      // The deliveries of different clusters mostly have the same paths.
+      // The answers are cached, because the deliveries of different clusters mostly have the same
+      // paths.
       const answers = new Map<string, boolean>();
       const isBelow = (name: string): boolean =>
         getOrCompute(answers, name, () =>
@@ -196,6 +204,11 @@ class EditFinder {
     };
   }
 
+  /**
+   * Whether an object may deliver the path that `#listOwners` is looking for.
+   * @param isBelow Whether that path is in a directory such as `./apps`.
+   * @param namingFiles The files whose text mentions that path.
+   */
   #mayDeliver(
     object: SourceField,
     isBelow: (name: string) => boolean,
@@ -204,17 +217,21 @@ class EditFinder {
     if (hasTemplatedEdits(object)) return namingFiles.includes(object.file);
     if (!isDeliveryKind(object)) return false;
     const names = getOrCompute(this.#pathsByOwner, object, () => listPaths(object));
-    // An object without a path delivers the root, is a patch, or gets any path from one.
+    // Without a path, the object may deliver anything: the default is the repository root, and a
+    // patch may set another path.
     if (names.length === 0) return this.#mayHaveLocalSource(object, '*');
     return names.some((name) => {
       if (name.includes('{')) return namingFiles.includes(object.file);
-      // Every repository has a root, so only the source tells whose root is meant.
+      // A path such as `./` exists in every repository, so only the source tells whether it is this
+      // one.
       if (!hasNamedSegment(name)) return this.#mayHaveLocalSource(object, name);
       return isBelow(name);
     });
   }
 
-  /** An object without a source is a patch, or gets its source from one. */
+  /**
+   * Whether the object's source may be this repository. If it has none, a patch may add any source.
+   */
   #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
     const checkout = (this.#checkout ??= new Checkout(this.#survey.repository.root));
     const mayBeLocalUrl = (url: string): boolean =>
@@ -241,7 +258,10 @@ class EditFinder {
       .map(({ value }) => getString(value, 'spec', 'url'));
   }
 
-  /** An ancestor or an overlay can give a delivery further settings. Their targets are not followed. */
+  /**
+   * Returns the patches that may change the delivery itself: those of the deliveries above it, and
+   * of the kustomizations that include any of them. All count, whatever their targets.
+   */
   #listPatchesOf(owner: SourceField): SourceField[] {
     const treesOf = ({ file }: SourceField): readonly Tree[] =>
       this.#survey.index?.treesByFile.get(file) ?? [];
@@ -262,7 +282,7 @@ class EditFinder {
     );
   }
 
-  /** Many deliveries share their ancestors and overlays, so each holder is read once. */
+  /** The result is cached, because many deliveries share the patches above them. */
   #settingsOf(holder: SourceField): Settings {
     return getOrCompute(this.#settingsByHolder, holder, () => {
       const maps = listMaps(holder);
@@ -299,7 +319,11 @@ const isDeliveryKind = ({ value }: SourceField): boolean =>
 /** A delivery with none of these fields adds no field to an object, apart from a namespace. */
 const completingField = /\b(?:patches|components)["']?\s*:/;
 
-/** The patches in a template cannot be read: in that of a chart, or in a string of a generator. */
+/**
+ * Whether a template may produce a delivery with patches, which cannot be read before it is
+ * rendered. The template is a document of a chart, or a string in an ApplicationSet or a
+ * ResourceSet.
+ */
 function hasTemplatedEdits({ document, value }: SourceField): boolean {
   const templates =
     document.error === undefined
@@ -321,7 +345,10 @@ const namespaceOf = (owner: SourceField): string =>
 /** The settings below these keys apply only to a chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
 
-/** The depth of a setting differs between the kinds, their templates and their patches. */
+/**
+ * Returns the maps at every depth of a field. Settings are searched in all of them, because
+ * `patches`, for example, is below `spec` in Flux and below `spec.source.kustomize` in Argo CD.
+ */
 function listMaps(field: SourceField): SourceField[] {
   const { value, path } = field;
   if (typeof value !== 'object' || path.some((key) => helmKeys.has(key))) return [];
@@ -334,7 +361,7 @@ function findSettings(holder: SourceField, ...names: string[]): SourceField[] {
   return names.flatMap((name) => maps.flatMap((field) => selectFields(field, name)));
 }
 
-/** The value of an operation in a JSON patch has its name only in the operation's path. */
+/** Whether a JSON patch sets the setting, as with `path: /spec/components`. */
 const isOperationOn = ({ document }: SourceField, name: string): boolean =>
   document.text.includes(`/spec/${name}`);
 

@@ -1,5 +1,5 @@
-// Lists the places in a tree that set fields of objects: patches, replacements, labels and so on.
-// They only tell where a mistake is written. What is built is always kustomize's decision.
+// Lists the edits of a tree: the patches, replacements, labels and other entries that set fields of
+// objects. They are used to find the line that causes a mistake. Only kustomize applies them.
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -18,24 +18,31 @@ import {
 } from '../../repository/files/source-files.js';
 import { isSelected, type Candidate } from './target.js';
 
-/** A field of an object, about which an edit is asked. */
+/** One field of one object, against which an edit is matched. */
 export interface EditedField extends Candidate {
   readonly path: FieldPath;
 }
 
 export interface Edit {
   /**
-   * A `merge` adds the members of `at`, and a `set` puts `at` in the place of a field. The result
-   * of a `copy` and of a `remove` is not written anywhere.
+   * - `merge`: the members of `at` are added, as by a strategic merge patch.
+   * - `set`: `at` replaces the field, as by a JSON patch.
+   * - `copy`: the field gets a value from elsewhere, as by a replacement.
+   * - `remove`: the field is deleted.
    */
   readonly type: 'merge' | 'set' | 'copy' | 'remove';
+  /** Where the edit is written. */
   readonly at: SourceField;
   /** The `target` of a patch or a replacement, which may add fields to the objects that it chooses. */
   readonly target?: Json | undefined;
-  /** Returns how many keys of the path lead to the edited field, or undefined if none do. */
+  /**
+   * Returns the depth at which the edit applies to a field's path, or undefined if it does not
+   * apply. For example, an edit of `/spec/ports` gives 2 for `spec.ports[0].name`.
+   */
   readonly match: (field: EditedField) => number | undefined;
 }
 
+/** An edit with the files to whose objects it can apply. */
 export interface ScopedEdit extends Edit {
   readonly scope: Layer['scope'];
 }
@@ -82,7 +89,7 @@ export const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
     .flatMap((name) => selectFields(content, name))
     .some(({ value }) => value !== false);
 
-/** The paths that the entries of a patch or a replacement may name. */
+/** The resolved paths of a layer, in which the file of a patch or a replacement is looked up. */
 type Paths = Pick<Layer, 'references'>;
 
 type TargetReader = (written: Json | undefined) => Json | undefined;
@@ -106,7 +113,10 @@ function readNamed(field: SourceField, layer: Paths, sources: SourceFiles): read
   return target?.type === 'file' ? sources.documentsOf(target.file) : readInline(field);
 }
 
-/** The documents of a block scalar keep their lines. Those of any other string are placed at it. */
+/**
+ * Parses the YAML in a string field, such as an inline patch. In a block scalar (`|`), each field
+ * keeps its own line in the file. In any other string, all fields get the position of the string.
+ */
 export function readInline(field: SourceField): SourceField[] {
   const { file, document, path } = field;
   const text = stringOrEmpty(field.value).trimEnd();
@@ -160,7 +170,7 @@ function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: Target
       name: getString(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
       namespace: getString(patch.value, 'metadata', 'namespace'),
     });
-  // These fields of a patch only choose its object.
+  // The kind, name and namespace of a patch only select its object, so they are not edits.
   const isIdentity = ([first, second]: FieldPath): boolean =>
     first === 'metadata'
       ? second === 'name' || second === 'namespace'
@@ -204,7 +214,10 @@ function toReplacementEdits(replacement: SourceField): Edit[] {
   });
 }
 
-/** The keys may be those of a JSON pointer or of a replacement. */
+/**
+ * Implements `Edit.match` for the keys of a JSON pointer or of a replacement's path. A list item is
+ * matched by its index, by `-`, by `*` or by a key such as `name=web`.
+ */
 function matchKeys(keys: readonly string[], { object, path }: EditedField): number | undefined {
   const matchesAt = (key: string, index: number): boolean => {
     const own = path[index];
@@ -228,7 +241,8 @@ function listMetadataEdits(content: SourceField): Edit[] {
       .map((at) =>
         setting(at, ({ path }) => path.at(-1) === fieldNameOf(at) && maps.includes(path.at(-2))),
       );
-  // A valid affix is not to blame for an invalid name.
+  // A prefix or suffix counts as an edit only if it is invalid itself. Otherwise, an invalid name
+  // is reported where the name is written.
   const affixOf = (name: string, valid: RegExp): Edit[] =>
     selectFields(content, name)
       .filter(({ value }) => !valid.test(stringOrEmpty(value)))
@@ -261,7 +275,7 @@ const toReplicasEdit = (entry: SourceField): Edit => ({
       : undefined,
 });
 
-/** The name, the literals and the files of a generator each give one field. */
+/** Returns an edit for the name of each generated object, and for each of its data keys. */
 function listGeneratorEdits(content: SourceField, kind: string): Edit[] {
   return selectFields(content, `${kind}Generator`).flatMap((entry) => {
     const selector = { kind, name: selectString(entry, 'name').replaceAll(/\W/g, '\\$&') };

@@ -1,4 +1,6 @@
-// Gives the problems of a tree their positions in the files that the user has written.
+// Relates the objects of a tree to the edits that change them. After a build, it finds the line
+// that the user must correct: a wrong image, for example, is reported in the last patch that sets
+// it. Without a build, it estimates whether an edit would remove a problem.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -35,7 +37,9 @@ import { listChangedKeys, mayBeSelected, toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
-/** Places a problem of a kustomization, of a delivery, or of their build. */
+/**
+ * Turns a problem that already has its source field, such as a missing resource, into a diagnostic.
+ */
 export function placeFinding(
   { at, ...problem }: KustomizeProblem,
   nameOf: (file: string) => string,
@@ -53,14 +57,16 @@ export function placeFinding(
 }
 
 interface TreeEdits {
-  /** The unsaved texts of the files from which the edits were read. */
+  /**
+   * The unsaved text of the tree's patches and kustomizations. If it changes, `edits` is outdated.
+   */
   readonly stamp: string;
   readonly edits: readonly ScopedEdit[];
-  /** The results of `mayComplete`. */
+  /** A cache of the results of `mayComplete`. */
   readonly completable: WeakMap<JsonObject, boolean>;
 }
 
-/** An editor keeps its trees and the unchanged objects of a file from one keystroke to the next. */
+/** The edits are cached, because an editor checks the same tree again at each keystroke. */
 const editsByTree = new WeakMap<Tree, TreeEdits>();
 
 function findTreeEdits(tree: Tree, sources: SourceFiles): TreeEdits {
@@ -81,7 +87,7 @@ export class Placement {
   readonly #deliveryEdits: DeliveryEdits | undefined;
   readonly #nameOf: (file: string) => string;
   readonly #locators = new Map<ParsedDocument, Locator>();
-  /** Only a tree with a problem needs its edits. */
+  /** The edits are read at their first use, because a tree without problems does not need them. */
   #edits: TreeEdits | undefined;
 
   /** @param nameOf Returns the name in the report for a real path. */
@@ -99,9 +105,10 @@ export class Placement {
   /** Finds the source of a field of a built object. */
   trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
     const field = { ...toCandidate(object, origin, this.#tree), path };
-    // Each custom resource without a schema has a warning at its kind, which no patch sets.
+    // No edit sets `kind`. This shortcut avoids reading the edits for each `missing-schema`
+    // warning.
     if (path[0] === 'kind') return traceField(field, origin, []);
-    // The objects of a chart are in no file of the tree.
+    // An object from `helmCharts` is in no file of the tree, so the edits of any layer may apply.
     const edits = this.#tree.roles.has(origin.file)
       ? this.#editsFor(origin.file)
       : this.#treeEdits.edits;
@@ -109,8 +116,8 @@ export class Placement {
   }
 
   /**
-   * Places a problem of a built object.
-   * @param workingFixes Those that correct the built object.
+   * Turns a problem of a built object into a diagnostic in the file that sets the faulty field.
+   * @param workingFixes The fixes that are known to correct the built object. No other is offered.
    */
   atBuiltField(
     problem: Problem,
@@ -127,8 +134,8 @@ export class Placement {
     const isWrittenAsBuilt =
       edit.type !== 'copy' && equalJson(at.value, memberAt(object, path.slice(0, depth)));
     const role = this.#tree.roles.get(at.file);
-    // A correction of a value that kustomize has changed might not fit the written one. Nor would
-    // any correction fit a patch within a string, or a field of a kustomization.
+    // A fix is offered only if a resource or a patch file has the value exactly as it was built.
+    // Anywhere else, as in an inline patch, the fix might not fit the text.
     const isEditable =
       isWrittenAsBuilt &&
       cause === undefined &&
@@ -138,7 +145,8 @@ export class Placement {
     const { fixes = [], ...placed } = this.#locatorOf(at.file, at.document).atFieldWithFixes(
       {
         ...problem,
-        // An index of the built list would be that of another item in the written one.
+        // The path stops before a list index that was not traced, because patches can reorder
+        // items.
         path: typeof path[depth] === 'number' ? at.path : [...at.path, ...path.slice(depth)],
         related:
           related !== undefined && other?.at.document === at.document
@@ -148,7 +156,8 @@ export class Placement {
       },
       { object, path: [] },
     );
-    // The field is named as in the built object. A patch of a Secret need not look like a Secret.
+    // A JSON patch of a Secret has no `kind`, so its own locator would not hide the values. Such a
+    // diagnostic gets no excerpt and no fixes.
     const built = this.#locatorOf(at.file, document);
     const isRevealing = built.holdsSecret && !this.#locatorOf(at.file, at.document).holdsSecret;
     const ownFixes = fixes
@@ -166,7 +175,10 @@ export class Placement {
     };
   }
 
-  /** Whether a build could make a problem of an object, as its file has it, disappear. */
+  /**
+   * Whether a problem of a written object could disappear in the build, as when a patch replaces the
+   * value.
+   */
   mayBeOverridden({ path, code }: Problem, object: JsonObject, file: string): boolean {
     if (code === 'wrong-type' && this.#becomesString(object, path, file)) return true;
     if (code === 'missing-field' && path.at(-1) === 'namespace' && this.#setsNamespace(file))
@@ -179,7 +191,7 @@ export class Placement {
     );
   }
 
-  /** Whether a patch, a replacement or a plugin may add a field to an object, as its file has it. */
+  /** Whether a patch, a replacement or a plugin may add a field to a written object. */
   mayComplete(object: JsonObject, file: string): boolean {
     const { completable } = this.#treeEdits;
     return getOrCompute(completable, object, () => this.#isTarget(object, file));
@@ -194,7 +206,10 @@ export class Placement {
     );
   }
 
-  /** The labels of a kustomization can give a workload its whole selector, and its template's labels. */
+  /**
+   * Whether the problem is a missing selector or label, which a setting like `commonLabels` may
+   * add.
+   */
   mayBeSuppliedByLabels({ path, code }: Problem, object: JsonObject, file: string): boolean {
     const isAbsent = code === 'missing-field' || isEmpty(memberAt(object, path) ?? null);
     return (
@@ -219,7 +234,10 @@ export class Placement {
     return this.#tree.layers.filter(({ scope }) => scope.has(file));
   }
 
-  /** Kustomize converts the value of each annotation, and reads YAML 1.2, in which `yes` is a string. */
+  /**
+   * Whether the build turns a value of the wrong type into a string. Kustomize does so for each
+   * annotation, and for `yes` or `on`, which only YAML 1.1 reads as booleans.
+   */
   #becomesString(object: JsonObject, path: Problem['path'], file: string): boolean {
     if (path.length === 3 && path[0] === 'metadata' && path[1] === 'annotations') return true;
     const name = getString(object, 'metadata', 'name');

@@ -1,4 +1,5 @@
-// Finds the kustomizations through which the selected files are checked.
+// Finds the roots that include the selected files, and which must therefore be built. It also
+// classifies the selected files that no kustomization lists.
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -26,25 +27,31 @@ export interface SelectedTree {
   readonly index: KustomizationIndex;
   /** The argument of `-k`, if that has selected the tree. */
   readonly requestedAs?: string;
-  /** It is set if a delivery that was not rendered names the tree. */
+  /**
+   * Present if a delivery applies the tree but could not be rendered, so its patches may add
+   * fields.
+   */
   readonly findCompletingDelivery?: CompletingDeliveryFinder | undefined;
   /** Whether Flux may build the tree, although no delivery that was rendered does. */
   readonly mayBeBuiltByFlux?: () => boolean;
-  /** It is set in place of `delivery` while an editor cannot render the deliveries. */
+  /** The estimated edits of the tree's deliveries, while an editor cannot render those. */
   readonly deliveryEdits?: DeliveryEdits | undefined;
-  /** It is set if a Flux or Argo CD object has built the tree, with settings of its own. */
+  /** Present if the tree was built for a Flux or Argo CD object, with that object's settings. */
   readonly delivery?: TreeDelivery;
 }
 
 /** The additions of a Flux or Argo CD object to a build. */
 export interface TreeDelivery {
-  /** Whether `${NAME}` in a built object is certainly sent as it is. */
+  /** Whether no variables are substituted, so that `${NAME}` reaches the API server unchanged. */
   readonly isLiteral: boolean;
   /** How and where its objects are applied. */
   readonly applying?: Pick<FileOptions, 'isServerSide' | 'needsNamespace' | 'clusters'>;
   /** Returns the entries of its `patches`, where they are written. */
   listPatches(): SourceField[];
-  /** Returns the setting or the variable that is responsible for a problem in place of `trace`. */
+  /**
+   * Returns the delivery's setting or variable that causes a problem, such as an invalid
+   * `targetNamespace`. The problem is then reported there, and not at `trace`.
+   */
   findCause(problem: Problem, object: JsonObject, trace: Trace): SourceField | undefined;
 }
 
@@ -54,13 +61,13 @@ export interface Selection {
   readonly unlistedPatches: ReadonlySet<string>;
   /** The real paths of the selected files that lie beside a kustomization, but that none lists. */
   readonly unlistedFiles: ReadonlySet<string>;
-  /** The real paths of the other unlisted files that only a patch of Flux would complete. */
-  readonly leftovers: ReadonlySet<string>;
+  /** The real paths of the unlisted files with Flux objects that lie beside listed files. */
+  readonly unlistedFluxFiles: ReadonlySet<string>;
   /** The roots of the repositories that have a selected tree, but were not searched as a whole. */
   readonly partlyCheckedRoots: ReadonlySet<string>;
 }
 
-/** Returns the trees that reach a selected file. */
+/** Returns the trees that include a selected file. */
 export function selectTrees(
   repositories: readonly SurveyedRepository[],
   {
@@ -74,7 +81,7 @@ export function selectTrees(
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
   const unlistedFiles = new Set<string>();
-  const leftovers = new Set<string>();
+  const unlistedFluxFiles = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
   for (const survey of repositories) {
     const { repository, index, selectedFiles, isSearched } = survey;
@@ -84,7 +91,8 @@ export function selectTrees(
     const { treesByFile } = index;
     const listing = new Set([...files].flatMap((file) => treesByFile.get(file) ?? []));
     const unlisted = [...files].filter((file) => !treesByFile.has(file));
-    // After a file is renamed, a hook gets only the new name, which nothing lists.
+    // After a rename, a pre-commit hook passes only the new name, while the kustomization still
+    // lists the old one. So an unlisted file also selects a broken kustomization around it.
     const nearUnlisted = new Set(unlisted.map((file) => index.findDirectoryAround(file)));
     const isReached = (tree: Tree): boolean =>
       listing.has(tree) ||
@@ -95,7 +103,7 @@ export function selectTrees(
       const deliveryEdits = isWithoutPrograms
         ? findDeliveryEdits(directory, survey, index.sources)
         : undefined;
-      // An editor judges each known edit itself.
+      // If all edits are known, `deliveryEdits` decides for each field, which is more exact.
       const findCompletingDelivery =
         deliveryEdits?.hasUnknownEdits === false
           ? undefined
@@ -114,17 +122,20 @@ export function selectTrees(
     const listed = [...treesByFile.keys()];
     const directories = new Set(listed.filter(isKustomizationFile).map((it) => dirname(it)));
     for (const file of unlisted) {
-      if (commented.has(file) || isPlainlyPatch(file, index, all)) unlistedPatches.add(file);
+      if (commented.has(file) || isEvidentPatch(file, index, all)) unlistedPatches.add(file);
       if (directories.has(dirname(file))) unlistedFiles.add(file);
     }
-    for (const file of listLeftovers(unlisted, listed)) leftovers.add(file);
+    for (const file of listUnlistedFluxFiles(unlisted, listed)) unlistedFluxFiles.add(file);
   }
-  return { trees, unlistedPatches, unlistedFiles, leftovers, partlyCheckedRoots };
+  return { trees, unlistedPatches, unlistedFiles, unlistedFluxFiles, partlyCheckedRoots };
 }
 
+/**
+ * Whether Flux may build a tree. Unlike kubectl, Flux allows files outside the tree's directory.
+ */
 function mayFluxBuild({ top, resources }: Tree, { index, gitOps }: SurveyedRepository): boolean {
   if (index?.usesFlux !== true) return false;
-  // No `path` names a Component, or the entrypoint of a cluster.
+  // Flux can build a Component or a cluster's entrypoint although no `spec.path` names it.
   if (top.isComponent || resources.some((it) => gitOps.deliveries.has(it))) return true;
   return (
     index.isBelowFluxPath(top.directory) ||
@@ -152,7 +163,7 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
  * Returns the unlisted files with Flux objects that lie among listed ones. Patches often supply
  * fields such as `interval`, so those files are not meant to be complete.
  */
-function listLeftovers(unlisted: readonly string[], listed: readonly string[]): string[] {
+function listUnlistedFluxFiles(unlisted: readonly string[], listed: readonly string[]): string[] {
   const directories = new Set(listed.map((file) => dirname(file)));
   return unlisted.filter(
     (file) =>
@@ -161,7 +172,10 @@ function listLeftovers(unlisted: readonly string[], listed: readonly string[]): 
   );
 }
 
-/** A kustomization with a mistake may be meant to list more files than it does. */
+/**
+ * Returns the directories of a tree's faulty kustomizations, whose lists of files may be
+ * incomplete.
+ */
 const listBrokenDirectories = ({ mistakes, layers }: Tree): string[] => [
   ...mistakes.map(({ at }) => dirname(at.file)),
   ...layers
@@ -174,8 +188,11 @@ const patchesDirectory = /(?:^|[\\/])patches[\\/]/i;
 const patchFileName = /^patch(?:es)?[._-][^\\/]*$|^[^\\/]*[._-]patch(?:es)?\.\w+$/i;
 const patchDirective = /^[ \t-]*\$patch:/m;
 
-/** Operator scaffolds have patches that are not used yet, such as `patches/webhook_in_jobs.yaml`. */
-function isPlainlyPatch(file: string, index: KustomizationIndex, trees: readonly Tree[]): boolean {
+/**
+ * Whether an unlisted file is evidently a patch, by its path or its content. For example,
+ * Kubebuilder creates `patches/webhook_in_jobs.yaml`, which is unused at first.
+ */
+function isEvidentPatch(file: string, index: KustomizationIndex, trees: readonly Tree[]): boolean {
   const { sources } = index;
   const directory = index.findDirectoryAround(file);
   if (directory === undefined) return false;
@@ -211,11 +228,17 @@ const hasUnknownObjects = (directory: string, trees: readonly Tree[]): boolean =
 const kindAndNameOf = ({ value }: SourceField): string =>
   `${getString(value, 'kind')}/${getString(value, 'metadata', 'name')}`;
 
-/** The user applies an argument of `-k` by hand, so it needs no cluster. */
+/**
+ * Returns the top kustomizations, for `Input.deployedAs`. The list is empty for an argument of
+ * `-k`, which the user applies by hand, so it never counts as undeployed.
+ */
 export const listTops = (trees: readonly SelectedTree[]): string[] =>
   trees.some((it) => it.requestedAs !== undefined) ? [] : trees.map(({ tree }) => tree.top.file);
 
-/** An object must pass in each of its deliveries. */
+/**
+ * Combines how the trees are applied into the strictest options, because an object must pass in
+ * each.
+ */
 export function applyingOf(trees: readonly SelectedTree[]): NonNullable<TreeDelivery['applying']> {
   const all = trees.flatMap(({ delivery }) => delivery?.applying ?? []);
   return {

@@ -1,5 +1,6 @@
-// Estimates which objects the `target` of a patch, or the `select` of a replacement, chooses. Only
-// the written and the built object are known, so in doubt an object counts as chosen.
+// Estimates which objects the `target` of a patch, or the `select` of a replacement, matches.
+// Kustomize compares a target with the object as it is midway through the build, which is unknown
+// here. So an uncertain case counts as a match.
 import {
   getObject,
   getString,
@@ -23,6 +24,7 @@ import {
   type SourceField,
 } from '../../repository/files/source-files.js';
 
+/** An object that a target may match. */
 export interface Candidate {
   readonly object: JsonObject;
   /** The name in the object's own file, before any prefix or suffix. */
@@ -47,7 +49,9 @@ export function toCandidate(
   return { object, writtenName: writtenNameOf(origin), namespaces: [...own, ...ofLayers] };
 }
 
-/** The fields of a `target` are regular expressions. */
+/**
+ * Whether a target matches an object. Its fields are regular expressions, except for the selectors.
+ */
 export function isSelected(candidate: Candidate, target: Json | undefined): boolean {
   const { object, writtenName, namespaces } = candidate;
   const matches = (key: string, text: string): boolean => {
@@ -66,7 +70,7 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
     );
   const name = getString(object, 'metadata', 'name');
   const literalName = getString(target, 'name').replaceAll('\\', '');
-  // An overlay may know the object by the name that it had between two prefixes.
+  // If `web` is built as `prod-eu-web`, an overlay may also target it as `eu-web`.
   const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
   const { group, version } = parseApiVersion(getString(object, 'apiVersion'));
   return (
@@ -81,8 +85,9 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
 }
 
 /**
- * Like `isSelected`, for an object that has not been built.
- * @param changedKeys The result of `listChangedKeys` for the object's layers.
+ * Like `isSelected`, for an object that has not been built. A field of the target is ignored if the
+ * build changes what it is compared with, as `namePrefix` does for `name`.
+ * @param changedKeys Those fields, from `listChangedKeys`.
  */
 export function mayBeSelected(
   candidate: Candidate,
@@ -91,18 +96,18 @@ export function mayBeSelected(
 ): boolean {
   if (!isJsonObject(target)) return false;
   const name = getString(target, 'name').replaceAll('\\-', '-');
-  // No prefix or suffix turns a name into one that does not contain it.
+  // The target `db` cannot match the object `web`, whatever prefix or suffix the build adds.
   const isOtherName = /^[\w-]+$/.test(name) && !name.includes(candidate.writtenName);
   const isKnown = (key: string): boolean => key === 'namespace' || (key === 'name' && isOtherName);
   const wildcards = changedKeys.filter((key) => !isKnown(key)).map((key) => [key, ''] as const);
   return isSelected(candidate, { ...target, ...Object.fromEntries(wildcards) });
 }
 
-/** Returns a target that chooses the objects for any values of its variables. */
+/** Replaces the Flux variables in a target with wildcards, so `web-${ENV}` becomes `web-.*`. */
 export function withVariablesAsWildcards(target: Json | undefined): Json | undefined {
   if (!isJsonObject(target)) return target;
   const entries = Object.entries(target).map(([key, value]) => {
-    // The name of a patch without a target has been escaped.
+    // edits.ts escapes a patch's own name to use it as a target, which is undone here for `${}`.
     const [prefix = '', ...rest] = getString(target, key)
       .replaceAll(/\\(?=[${}])/g, '')
       .split(variable);
@@ -113,7 +118,7 @@ export function withVariablesAsWildcards(target: Json | undefined): Json | undef
   return Object.fromEntries(entries);
 }
 
-/** The fields of a kustomization that change what a field of a target is compared with. */
+/** For each field of a target, the kustomization fields that can change whether it matches. */
 const transformersByKey: Readonly<Record<string, readonly string[]>> = {
   name: ['namePrefix', 'nameSuffix'],
   namespace: ['namespace'],
@@ -121,7 +126,7 @@ const transformersByKey: Readonly<Record<string, readonly string[]>> = {
   annotationSelector: ['commonAnnotations'],
 };
 
-/** Returns the fields of a target for which the layers change the objects' values. */
+/** Returns the fields of a target, such as `name`, whose result these layers can change. */
 export const listChangedKeys = (layers: readonly Layer[]): string[] =>
   Object.entries(transformersByKey).flatMap(([key, names]) =>
     layers.some(({ kustomization }) =>

@@ -1,11 +1,15 @@
-// Traces a field of a built object back to the place that is responsible for it.
+// Traces a field of a built object back to its source, which is either the object's own file or an
+// edit such as a patch.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import { fieldAt, type SourceField } from '../../repository/files/source-files.js';
 import type { Edit, EditedField } from './edits.js';
 
-/** How far one source has the path of a field. */
+/**
+ * How much of a field's path one source contains. For `spec.ports[0].name`, a patch that has only
+ * `spec.ports` gives the depth 2.
+ */
 export interface Trace {
   readonly edit: Edit;
   /** The deepest field on the path that the source has. */
@@ -15,10 +19,10 @@ export interface Trace {
 }
 
 /**
- * Returns the last source that sets the field. For a missing field, that is the source that removed
- * it, or else the one that introduced its parent: a patch that only adds to a container is not to
- * blame if that container has no image.
- * @param edits Those that may apply to the object, in their order.
+ * Returns the last source that sets the field. For a missing field, it returns the source that
+ * removed it, or else the one that introduced its parent. So a missing image is reported where the
+ * container is defined, and not in a patch that only adds a variable to it.
+ * @param edits The edits that may apply to the object, in the order of the build.
  */
 export function traceField(field: EditedField, origin: SourceField, edits: readonly Edit[]): Trace {
   const { object, path } = field;
@@ -37,7 +41,8 @@ export function traceField(field: EditedField, origin: SourceField, edits: reado
   );
   const lastWithField = traces.findLast(({ depth }) => depth > parentDepth);
   if (lastWithField !== undefined && isRemoval(lastWithField)) return lastWithField;
-  // If a source has the field, then a later one has replaced the parent.
+  // If a source sets the field and the built object lacks it, a later source has replaced its
+  // parent.
   const later = traces.slice(lastWithField === undefined ? 0 : traces.indexOf(lastWithField) + 1);
   return later.find(({ depth }) => depth === parentDepth) ?? lastWithField ?? deepest;
 }
@@ -57,7 +62,7 @@ export function mayOverride(edit: Edit, field: EditedField): boolean {
   );
 }
 
-/** `$patch: delete` and `$patch: replace` stand in a map, or in an item of a list. */
+/** Whether a map has a `$patch` directive, or a list has the item `$patch: replace`. */
 const hasPatchDirective = (value: Json | undefined): boolean =>
   Array.isArray(value)
     ? value.some((item) => memberAt(item, ['$patch']) === 'replace')
@@ -70,17 +75,20 @@ function traceEdit(edit: Edit, field: EditedField): Trace | undefined {
   const start = edit.match(field);
   if (start === undefined) return undefined;
   const isItem = typeof path[start - 1] === 'number';
-  // The index of a removed item is now that of the next one.
+  // After a list item is removed, its index refers to the next item, which the edit did not touch.
   if (edit.type === 'remove' && isItem) return undefined;
   if (edit.type === 'copy' || edit.type === 'remove')
     return { edit, at: edit.at, depth: path.length };
-  // An item that a JSON patch appends could be any item of the list.
+  // The index `-` of a JSON patch matches every item, so the item's content must match too.
   if (isItem && !isSameItem(edit.at.value, memberAt(object, path.slice(0, start))))
     return undefined;
   return descend(edit, start, field);
 }
 
-/** Follows the path from its key at `start`, for as long as the edit's value has it. */
+/**
+ * Follows the field's path into the edit's value, from the depth `start`, as far as it exists
+ * there.
+ */
 function descend(edit: Edit, start: number, { object, path }: EditedField): Trace {
   let { at } = edit;
   let depth = start;
@@ -94,7 +102,10 @@ function descend(edit: Edit, start: number, { object, path }: EditedField): Trac
   return { edit, at, depth };
 }
 
-/** Returns the index in a written list of an item of the built list, in which patches reorder items. */
+/**
+ * Returns the index that an item of the built list has in a written list. Patches can reorder
+ * items.
+ */
 function findItem(
   written: Json | undefined,
   built: Json | undefined,
@@ -105,10 +116,11 @@ function findItem(
     const indexesIn = (list: readonly Json[]): number[] =>
       list.flatMap((item, each) => (isSame(item, built[index]) ? each : []));
     const matches = indexesIn(written);
-    // If two items are equal, the second is the duplicate.
+    // Equal items are paired in order, so that a duplicate is reported at its second occurrence.
     if (matches.length > 0) return matches[indexesIn(built).indexOf(index)] ?? matches.at(-1);
   }
-  // Kustomize may have renamed a reference, which is all that identifies the item.
+  // No item matches if kustomize has changed its name, as in `envFrom`. The index is the best
+  // guess.
   return written.length === built.length ? index : undefined;
 }
 

@@ -71,7 +71,9 @@ export class TreeInputs {
   readonly #usesByFile = new Map<string, Use[]>();
   readonly #inputsByTree = new Map<SelectedTree['tree'], Input[]>();
   readonly #visited = new Set<string>();
-  /** The results of the built-in objects without an error, by their text. Many roots share a base. */
+  /**
+   * Caches the results of valid built-in objects by their text, because many roots share a base.
+   */
   readonly #validObjects = new Map<string, FileResult>();
 
   /** @param givenNames The name of each file that the user has selected, by its real path. */
@@ -102,7 +104,7 @@ export class TreeInputs {
     return uses.filter(({ checked }) => isPostponed(checked)).map(({ role }) => role);
   }
 
-  /** Returns the inputs of the trees that reach one of the files, which are real paths. */
+  /** Returns the inputs of the trees that include any of these real paths. */
   inputsFor(files: readonly string[]): Input[] {
     const uses = files.flatMap((file) => this.#usesByFile.get(file) ?? []);
     const trees = new Set(uses.map(({ checked }) => checked.tree));
@@ -138,21 +140,22 @@ export class TreeInputs {
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
     if (outcome.type === 'built') this.#addBuild(outcome.objects, checked);
     this.#addEnvFiles(checked);
-    const findings = listFindings(checked);
-    // The user has asked for this very build, so that its absence is more than a warning.
+    const problems = listProblems(checked);
+    // A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the
+    // run.
     if (requestedAs !== undefined && outcome.type === 'no-program')
       this.errors.push(describeMissingProgram(requestedAs));
     const blocker = tree.buildBlockers.find(({ failsPlainBuild }) => failsPlainBuild === true);
     if (requestedAs !== undefined && blocker !== undefined)
       this.errors.push(`cannot build ${requestedAs}, because ${blocker.reason}`);
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
-    for (const finding of findings) {
-      const diagnostic = placeFinding(finding, nameOf);
+    for (const problem of problems) {
+      const diagnostic = placeFinding(problem, nameOf);
       const input = findingInput(diagnostic, name);
       this.#add(outcome.type === 'failed' ? { ...input, explainedBy } : input, [checked]);
     }
-    for (const finding of listRestrictions(checked))
-      this.#add(findingInput(placeFinding(finding, nameOf), name), [checked]);
+    for (const problem of listRestrictions(checked))
+      this.#add(findingInput(placeFinding(problem, nameOf), name), [checked]);
   }
 
   #addBuild(objects: readonly BuiltObject[], checked: CheckedTree): void {
@@ -179,7 +182,9 @@ export class TreeInputs {
         this.#add(findingInput(diagnostic, checked.name), [checked]);
   }
 
-  /** Many roots share a base, whose own files need only one check. */
+  /**
+   * Returns true once for each check and kustomization, so that a shared base is checked only once.
+   */
   #isFirstVisit(check: 'patches' | 'envs', { kustomization }: Layer): boolean {
     const key = `${check} ${kustomization.file}`;
     const isFirst = !this.#visited.has(key);
@@ -187,12 +192,12 @@ export class TreeInputs {
     return isFirst;
   }
 
-  /** Adds a finding that concerns all the trees which reach its file. */
-  addSharedFinding(finding: KustomizeProblem): void {
-    const trees = (this.#usesByFile.get(finding.at.file) ?? []).map(({ checked }) => checked);
+  /** Adds a problem that belongs to all the trees that include its file. */
+  addSharedProblem(problem: KustomizeProblem): void {
+    const trees = (this.#usesByFile.get(problem.at.file) ?? []).map(({ checked }) => checked);
     const [first] = trees;
     if (first === undefined) return;
-    const diagnostic = placeFinding(finding, (file) => this.#nameOf(file, first));
+    const diagnostic = placeFinding(problem, (file) => this.#nameOf(file, first));
     this.#add(findingInput(diagnostic, undefined), trees);
   }
 
@@ -219,7 +224,8 @@ export class TreeInputs {
       check: (catalog, options) => {
         const known = this.#validObjects.get(key);
         if (known !== undefined) return known;
-        // The catalog prefers the CRDs that are nearest to this name, which are the root's own.
+        // Of several copies of a CRD, the catalog uses the one nearest to the checked file. Passing
+        // the root's kustomization as that file selects the root's own copy.
         const top = this.#nameOf(checked.tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
@@ -244,13 +250,18 @@ export class TreeInputs {
     };
   }
 
-  /** Checks a file alone if a tree that was not built has it, and otherwise only its text. */
+  /**
+   * Adds the input for a file of the trees. If any of them was not built, the file's objects are
+   * checked as they are written. Otherwise the builds cover them, and only the file's text is
+   * checked.
+   */
   #addFile(file: string, uses: readonly Use[]): void {
     const [first] = uses;
     if (first === undefined) return;
     const name = this.#nameOf(file, first.checked);
     const trees = uses.map(({ checked }) => checked);
-    // A delivery is built without its remote bases, so a patch may have had nothing to change.
+    // A delivery is built without its remote bases. A patch for such a base was then never applied,
+    // so it counts as unbuilt too.
     const unbuilt = uses.filter(
       ({ role, checked: { outcome, delivery, tree } }) =>
         outcome.type !== 'built' ||
@@ -333,6 +344,10 @@ const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): b
   hasCompleteFiles(checked) &&
   checked.findCompletingDelivery?.(toCandidate(object, { file, value: object }, checked.tree)) === undefined;
 
+/**
+ * Whether no edit adds fields to a tree's objects, so that each file must be valid as it is
+ * written.
+ */
 const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolean =>
   !tree.top.isComponent &&
   (deliveryEdits?.edits.length ?? 0) === 0 &&
@@ -356,7 +371,10 @@ const awaitsBuild = (checked: CheckedTree): boolean =>
   !checked.tree.top.isComponent &&
   checked.deliveryEdits?.hasUnknownEdits !== true;
 
-/** Flux's `targetNamespace` is also given to a subject that names a ServiceAccount of the build. */
+/**
+ * Whether the problem is a binding's subject without a namespace, which Flux's `targetNamespace`
+ * will fill in. Flux does so if the subject is `default` or a ServiceAccount of the same build.
+ */
 function isCompletedByFlux(
   { code, path }: Problem,
   object: JsonObject,
@@ -376,7 +394,10 @@ function isCompletedByFlux(
   return ['default', ...accounts].includes(name) && index.hasTargetNamespace(tree.top.directory);
 }
 
-/** If a root renames its accounts but not the subject, kustomize has not matched the two. */
+/**
+ * Whether a subject has kept its name although the root has a prefix or a suffix. Kustomize has
+ * then not linked it to a ServiceAccount, and will not give it a namespace either.
+ */
 function isUnresolvedSubject(
   { path }: Problem,
   { object, origin }: BuiltObject,
@@ -390,8 +411,8 @@ function isUnresolvedSubject(
   return renames && name !== 'default' && name === stringOrEmpty(memberAt(origin.value, namePath));
 }
 
-function listFindings({ tree, index, outcome, delivery }: CheckedTree): KustomizeProblem[] {
-  // A delivery reports the mistakes of its build itself.
+function listProblems({ tree, index, outcome, delivery }: CheckedTree): KustomizeProblem[] {
+  // For a delivery's build, deployed/delivery-checks.ts reports these problems.
   if (delivery !== undefined) return [];
   const notBuilt = ({ at, reason, downloadReason, intended }: BuildBlocker): KustomizeProblem => ({
     at,
@@ -416,7 +437,10 @@ function listFindings({ tree, index, outcome, delivery }: CheckedTree): Kustomiz
   return [...tree.mistakes, ...buildBlockers.map(notBuilt)];
 }
 
-/** The tools of a repository may lift the restriction, but `-k` stands for a plain build. */
+/**
+ * Reports the files outside their kustomization's directory. That is only a warning, because the
+ * user may build with --load-restrictor. With `-k`, which means `kubectl apply -k`, it is an error.
+ */
 function listRestrictions({
   tree,
   requestedAs,
@@ -435,8 +459,9 @@ function listRestrictions({
 }
 
 /**
- * Checks the syntax and the repeated keys of a file whose content is checked in another way. If
- * kustomize has accepted the file, a repeated key is only a warning, and nothing else is reported.
+ * Returns an input that checks only a file's syntax and repeated keys, because a build covers its
+ * objects. A repeated key is a warning. A syntax error is reported only if no build has accepted
+ * the file.
  */
 function textInput(name: string, file: string, { role, checked }: Use, isUnbuilt: boolean): Input {
   // Kustomize uses the first value in a strategic merge patch, so the hint must not name the last.

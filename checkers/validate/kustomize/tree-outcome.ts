@@ -1,4 +1,5 @@
-// Decides whether a tree needs a build, and runs the builds.
+// Runs kustomize on the selected trees. A tree is not built if it cannot be, or if it only lists
+// files, which are faster to check directly.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,24 +26,25 @@ import type { SelectedTree } from './select-trees.js';
 export type TreeOutcome =
   | { readonly type: 'built'; readonly objects: readonly BuiltObject[] }
   | { readonly type: 'failed'; readonly failure: BuildFailure }
+  /** Neither kubectl nor kustomize is installed. */
   | { readonly type: 'no-program' }
-  /** The build would return the files as they are. */
+  /** The tree only lists files, so they are checked as they are written, without a build. */
   | { readonly type: 'listed' }
-  /** The tree has a mistake or a build blocker, or a kustomization that does not parse. */
+  /** The tree has a mistake such as a missing file, or a build blocker such as a remote base. */
   | { readonly type: 'unbuildable' }
-  /** A delivery has failed, and reports the reason itself. */
+  /** The build of the tree's delivery has failed. deployed/delivery-checks.ts reports why. */
   | { readonly type: 'undelivered' }
   /** A Component that nothing includes has no objects to change. */
   | { readonly type: 'unused-component' }
   /** An editor builds the tree later, when its files are saved. */
   | { readonly type: 'postponed' }
-  /** The editor allows no program to run. */
+  /** The editor's workspace is not trusted, so kustomize must not run. */
   | { readonly type: 'untrusted' };
 
 /** The state and callbacks that all builds of one run share. */
 export interface RunContext extends Pick<BuildContext, 'signal' | 'cache' | 'secrets'> {
   readonly onProgress?: ((activity: string) => void) | undefined;
-  /** Lets an editor leave a tree unbuilt. */
+  /** If this returns an outcome, the tree is not built. An editor uses it for unsaved files. */
   readonly postpone?: ((tree: Tree) => TreeOutcome | undefined) | undefined;
 }
 
@@ -69,7 +71,8 @@ export async function findOutcomes(
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
-  // The first root words a mistake that several share, so the order must not be that of the builds.
+  // If several roots share a mistake, the report has the message of the first. Builds finish in any
+  // order, so the given order is restored to keep the report the same in each run.
   return new Map([...outcomes].sort(([a], [b]) => selected.indexOf(a) - selected.indexOf(b)));
 }
 
@@ -84,11 +87,14 @@ async function buildRoot(tree: Tree, context: BuildContext): Promise<TreeOutcome
   }
 }
 
-/** Returns undefined if only a build can tell. */
+/**
+ * Returns the outcome of a tree for which kustomize need not or must not run, or else undefined.
+ */
 function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefined {
   const { tree, index, requestedAs } = selected;
   if (tree.top.isComponent && requestedAs === undefined) return { type: 'unused-component' };
-  // Kustomize reads some files that are not valid YAML. Their paths have not been checked.
+  // Kustomize accepts some files that our parser rejects. It must not run on those, because their
+  // paths could not be read, and so may lead out of the repository.
   const hasSyntaxError = [...tree.roles].some(
     ([file, role]) =>
       (role === 'kustomization' || role === 'plugin') &&
@@ -100,7 +106,7 @@ function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefine
   const onlyLists = tree.layers.every(({ kustomization }) =>
     hasOnlyFields(kustomization, 'needsNoBuild'),
   );
-  return onlyLists && isUnambiguous(tree, index.sources) ? { type: 'listed' } : undefined;
+  return onlyLists && canSkipBuild(tree, index.sources) ? { type: 'listed' } : undefined;
 }
 
 /** With `-k`, the user asks for the build of `kubectl apply -k`, which also fetches remote bases. */
@@ -112,13 +118,19 @@ const mayLeaveRepository = ({ tree, requestedAs }: SelectedTree): boolean =>
 export const addsNoFields = ({ layers }: Tree): boolean =>
   layers.every(({ kustomization }) => hasOnlyFields(kustomization, 'needsNoBuild', 'keepsObjects'));
 
-/** Kustomize reads YAML 1.2, in which `yes` is a string, and it rewrites a date as a timestamp. */
+/**
+ * Matches a scalar that a build changes: `yes` is a boolean for kubectl but a string for kustomize,
+ * and a date such as `2024-01-31` becomes a timestamp.
+ */
 export const ambiguousScalar =
   /(?:[:-][ \t]|[[,])[ \t]*(?:y|n|yes|no|on|off|\d{4}-\d\d?-\d\d?)[ \t]*(?:[#,\]}]|$)/im;
 const validNamespace = /^(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?)?$/;
 
-/** Whether kustomize accepts a list of files whenever the API server accepts their objects. */
-function isUnambiguous({ layers, resources }: Tree, sources: SourceFiles): boolean {
+/**
+ * Whether checking the listed files gives the same verdict as checking their build. Each condition
+ * rules out one way in which kustomize would fail or change an object.
+ */
+function canSkipBuild({ layers, resources }: Tree, sources: SourceFiles): boolean {
   const contents = layers.map(({ kustomization }) => kustomization.content);
   const namespaces = contents.map((content) => selectString(content, 'namespace'));
   const objects = resources.flatMap((file) => sources.objectsOf(file));
@@ -137,6 +149,9 @@ function isUnambiguous({ layers, resources }: Tree, sources: SourceFiles): boole
   );
 }
 
+/**
+ * Whether a reference, such as a binding's subject, lacks a namespace that the build may fill in.
+ */
 const lacksNamespaceInReference = (object: SourceField): boolean =>
   Object.entries(namespacedReferences)
     .filter(([kind]) => kind === getString(object.value, 'kind'))
@@ -146,9 +161,10 @@ const lacksNamespaceInReference = (object: SourceField): boolean =>
 
 let clusterScopedKinds: ReadonlySet<string> | undefined;
 
-/** Two objects with the same ID may conflict in the build. */
+/** Returns an object's identity after the build. Kustomize fails if two objects share one. */
 function idOf({ value }: SourceField, setsNamespace: boolean): string {
   const kind = getString(value, 'kind');
+  // The `namespace` of a kustomization gives all Namespaces the same name.
   if (setsNamespace && kind === 'Namespace') return kind;
   const { group } = parseApiVersion(getString(value, 'apiVersion'));
   clusterScopedKinds ??= new Set(listClusterScopedKinds());

@@ -1,5 +1,5 @@
-// Downloads schemas while the checks go on, so that a slow server delays no diagnostic. A download
-// outlasts keystrokes and saves.
+// Downloads schemas in the background, so that a slow server delays no diagnostic in the editor. A
+// download continues when the check that started it is canceled.
 import { systemClock, type Clock } from '../../../runtime/clock.js';
 import { download } from '../../../runtime/net/download.js';
 import { DownloadPendingError, isOutage } from '../download-cache.js';
@@ -8,7 +8,7 @@ import { DownloadPendingError, isOutage } from '../download-cache.js';
 const maxResultAgeMs = 60_000;
 
 interface Result {
-  /** It is already fulfilled or rejected. */
+  /** A promise that is already fulfilled or rejected. */
   readonly body: Promise<Buffer>;
   readonly isOutage: boolean;
   readonly endedAtMs: number;
@@ -21,7 +21,7 @@ export class BackgroundDownloads {
   readonly #running = new Set<string>();
   readonly #results = new Map<string, Result>();
 
-  /** @param onResult Is called when `get` has a new answer for a URL. */
+  /** @param onResult Called when `get` has a new result for a URL. */
   constructor(onResult: () => void, clock = systemClock) {
     this.#onResult = onResult;
     this.#clock = clock;
@@ -33,7 +33,7 @@ export class BackgroundDownloads {
     if (last !== undefined && this.#clock.monotonic() - last.endedAtMs < maxResultAgeMs)
       return last.body;
     if (!this.#running.has(url)) void this.#download(url);
-    // An outage stays the answer during a retry, so that the editor reports it only once.
+    // During a retry, the last failure is returned again, so that the editor shows it only once.
     return last?.isOutage === true ? last.body : Promise.reject(new DownloadPendingError());
   }
 

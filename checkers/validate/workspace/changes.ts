@@ -5,18 +5,19 @@ import { readGitignores } from '../../repository/files/find-files.js';
 import { withParents } from '../../repository/files/root.js';
 import type { Survey } from '../host.js';
 
+/** `existence` means that a file was created or deleted. */
 export type DiskChange = 'content' | 'existence';
 
 const searchedName = /\.(?:ya?ml|json)$|^(?:Kustomization|\.gitignore|\.sourceignore)$/i;
 
-/** An instance keeps the patterns of `.gitignore` files, so it serves only until one of them changes. */
+/** Caches the patterns of `.gitignore` files, so it must be replaced when one of those changes. */
 export class SearchFilter {
   readonly #ignoresByDirectory = new LRUCache<string, (name: string) => boolean>({
     max: 100,
     memoMethod: readGitignores,
   });
 
-  /** Whether a search of the repository may find something else after the change. */
+  /** Whether a change concerns a file that a search of the repository would find. */
   isAffected(path: string, change: DiskChange): boolean {
     const name = basename(path);
     if (change === 'content' && !searchedName.test(name)) return false;
@@ -24,7 +25,10 @@ export class SearchFilter {
   }
 }
 
-/** A set of absolute paths, whose size does not slow a lookup. */
+/**
+ * A set of absolute paths. The time of a lookup depends on a path's depth, and not on the set's
+ * size.
+ */
 export class PathSet {
   readonly #paths: ReadonlySet<string>;
   readonly #withParents: ReadonlySet<string>;
@@ -40,10 +44,16 @@ export class PathSet {
   }
 }
 
-/** The sets are kept, because each of many changes asks for them. */
+/**
+ * The results of `findSources` are cached, because a checkout can change thousands of files at
+ * once.
+ */
 const sourcesBySurvey = new WeakMap<Survey, PathSet>();
 
-/** Returns the charts, and the files that kustomizations name. They count even if git ignores them. */
+/**
+ * Returns the charts, and the files that kustomizations name. A change to one of them matters even
+ * if git ignores it.
+ */
 export function findSources(survey: Survey): PathSet {
   const known = sourcesBySurvey.get(survey);
   if (known !== undefined) return known;

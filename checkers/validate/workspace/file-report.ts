@@ -1,4 +1,5 @@
-// The result of an editor's check, with the short names that `validate` prints in the same folder.
+// The result of an editor's check. Its paths are relative to the editor's folder, as they would be
+// in the output of `validate`.
 import { isAbsolute, sep } from 'node:path';
 import { portablePath } from '../../repository/files/root.js';
 import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.js';
@@ -13,11 +14,11 @@ export interface FileReport extends Pick<ValidateReport, 'errors' | 'warnings'> 
   readonly diagnostics: readonly EditorDiagnostic[];
   /** The absolute directory to which the names of the files are relative. */
   readonly directory: string;
-  /** A message for each check that the open file has not had. */
+  /** A message for each check that was skipped for the open file. */
   readonly skipped: readonly string[];
 }
 
-/** Must be called in the `runInDirectory` of the check. */
+/** Call this inside the check's `runInDirectory`, whose directory the paths become relative to. */
 export function toFileReport(
   { diagnostics, accepted = [], errors, warnings = [] }: ValidateReport,
   skipped: readonly string[],
@@ -48,7 +49,9 @@ function withShortNames(diagnostic: Diagnostic): Diagnostic {
   };
 }
 
-/** The name of a case may also be that of an object. */
+/**
+ * Makes a path relative. Other names, such as the case `HelmRelease shop/web`, stay as they are.
+ */
 const shortenName = (name: string): string =>
   isAbsolute(name) ? portablePath(workingDirectory(), name) || '.' : name;
 

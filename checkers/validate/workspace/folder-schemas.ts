@@ -1,4 +1,5 @@
-// Gives one file the schemas that it would have in a check of its whole folder.
+// Loads the CRDs and schemas that an open file needs, from its folder and from the sources in the
+// settings. The file then gets the same verdict as in a run on the whole folder.
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
 import type { Download } from '../download-cache.js';
@@ -9,7 +10,10 @@ import type { LoadProblems } from '../load-schemas.js';
 import type { Run } from '../prepare-run.js';
 import { loadNamedSchemas, type LoadResult } from '../run.js';
 
-/** This only chooses the CRDs to load, so a match in a comment or a description does no harm. */
+/**
+ * Matches the group of an `apiVersion`. A false match, as in a comment, only loads a CRD
+ * needlessly.
+ */
 const usedGroup = /\bapiVersion["']?\s*:\s*["']?([\w.-]+)\//g;
 
 export class FolderSchemas {
@@ -32,7 +36,11 @@ export class FolderSchemas {
     this.#builtInGroups = new Set(run.catalog.resources.map(({ group }) => group));
   }
 
-  /** @param text That of the checked file. A kind that is known may have a nearer CRD. */
+  /**
+   * Loads the schemas for one check, and returns the problems of all loads so far.
+   * @param text The checked file. The CRDs of all its groups are loaded, because even a known kind
+   *   may have another copy of its CRD nearer to this file.
+   */
   async load(unknown: readonly KindName[], text: string): Promise<LoadResult> {
     const used = Array.from(text.matchAll(usedGroup), ([, group = '']) => group);
     const groups = new Set([
@@ -51,14 +59,14 @@ export class FolderSchemas {
     const problems = {
       errors: [...new Set([...errors, ...added.errors])],
       warnings: [...new Set([...warnings, ...added.warnings])],
-      // The workspace replaces this instance when a download ends.
+      // The flag is never reset, because the workspace replaces this instance when a download ends.
       hasPendingDownloads: hasPendingDownloads || added.hasPendingDownloads === true,
     };
     return (this.#result = { ...problems, missingSchemaHint: explainUnavailable(problems) });
   }
 }
 
-/** An editor has no exit code, so an object that could not be checked needs a diagnostic. */
+/** Returns the hint for a `missing-schema` warning whose schema may only be unavailable for now. */
 function explainUnavailable({
   errors,
   warnings,

@@ -1,5 +1,5 @@
-// Says which checks an open file has not had. `validate` lists those under "Not checked", but in an
-// editor, a file without a diagnostic looks correct.
+// Lists the checks that were skipped for an open file. The command prints them under "Not checked".
+// An editor needs a message for each, because a file without diagnostics looks correct.
 import { dirname, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -66,11 +66,13 @@ function listSkippedRenderings(checked: CheckedFile): string[] {
     .filter((it) => resolve(it.file) === file || isInChart(file, it.file))
     .map(({ name, reason }) => `${name} is not rendered, because ${reason}`);
   if (notRendered.length > 0) return notRendered;
-  const omission = findOmission(checked);
-  return omission === undefined ? [] : [omission + explain(checked)];
+  const skipped = findSkippedCheck(checked);
+  return skipped === undefined ? [] : [skipped + explain(checked)];
 }
 
-/** A file with an error does not look correct, and its root's warning says what was skipped. */
+/**
+ * Whether the file has an error and its root a `not-built` warning, so a further note adds nothing.
+ */
 const isMarkedAlready = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
   diagnostics.some(({ code }) => code === 'not-built') &&
   diagnostics.some((it) => it.file === file && it.severity === 'error');
@@ -78,8 +80,8 @@ const isMarkedAlready = ({ file, report: { diagnostics } }: CheckedFile): boolea
 const isInChart = (file: string, chartFile: string): boolean =>
   chartFile.endsWith('Chart.yaml') && isInside(dirname(chartFile), file);
 
-/** Returns only the widest omission, because the others follow from it. */
-function findOmission({
+/** Returns the broadest check that was skipped, because the narrower ones follow from it. */
+function findSkippedCheck({
   file,
   role,
   inputs,
@@ -121,6 +123,7 @@ const findIncomplete = (file: string, { all }: Inputs): Input | undefined =>
     (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
   );
 
+/** Returns the end of the message, which says why the check was skipped. */
 function explain({ file, inputs, report, isUnsaved, isTrusted }: CheckedFile): string {
   if (!isTrusted) return ', because the workspace is not trusted';
   if (isUnsaved) return ' while this file is unsaved';

@@ -48,11 +48,16 @@ interface Folder {
   readonly host: Host;
   readonly schemas: FolderSchemas;
   readonly crdPaths: PathSet;
-  /** If the settings or the baseline are invalid, the files are checked without them. */
+  /**
+   * The errors in the settings file or the baseline. The files are then checked without that one.
+   */
   readonly mistakes: readonly Diagnostic[];
 }
 
-/** Checks must not overlap, because they share catalogs. */
+/**
+ * The caller must run one check at a time, because the checks of a folder share its catalog of
+ * kinds.
+ */
 export class Workspace {
   readonly #isTrusted: boolean;
   readonly #builds = new BuildCache();
@@ -87,14 +92,15 @@ export class Workspace {
 
   /** Forgets the settings, the kustomizations and the CRDs, because the disk may have changed. */
   refresh(): void {
-    // A check that is still running stores its folder in the old maps.
+    // The maps are replaced and not cleared, so that a running check cannot put stale data into
+    // them.
     this.#folders = new Map();
     this.#foldersByFile = new Map();
     this.#searchFilter = new SearchFilter();
     this.#comparedFiles.clear();
   }
 
-  /** Records the editor's text, and compares it with the disk. */
+  /** Records the editor's text of a file, and returns whether other open files need a new check. */
   update({ file, text }: OpenFile): { readonly affectsOthers: boolean } {
     const previous = this.#texts.get(file);
     if (text === previous && this.#comparedFiles.has(file)) return { affectsOthers: false };
@@ -102,12 +108,14 @@ export class Workspace {
     this.#texts.set(file, text);
     if (previous === undefined) this.#caches.set(file, new DocumentCache());
     const isCurrent = isOnDisk(file, text);
-    // Some editors do not reload an untouched buffer after a pull. The disk then counts.
+    // If the disk has changed under an unmodified buffer, as after `git pull`, the disk's text is
+    // checked.
     const isOutdated = !isCurrent && text === previous && !this.isUnsaved(file) && existsSync(file);
     if (isCurrent || isOutdated) this.#unsavedTexts.delete(file);
     else this.#unsavedTexts.set(file, text);
     if (text === previous) return { affectsOthers: false };
-    // If the text is saved, the editor may have reloaded it after a checkout.
+    // Other files depend on kustomizations and CRDs. New text that equals the disk's may come from
+    // a checkout, which can have changed any file.
     const isShared =
       !this.isUnsaved(file) ||
       isKustomizationFile(file) ||
@@ -116,7 +124,10 @@ export class Workspace {
     return { affectsOthers: isShared && previous !== undefined };
   }
 
-  /** A formatter may change the file before the next check compares it with the editor's text. */
+  /**
+   * Records a save. Comparing with the disk is not enough, because a formatter may rewrite the
+   * file.
+   */
   markSaved(file: string): void {
     this.#unsavedTexts.delete(file);
   }
@@ -129,7 +140,9 @@ export class Workspace {
     return { affectsOthers: wasUnsaved };
   }
 
-  /** Whether a change on the disk can change a diagnostic. A build may write thousands of files. */
+  /**
+   * Whether a change on the disk can change a diagnostic. Most do not, such as a compiler's output.
+   */
   dependsOn(path: string, change: DiskChange): boolean {
     if (this.#texts.has(path)) return true;
     const affectsSearch = (): boolean => this.#searchFilter.isAffected(path, change);
@@ -150,7 +163,9 @@ export class Workspace {
     return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'file', signal));
   }
 
-  /** Checks the roots, deliveries and charts that reach the file, so a diagnostic may be in another one. */
+  /**
+   * Checks the roots, deliveries and charts that use the file. A diagnostic may be in another file.
+   */
   checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'roots', signal));
   }
@@ -172,7 +187,7 @@ export class Workspace {
     const all = scope === 'file' ? own : inputs.all;
     const result = await report({ ...inputs, all }, open, folder, signal);
     const isOutdated = !isUnsaved && !isOnDisk(file, text);
-    // The check of a saved file's roots follows at once.
+    // For a saved file, `checkRoots` follows at once, so `checkAlone` lists nothing as skipped.
     const skipped =
       scope === 'file' && !isUnsaved
         ? []
@@ -240,7 +255,8 @@ export class Workspace {
     };
     const sources = new SourceFiles(this.#unsavedTexts);
     const host: Host = { ...createDiskHost(), sources, mayRunGit: this.#isTrusted };
-    // The directory of a single file may be a home directory, so it is not searched for CRDs.
+    // A file outside every folder has no `directory` to search for CRDs. Its own may be a home
+    // directory.
     const schemas = new FolderSchemas(directory, run, host, (url) => this.#downloads.get(url));
     const folder = {
       run,
@@ -254,7 +270,7 @@ export class Workspace {
   }
 }
 
-/** An editor may unify the line breaks of a file, and may add a final one. */
+/** Whether the disk has this text, apart from line endings, which an editor may normalize. */
 function isOnDisk(file: string, text: string): boolean {
   const normalize = (content: string): string =>
     content.replaceAll('\r\n', '\n').replace(/\n$/, '');
@@ -287,7 +303,10 @@ async function report(
   };
 }
 
-/** The edits of a fix are for the disk's text, and would damage an outdated buffer. */
+/**
+ * Removes the fixes. Their positions refer to the disk's text, so they would damage an outdated
+ * buffer.
+ */
 const withoutFixes = (result: ValidateReport): ValidateReport => ({
   ...result,
   diagnostics: result.diagnostics.map((it) => ({ ...it, fixes: undefined })),
