@@ -76,7 +76,7 @@ export const tierTable = [
       'apiserver/http/{proxy/subresource-proxy,transport/http2-adapter}',
       'apiserver/rest/write-preconditions',
       'checkers/test-controller/{input/samples,run/actions,sweep}',
-      'checkers/validate/inputs',
+      'checkers/validate/{code-examples,inputs}',
       'client/{bundling,index}',
       'cluster/{aggregator/aggregator,server/serving/etcd-listener,tracing/exporter}',
       'runtime/v8-code-cache',

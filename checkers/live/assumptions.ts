@@ -52,7 +52,8 @@ export function applyAssumptions<Finding, Context, Name>(
   for (const finding of findings) {
     const downgrade = findDowngrade(finding, assumptions, context);
     if (downgrade === undefined) standing.push(finding);
-    else downgraded.push({ ...downgrade, finding, explanation: `assuming that ${downgrade.reason}` });
+    else
+      downgraded.push({ ...downgrade, finding, explanation: `assuming that ${downgrade.reason}` });
   }
   return { standing, downgraded };
 }

@@ -50,7 +50,12 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
   const error = await sweep.performWithinBudget(async () => {
     done.expectation = await sweep.cleanRuns.createExpectation();
     done.cleanRunsDurationMs = sweep.elapsedMs;
-    const allRuns = planRuns(done.expectation, steps, selection.available, sweep.cleanRuns.stuckSteps);
+    const allRuns = planRuns(
+      done.expectation,
+      steps,
+      selection.available,
+      sweep.cleanRuns.stuckSteps,
+    );
     done.plan = selectRuns(allRuns, selection);
     if (selection.isQuick) done.plan = reduceToQuickPlan(done.plan, done.expectation, steps);
     if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.expectation, done.plan);
@@ -87,7 +92,8 @@ function createReport(
 function diagnose(sweep: SweepContext, done: StageResults, error: unknown): SweepDiagnosis {
   const diagnosis = diagnosisOf(error);
   if (!(error instanceof BudgetError)) return diagnosis;
-  if (done.expectation === undefined) return { ...diagnosis, ...sweep.cleanRuns.explainSpentBudget() };
+  if (done.expectation === undefined)
+    return { ...diagnosis, ...sweep.cleanRuns.explainSpentBudget() };
   const advice = `The runs without a fault took ${seconds(done.cleanRunsDurationMs)} of it. Raise --time-budget, or select fewer --faults.`;
   const quickAdvice =
     'For a pull request, --quick performs fewer runs, and exits with 0 if those pass.';

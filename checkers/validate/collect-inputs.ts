@@ -322,8 +322,12 @@ function inputOf(
   );
   if (findCompletingDelivery === undefined) return input;
   const deliveryOf = (value: Json | undefined): string | undefined =>
-    isJsonObject(value) ? findCompletingDelivery(toCandidate(value, { file: key, value })) : undefined;
-  const [completingDelivery] = sources.objectsOf(key).flatMap(({ value }) => deliveryOf(value) ?? []);
+    isJsonObject(value)
+      ? findCompletingDelivery(toCandidate(value, { file: key, value }))
+      : undefined;
+  const [completingDelivery] = sources
+    .objectsOf(key)
+    .flatMap(({ value }) => deliveryOf(value) ?? []);
   if (completingDelivery === undefined) return input;
   const isComplete = (object: JsonObject): boolean => deliveryOf(object) === undefined;
   return {

@@ -79,7 +79,10 @@ function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): 
 
 /** Whether an input is a file that has nothing to do with Kubernetes, such as a CI workflow. */
 const isOtherFile: Counter = (result, { role, objectId }) =>
-  objectId === undefined && role !== 'chart-template' && role !== 'kustomize' && !hasObjects(result);
+  objectId === undefined &&
+  role !== 'chart-template' &&
+  role !== 'kustomize' &&
+  !hasObjects(result);
 
 export function countResults(
   results: Results,

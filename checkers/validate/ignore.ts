@@ -74,7 +74,8 @@ export function parseIgnorePattern(text: string): IgnorePattern {
   if (path === '.' || path === './')
     return {
       text,
-      matches: (finding, { directory }) => hasName(finding) && isInside(directory, finding.diagnostic.file),
+      matches: (finding, { directory }) =>
+        hasName(finding) && isInside(directory, finding.diagnostic.file),
     };
   const pattern = compileWildcards(path);
   const listPaths = ({ code, file, object }: Diagnostic, context: IgnoreContext): string[] => {

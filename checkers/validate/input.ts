@@ -149,7 +149,8 @@ export async function stdinInput(): Promise<Input> {
 
 /** Whether a diagnostic is an error without any fact for which a filter may make it a warning. */
 const isPlainError = (diagnostic: FoundDiagnostic): boolean =>
-  isError(diagnostic) && (diagnostic.facts ?? []).every((it) => it === 'from-placeholder' || it === 'refers-to-key');
+  isError(diagnostic) &&
+  (diagnostic.facts ?? []).every((it) => it === 'from-placeholder' || it === 'refers-to-key');
 
 /**
  * Wraps diagnostics that belong to no checked object, such as a failed build. If they include an

@@ -41,7 +41,10 @@ export function toProtocolDiagnostic(diagnostic: EditorDiagnostic): ProtocolDiag
  * Also attaches the summary of the code, which an editor shows below the message. The protocol's
  * `codeDescription` cannot hold it, because that takes only a URL.
  */
-export function toDescribedDiagnostic(diagnostic: EditorDiagnostic, uri: string): ProtocolDiagnostic {
+export function toDescribedDiagnostic(
+  diagnostic: EditorDiagnostic,
+  uri: string,
+): ProtocolDiagnostic {
   const converted = toProtocolDiagnostic(diagnostic);
   const location = { uri, range: converted.range };
   const { summary } = diagnosticCodes[diagnostic.code];

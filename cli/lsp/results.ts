@@ -1,6 +1,11 @@
 // Keeps the last report of each open document, and sends the editor what follows from them.
 import { resolve } from 'node:path';
-import { MessageType, ShowMessageNotification, type Connection, type Diagnostic as ProtocolDiagnostic } from 'vscode-languageserver/node';
+import {
+  MessageType,
+  ShowMessageNotification,
+  type Connection,
+  type Diagnostic as ProtocolDiagnostic,
+} from 'vscode-languageserver/node';
 import type { Diagnostic } from '../../checkers/validate/types.js';
 import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
 import { append, uniqueBy } from '../../runtime/collections.js';

@@ -9,10 +9,7 @@ import {
 import { stdinName } from '../../checkers/validate/input.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
 import { diagnosticCodes, type CodeDescription } from '../../client/diagnostics/codes.js';
-import {
-  describeDiagnostic,
-  renderShort,
-} from '../../client/diagnostics/render.js';
+import { describeDiagnostic, renderShort } from '../../client/diagnostics/render.js';
 import { append } from '../../runtime/collections.js';
 import type { Annotation } from '../output/annotation.js';
 import { formatJson } from '../output/checker-report.js';

@@ -51,8 +51,11 @@ function formatMissingSchemas(warnings: readonly Diagnostic[], screen: Screen): 
   );
 }
 
-const describeCount = (count: number, noun: string, describe: (things: string) => string): string[] =>
-  count === 0 ? [] : [describe(pluralize(count, noun))];
+const describeCount = (
+  count: number,
+  noun: string,
+  describe: (things: string) => string,
+): string[] => (count === 0 ? [] : [describe(pluralize(count, noun))]);
 
 export const summarizeTemplates = (
   { unrenderedTemplates: files = [] }: ValidateReport,

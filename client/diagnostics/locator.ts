@@ -29,7 +29,8 @@ export interface PlacedObject {
 /** Which value of a repeated key the file's reader keeps, in the words of the hint. */
 export type KeptValue = 'the last' | 'one';
 
-type Description = Pick<Problem, 'code' | 'message' | 'hint' | 'severity'> & Pick<Diagnostic, 'fixes'>;
+type Description = Pick<Problem, 'code' | 'message' | 'hint' | 'severity'> &
+  Pick<Diagnostic, 'fixes'>;
 
 export class Locator {
   readonly #file: string;

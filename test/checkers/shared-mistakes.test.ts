@@ -84,7 +84,11 @@ describe.each(sharedMistakes)('the mistake that try calls $rule', ({ rule, code 
 });
 
 it.each([
-  ['image-not-matched', 'no-effect', kustomization('patches: [{target: {name: wbe}, patch: "- {op: remove, path: /spec}"}]')],
+  [
+    'image-not-matched',
+    'no-effect',
+    kustomization('patches: [{target: {name: wbe}, patch: "- {op: remove, path: /spec}"}]'),
+  ],
   ['image-not-matched:staging', 'no-effect', filesByRule['image-not-matched']],
   ['missing-path', 'missing-file', kustomization('components: [gone]')],
   ['misspelled-field', 'unknown-field', { 'pod.yaml': pod({ hostnme: 'a' }) }],
@@ -103,7 +107,16 @@ it.each(['image-not-matched:prod', 'missing-path:Kustomization/apps'])(
 
 it.each([
   ['missing-reference', 'missing-secret', { envFrom: [{ secretRef: { name: 'db' } }] }],
-  ['undefined-variable', 'variable-not-expanded', { env: [{ name: 'A', value: '$(B)' }, { name: 'B', value: 'b' }] }],
+  [
+    'undefined-variable',
+    'variable-not-expanded',
+    {
+      env: [
+        { name: 'A', value: '$(B)' },
+        { name: 'B', value: 'b' },
+      ],
+    },
+  ],
 ])('try --ignore %s leaves the %s of a Pod', async (code, rule, container) => {
   useFiles({ 'prod/pod.yaml': pod({}, container) });
   expect(await tryIgnoring(code, rule)).toEqual([false]);

@@ -190,7 +190,9 @@ function checkField(at: SourceField, content: SourceField): KustomizeProblem[] {
       intended !== undefined &&
       kustomizationFields[intended]?.type === typeOf(value) &&
       membersOf(content).every((other) => fieldNameOf(other) !== intended);
-    const changes: KustomizeProblem['changes'] = canRename ? [{ type: 'rename', key: intended }] : [];
+    const changes: KustomizeProblem['changes'] = canRename
+      ? [{ type: 'rename', key: intended }]
+      : [];
     return [{ at, isAtKey: true, code: 'unknown-field', message, hint, changes }];
   }
   if (value === null) return [];

@@ -280,7 +280,10 @@ class TreeReader {
     if (included === undefined) return [];
     // A patch could give a configuration any path or URL, which only the build would show.
     if (!hasOnlyFields(included, 'needsNoBuild', 'keepsObjects'))
-      this.#buildBlockers.push({ at, reason: `${quote(name)} changes the configuration of plugins` });
+      this.#buildBlockers.push({
+        at,
+        reason: `${quote(name)} changes the configuration of plugins`,
+      });
     this.#enter(included);
     const plugins: SourceField[] = [];
     for (const each of included.references) {

@@ -46,7 +46,11 @@ export function findLeftovers(expectation: Expectation, steps: readonly Step[]):
   });
 }
 
-function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, expectation: Expectation): Warning[] {
+function leftoversOf(
+  afterStart: Snapshot,
+  afterDeletion: Snapshot,
+  expectation: Expectation,
+): Warning[] {
   // An object that the controller creates at its start does not belong to the scenario's objects.
   const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
   const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);

@@ -187,7 +187,9 @@ export class CleanRuns {
    * has only postponed, as with `RequeueAfter`, and that a restart would make it do at once.
    */
   startLongRun(expectation: Expectation, stepIndex: number): Promise<LongRun> {
-    return getOrCompute(this.#longRuns, stepIndex, () => this.#performLongRun(expectation, stepIndex));
+    return getOrCompute(this.#longRuns, stepIndex, () =>
+      this.#performLongRun(expectation, stepIndex),
+    );
   }
 
   /**

@@ -78,7 +78,10 @@ export function findWrites(expectation: Expectation, stepIndex: number): StepWri
 }
 
 /** Returns one clean run's points by their labels, so a repeated write gives only one point. */
-function pointsOf({ snapshot, requests }: Checkpoint, expectation: Expectation): Map<string, WritePoint> {
+function pointsOf(
+  { snapshot, requests }: Checkpoint,
+  expectation: Expectation,
+): Map<string, WritePoint> {
   const identify = (group: string, kind: string, namespace = '', name = ''): string =>
     [group, kind, namespace, name].join('/');
   const histories = new Map(
@@ -94,7 +97,9 @@ function pointsOf({ snapshot, requests }: Checkpoint, expectation: Expectation):
     // An object that the test ignores has no history, and writes to it are left out. A
     // deletecollection has none either, but only because it names no object, so it is kept.
     if (history === undefined && verb !== 'deletecollection') continue;
-    const key = history ? expectation.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
+    const key = history
+      ? expectation.keyOf(history, snapshot)
+      : formatKey(kind, record.namespace, '');
     const point = createPoint(record, key, history);
     points.set(point.label, point);
   }

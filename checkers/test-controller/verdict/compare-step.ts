@@ -32,7 +32,9 @@ export function compareStep(result: StepResult, expectation: Expectation): Rated
 function findDifferences(result: StepResult, expectation: Expectation): Difference[] {
   const { stepIndex, state, planned, requestsSinceFault } = result;
   const cleanStates = expectation.states(stepIndex);
-  const inState = compare(cleanStates, state).filter((it) => !expectation.isLateStatus(stepIndex, it));
+  const inState = compare(cleanStates, state).filter(
+    (it) => !expectation.isLateStatus(stepIndex, it),
+  );
   const found = [...result.unmetConditions, ...inState];
   const findSkippedWork = (): Difference[] =>
     result.checksSkippedWork ? compareWork(cleanStates, state) : [];

@@ -192,7 +192,11 @@ export class ChangedFiles {
     };
   }
 
-  #explainUnchecked({ path, inChart, isForKustomize = false }: ChangedFile): UncheckedReason | undefined {
+  #explainUnchecked({
+    path,
+    inChart,
+    isForKustomize = false,
+  }: ChangedFile): UncheckedReason | undefined {
     if (!this.#charts.isLoaded(path)) return notRead;
     // Outside a chart's directory, it is the target of a link, and Helm has loaded it.
     const unchecked = inChart && this.#charts.explainUnchecked(inChart);

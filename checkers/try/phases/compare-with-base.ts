@@ -43,7 +43,10 @@ export function findDowngraded(
   { settings, gitOps }: Trial,
   problems: readonly RuleProblem[],
 ): Set<string> {
-  const { downgraded } = separateDowngraded(problems, { ...settings, notRendered: gitOps.incomplete });
+  const { downgraded } = separateDowngraded(problems, {
+    ...settings,
+    notRendered: gitOps.incomplete,
+  });
   return new Set(downgraded.map(identityOf));
 }
 

@@ -75,7 +75,11 @@ async function installOld(
   return {
     next: hasDeliveries || trial.judge(problems).ok ? state : 'stopped',
     installed: state,
-    oldVersion: { problems: oldProblems, downgraded: findDowngraded(trial, oldProblems), preparation },
+    oldVersion: {
+      problems: oldProblems,
+      downgraded: findDowngraded(trial, oldProblems),
+      preparation,
+    },
     problems,
     checked: [
       isHealthy

@@ -95,10 +95,7 @@ async function isConcerned(
 }
 
 /** Returns why a restart would replace no Pod of the workload, or would show nothing new. */
-function findSkipReason(
-  { object }: Entry,
-  readiness: Readiness | undefined,
-): string | undefined {
+function findSkipReason({ object }: Entry, readiness: Readiness | undefined): string | undefined {
   if (readiness?.ready !== true) return 'it was not ready';
   if (getBool(object, 'spec', 'paused')) return 'it is paused';
   if (getString(object, 'spec', 'updateStrategy', 'type') === 'OnDelete')

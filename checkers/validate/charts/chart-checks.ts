@@ -393,7 +393,7 @@ export class ChartChecks {
     else results.addInput(input, [chartCase.run.chart]);
   }
 
-  addMissingDependencies(
+  checkDependencies(
     chart: string,
     { outdated }: CompleteChart,
     missing: LacksDependency | undefined,

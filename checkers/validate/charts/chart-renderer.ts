@@ -295,7 +295,7 @@ export class ChartRenderer {
           isChecked: isAffected(file),
         });
         if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
-        if (isAffected(file)) checks.addMissingDependencies(chart, prepared.complete, missing, given);
+        if (isAffected(file)) checks.checkDependencies(chart, prepared.complete, missing, given);
         return clusters.includes(file) ? [output] : [];
       };
       return (await Promise.all(cases.map(render))).flat();

@@ -44,8 +44,13 @@ const fieldsByKind: Readonly<Record<string, FieldTable>> = {
   ApplicationSet: applicationFields,
 };
 
-export const isDeliveryKind = ({ apiVersion, kind }: { apiVersion: string; kind: string }): boolean =>
-  kind in fieldsByKind && groupsByKind.get(kind) === parseApiVersion(apiVersion).group;
+export const isDeliveryKind = ({
+  apiVersion,
+  kind,
+}: {
+  apiVersion: string;
+  kind: string;
+}): boolean => kind in fieldsByKind && groupsByKind.get(kind) === parseApiVersion(apiVersion).group;
 
 export function findMisspellings(object: JsonObject): Problem[] {
   const kind = getString(object, 'kind');

@@ -171,7 +171,11 @@ export class Provenance {
     return facts.reduce(withFact, this.#locateMistake(owner, path, mistake));
   }
 
-  #locateMistake(owner: KubeObject, path: FieldPath, mistake: Omit<KustomizeProblem, 'at'>): Diagnostic {
+  #locateMistake(
+    owner: KubeObject,
+    path: FieldPath,
+    mistake: Omit<KustomizeProblem, 'at'>,
+  ): Diagnostic {
     const { nameOf } = this.#selected;
     const at = this.find(owner, path);
     const { code, message, hint, severity = 'error' } = mistake;

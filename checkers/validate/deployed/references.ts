@@ -58,7 +58,8 @@ function listReferences({ manifest }: Delivery): Reference[] {
 /** Whether a text has a variable whose value is unknown or encrypted. */
 const isUnknown = (text: string): boolean => hasPlaceholder(text) || hasHiddenValue(text);
 
-const isConfigMapOrSecret = ({ kind }: Target): boolean => kind === 'ConfigMap' || kind === 'Secret';
+const isConfigMapOrSecret = ({ kind }: Target): boolean =>
+  kind === 'ConfigMap' || kind === 'Secret';
 
 const sourceKinds = [
   'GitRepository',
@@ -194,9 +195,11 @@ function judgeMissing(
   const correction = findCorrection(reference, delivery, cluster);
   // Secrets and variables are often created by hand, or by Terraform.
   const isOftenElsewhere = isOptional || target.kind === 'Secret' || path[1] === 'postBuild';
-  if (correction === undefined && (cluster.type !== 'bootstrapped' || isOftenElsewhere)) return undefined;
+  if (correction === undefined && (cluster.type !== 'bootstrapped' || isOftenElsewhere))
+    return undefined;
   const supplier = findSupplier(target, cluster);
-  const isCertain = cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target) && supplier === undefined;
+  const isCertain =
+    cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target) && supplier === undefined;
   const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
   if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
   if (target.kind === 'Secret') facts.push('refers-to-secret');
@@ -233,7 +236,9 @@ function findCorrection(
   // Another namespace is suggested only in a bootstrapped cluster, where all namespaces are known,
   // and not for a ConfigMap or a Secret, which tools often copy between namespaces.
   const moved =
-    cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target) ? known.find((it) => it.name === name) : undefined;
+    cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target)
+      ? known.find((it) => it.name === name)
+      : undefined;
   if (moved !== undefined)
     return { field: 'namespace', hint: `it is in the namespace ${moved.namespace ?? ''}` };
   // Another kind is suggested only for a source. A ConfigMap and a Secret often share a name by

@@ -119,7 +119,9 @@ export class RunFacts {
     const patterns = this.#run.settings.ignore;
     if (patterns.length === 0) return false;
     const isMatched = (it: Diagnostic): boolean =>
-      patterns.some((pattern) => pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext));
+      patterns.some((pattern) =>
+        pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext),
+      );
     if (isMatched(diagnostic)) return true;
     // A pattern has the name after the build, such as `prod-web`. While an editor has postponed the
     // build, the finding has the written name `web`, so the estimated built names are tried too.

@@ -70,7 +70,11 @@ function reword(reason: string): string {
   return rewording === undefined ? reason : reason.replace(...rewording);
 }
 
-export function explainBuildFailure(error: string, tree: Tree, sources: SourceFiles): KustomizeProblem {
+export function explainBuildFailure(
+  error: string,
+  tree: Tree,
+  sources: SourceFiles,
+): KustomizeProblem {
   const [prefix = '', directory = tree.top.directory] = wrapping.exec(error) ?? [];
   const inner = error.slice(prefix.length);
   const text = prefix.includes('"') || error.startsWith('"') ? unquote(inner) : inner;

@@ -17,16 +17,10 @@ import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
-import { quote } from '../../../client/diagnostics/wording.js';
 import { append } from '../../../runtime/collections.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
-import {
-  listEnvFiles,
-  type Layer,
-  type BuildBlocker,
-  type TreeRole,
-} from '../../repository/kustomize/tree.js';
+import { describeMissingProgram } from '../../repository/kustomize/program.js';
+import { listEnvFiles, type Layer, type TreeRole } from '../../repository/kustomize/tree.js';
 import { selectString } from '../../repository/files/source-files.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import { checkEnvFile, findStaleReferences } from '../effects/generators.js';
@@ -41,12 +35,12 @@ import {
   type Input,
 } from '../input.js';
 import { displayNameOf } from '../survey.js';
-import { explainBuildFailure } from './build-failure.js';
 import { writtenNameOf, type BuiltObject } from './built-object.js';
 import { placeFinding, Placement } from './placement.js';
 import { applyingOf, listTops, type SelectedTree } from './select-trees.js';
 import { toCandidate } from './target.js';
 import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
+import { listBuildProblems, listRestrictions } from './tree-problems.js';
 
 interface CheckedTree extends SelectedTree {
   readonly outcome: TreeOutcome;
@@ -140,7 +134,7 @@ export class TreeInputs {
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
     if (outcome.type === 'built') this.#addBuild(outcome.objects, checked);
     this.#addEnvFiles(checked);
-    const problems = listProblems(checked);
+    const problems = listBuildProblems(selected, outcome);
     // A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the
     // run.
     if (requestedAs !== undefined && outcome.type === 'no-program')
@@ -204,7 +198,9 @@ export class TreeInputs {
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
     const { origin, document, isExternal } = built;
     const { placement, delivery, tree } = checked;
-    const completingDelivery = checked.findCompletingDelivery?.(toCandidate(built.object, origin, tree));
+    const completingDelivery = checked.findCompletingDelivery?.(
+      toCandidate(built.object, origin, tree),
+    );
     const mayBeCompleted = completingDelivery !== undefined;
     const applying = applyingOf([checked]);
     const key = [applying.isServerSide, applying.needsNamespace, document.text].join();
@@ -281,7 +277,13 @@ export class TreeInputs {
         );
       const input = fileInput(name, options, unsavedText);
       this.#add(
-        { ...input, deployedAs: listTops(among), completingDelivery, incompleteReason, listBuiltNames },
+        {
+          ...input,
+          deployedAs: listTops(among),
+          completingDelivery,
+          incompleteReason,
+          listBuiltNames,
+        },
         trees,
       );
     };
@@ -330,11 +332,16 @@ function optionsAlone(
   return { completeness, isComplete, isListed: true, isOverridden, ...applying };
 }
 
-const listCompletingDeliveries = ({ index, tree, findCompletingDelivery }: CheckedTree, file: string): string[] =>
+const listCompletingDeliveries = (
+  { index, tree, findCompletingDelivery }: CheckedTree,
+  file: string,
+): string[] =>
   index.sources
     .objectsOf(file)
     .flatMap(({ value }) =>
-      isJsonObject(value) ? (findCompletingDelivery?.(toCandidate(value, { file, value }, tree)) ?? []) : [],
+      isJsonObject(value)
+        ? (findCompletingDelivery?.(toCandidate(value, { file, value }, tree)) ?? [])
+        : [],
     );
 
 const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
@@ -342,7 +349,8 @@ const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
 
 const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
   hasCompleteFiles(checked) &&
-  checked.findCompletingDelivery?.(toCandidate(object, { file, value: object }, checked.tree)) === undefined;
+  checked.findCompletingDelivery?.(toCandidate(object, { file, value: object }, checked.tree)) ===
+    undefined;
 
 /**
  * Whether no edit adds fields to a tree's objects, so that each file must be valid as it is
@@ -409,53 +417,6 @@ function isUnresolvedSubject(
     (field) => selectString(tree.top.content, field) !== '',
   );
   return renames && name !== 'default' && name === stringOrEmpty(memberAt(origin.value, namePath));
-}
-
-function listProblems({ tree, index, outcome, delivery }: CheckedTree): KustomizeProblem[] {
-  // For a delivery's build, deployed/delivery-checks.ts reports these problems.
-  if (delivery !== undefined) return [];
-  const notBuilt = ({ at, reason, downloadReason, intended }: BuildBlocker): KustomizeProblem => ({
-    at,
-    isAtKey: true,
-    severity: 'warning',
-    code: 'not-built',
-    message: `not built, because ${downloadReason ?? reason}`,
-    hint:
-      intended === undefined
-        ? 'its files are checked alone, so a mistake may go unnoticed'
-        : `did you mean ${quote(intended)}?`,
-  });
-  if (outcome.type === 'no-program')
-    return [notBuilt({ at: tree.top.content, reason: noProgramReason })];
-  if (outcome.type === 'untrusted')
-    return [notBuilt({ at: tree.top.content, reason: 'the workspace is not trusted' })];
-  if (outcome.type === 'failed') {
-    const { reason, hint } = outcome.failure;
-    return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
-  }
-  const buildBlockers = outcome.type === 'unbuildable' ? tree.buildBlockers : [];
-  return [...tree.mistakes, ...buildBlockers.map(notBuilt)];
-}
-
-/**
- * Reports the files outside their kustomization's directory. That is only a warning, because the
- * user may build with --load-restrictor. With `-k`, which means `kubectl apply -k`, it is an error.
- */
-function listRestrictions({
-  tree,
-  requestedAs,
-  delivery,
-  mayBeBuiltByFlux,
-}: CheckedTree): KustomizeProblem[] {
-  if (tree.restricted.length === 0 || delivery !== undefined || mayBeBuiltByFlux?.() === true)
-    return [];
-  return tree.restricted.map(({ at, name }) => ({
-    at,
-    ...(requestedAs === undefined && { severity: 'warning' }),
-    code: 'load-restriction',
-    message: `${quote(name)} is outside the kustomization's directory, so kubectl apply -k fails`,
-    hint: 'include it through a kustomization of its own, or build with --load-restrictor LoadRestrictionsNone',
-  }));
 }
 
 /**

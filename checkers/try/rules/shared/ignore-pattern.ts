@@ -15,7 +15,10 @@ import type { IgnorableNames } from '../moments.js';
 import type { RuleProblem } from '../rule.js';
 
 /** A problem to match against a pattern. `assumption` is set if the problem is a note. */
-export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target' | 'changedFile' | 'isFromRendering'> & {
+export type Candidate = Pick<
+  RuleProblem,
+  'rule' | 'object' | 'target' | 'changedFile' | 'isFromRendering'
+> & {
   severity?: RuleProblem['severity'];
   assumption?: string | undefined;
 };

@@ -50,7 +50,9 @@ function judge({
   varies,
 }) {
   const expectation = expectationOf(typeof clean === 'function' ? clean : () => clean);
-  const [state, earlier] = [actual, before ?? []].map((it) => expectation.normalize(snapshotOf(it)));
+  const [state, earlier] = [actual, before ?? []].map((it) =>
+    expectation.normalize(snapshotOf(it)),
+  );
   const writes = fault === 'restart' ? writesBetween(earlier, state) : [];
   const circumstances = {
     expectation: { periodicWrites: periodic, variesInSomeStep: () => varies === true },

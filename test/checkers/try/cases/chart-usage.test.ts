@@ -41,7 +41,11 @@ function explainUnchecked(name: string, chart = '.') {
   usage.add({ type: 'chart', path: root });
   usage.add({ type: 'template', path: resolve('templates/config.yaml') });
   const path = resolve(chart, name);
-  const gap = usage.explainUnchecked({ path, chart: resolve(chart), text: readFileSync(path, 'utf8') });
+  const gap = usage.explainUnchecked({
+    path,
+    chart: resolve(chart),
+    text: readFileSync(path, 'utf8'),
+  });
   return gap && `${gap.reason}; ${gap.advice}`;
 }
 
