@@ -54,7 +54,7 @@ export class Editor {
   }
 
   /** Starts a server in this process, for the working directory. */
-  static async start({ folders = ['.'], ...options } = {}) {
+  static async start({ folders = ['.'], textDocument = undefined, ...options } = {}) {
     const [toServer, fromServer] = [new PassThrough(), new PassThrough()];
     const server = new LanguageServer(toServer, fromServer, {
       isTrusted: true,
@@ -68,17 +68,17 @@ export class Editor {
       await server.ended;
       editor.connection.dispose();
     });
-    await editor.initialize(folders);
+    await editor.initialize(folders, textDocument);
     return editor;
   }
 
-  async initialize(folders = ['.']) {
+  async initialize(folders = ['.'], textDocument = undefined) {
     const result = await this.connection.sendRequest('initialize', {
       processId: null,
       rootUri: null,
       workspaceFolders: folders.map((name) => ({ name, uri: uriOf(name) })),
       capabilities: {
-        textDocument: { publishDiagnostics: { relatedInformation: true } },
+        textDocument,
         workspace: { workspaceFolders: true, didChangeWatchedFiles: { dynamicRegistration: true } },
       },
     });

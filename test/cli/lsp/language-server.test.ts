@@ -54,7 +54,11 @@ describe('a manifest', () => {
   });
 
   it("has the summary of a diagnostic's code as related information", async () => {
-    const editor = await edit({ 'web.yaml': misspelled }, ['web.yaml']);
+    const textDocument = {
+      publishDiagnostics: { relatedInformation: true },
+      codeAction: { codeActionLiteralSupport: { codeActionKind: { valueSet: ['quickfix'] } } },
+    };
+    const editor = await edit({ 'web.yaml': misspelled }, ['web.yaml'], { textDocument });
     const [{ range, relatedInformation }] = await editor.diagnostics('web.yaml');
     expect(relatedInformation).toEqual([
       { location: { uri: uriOf('web.yaml'), range }, message: 'The kind has no such field.' },
