@@ -35,9 +35,13 @@ function requestedPolicy({ propagation, orphanDependents }: DeleteOptions): Poli
 const defaultPolicy = ({ orphansByDefault }: Resource, finalizers: readonly string[]): Policy =>
   orphansByDefault === undefined || finalizers.some(isPolicyFinalizer) ? undefined : 'Orphan';
 
+/**
+ * The first DELETE of a CRD ignores the policies Foreground and Background, as in kube-apiserver.
+ * frontdesk deliberately honors Orphan, for which kube-apiserver deletes the dependents that the
+ * client asked to keep.
+ */
 function ignoresPolicy(resource: Resource, stored: KubeObject, policy: Policy): boolean {
   const isRepeated = stored.metadata.deletionTimestamp !== undefined;
-  // kube-apiserver ignores Orphan too, and so deletes the dependents that the client asked to keep.
   return isCrd(resource) && !isRepeated && policy !== 'Orphan';
 }
 

@@ -1,5 +1,6 @@
 // /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
-// parent's replicas and goes through the parent's validation.
+// parent's replicas and goes through the parent's validation. The parent is the workload, such as a
+// Deployment. Each write converts it to a Scale, changes that, and copies the replicas back.
 import { badRequest, methodNotSupported, conflict } from '../../apimachinery/api-error.js';
 import { getObject } from '../../apimachinery/field-accessors.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
@@ -52,7 +53,7 @@ export async function scale(deps: RestDeps, request: RestRequest): Promise<RestR
     case 'update': {
       const parameters = writeParameters(request.query, 'UpdateOptions');
       const desired = await readBody(deps, request, scaleKind, parameters.fieldValidation);
-      return change(createWriteContext(deps, request, parameters), () => cloneJson(desired));
+      return updateScale(createWriteContext(deps, request, parameters), () => cloneJson(desired));
     }
     case 'patch':
       return patch(deps, request);
@@ -67,9 +68,11 @@ async function patch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const write = createWriteContext(deps, request, parameters);
   const patching = await readPatch(request, type);
   if (type !== 'apply')
-    return change(write, (scaled) => write.yielder.run(patchScale(write, scaled, type, patching)));
+    return updateScale(write, (scaled) =>
+      write.yielder.run(patchScale(write, scaled, type, patching)),
+    );
   checkConfiguration(request, patching.value, scaleKind);
-  return change(
+  return updateScale(
     write,
     (scaled) => write.yielder.run(applyTo(write, scaled, patching, scaleKind)),
     'applied',
@@ -77,7 +80,7 @@ async function patch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
 }
 
 /** `toDesired` maps the current Scale to the one that the client requests. */
-async function change(
+async function updateScale(
   write: WriteContext,
   toDesired: (scaled: KubeObject) => Promise<KubeObject> | KubeObject,
   ownership: UpdateRules['ownership'] = 'record',
@@ -111,27 +114,18 @@ async function prepareScale(
   const { deps, request, resource } = write;
   const { object: old } = current;
   const before = scaleForUpdate(old, resource);
-  const { uid = '' } = desired.metadata;
+  // A PUT's UID is a precondition as the client sent it, whatever admission makes of it.
+  const { uid: sentUid = '' } = desired.metadata;
   const mutation = new WriteAdmissionRequest(write, desired, before);
   await deps.admission.mutate(mutation);
   dedupeOwnerReferences(desired, 'admitted', request.warn);
   checkMetadata(write, desired, old);
 
-  const next = cloneJson(old);
-  const { resourceVersion = '' } = desired.metadata;
-  // The UID that a PUT has sent is a precondition.
-  if (request.verb === 'update') next.metadata.uid = uid;
-  // A Scale without a resourceVersion is an unconditional update, even if the kind forbids those.
-  if (resourceVersion !== '') next.metadata.resourceVersion = resourceVersion;
-  const replicas = replicasOf(desired, resource);
-  setReplicas(next, resource, replicas);
+  const next = scaleParent(old, desired, resource);
+  if (request.verb === 'update') next.metadata.uid = sentUid;
   if (ownership === 'applied') setOwners(next, resource, desired.metadata.managedFields);
   const prepare = (): void => {
-    // A Scale omits zero replicas, so an update to zero leaves the field unowned.
-    const wasZero = hasReplicas(old, resource) && replicasOf(before, resource) === 0;
-    // Like any object without managedFields, a Scale without an owner is not tracked.
-    const isUntracked = before.metadata.managedFields === undefined;
-    if (ownership === 'record' && (isUntracked || (replicas === 0 && !wasZero)))
+    if (ownership === 'record' && leavesReplicasUnowned(old, before, desired, resource))
       setOwners(next, resource, []);
     mainRules.prepare?.(write, next, old);
   };
@@ -142,6 +136,31 @@ async function prepareScale(
   const validation = new WriteAdmissionRequest(write, after, scaleWith(old, resource));
   await deps.admission.validate(validation);
   return withPreconditions(outcome, mutation.preconditions.concat(validation.preconditions));
+}
+
+/** Returns a copy of the parent with the replicas and the resourceVersion of the desired Scale. */
+function scaleParent(parent: KubeObject, desired: KubeObject, resource: Resource): KubeObject {
+  const next = cloneJson(parent);
+  const { resourceVersion = '' } = desired.metadata;
+  // A Scale without a resourceVersion is an unconditional update, even if the kind forbids those.
+  if (resourceVersion !== '') next.metadata.resourceVersion = resourceVersion;
+  setReplicas(next, resource, replicasOf(desired, resource));
+  return next;
+}
+
+/** Returns whether no manager owns the parent's replicas after a write that is not an apply. */
+function leavesReplicasUnowned(
+  parent: KubeObject,
+  before: KubeObject,
+  desired: KubeObject,
+  resource: Resource,
+): boolean {
+  // A Scale omits zero replicas, so scaling from 3 to 0 counts as removing the field.
+  const wasZero = hasReplicas(parent, resource) && replicasOf(before, resource) === 0;
+  const removesField = replicasOf(desired, resource) === 0 && !wasZero;
+  // Only an apply starts to track the managers of an object that has no managedFields.
+  const isUntracked = before.metadata.managedFields === undefined;
+  return removesField || isUntracked;
 }
 
 /** The metadata of a built-in kind's Scale is validated, although none of it is stored. */
@@ -184,7 +203,10 @@ function* patchScale(
   );
 }
 
-/** A sentinel for a parent without replicas. If a write leaves it in place, no count was set. */
+/**
+ * The replicas in the Scale of a custom resource that lacks the field. If a patch leaves this value
+ * in place, it has set no count, and is rejected instead of scaling to 0.
+ */
 const noReplicas = -(2 ** 31);
 
 function scaleWithSentinel(parent: KubeObject, resource: Resource): KubeObject {
