@@ -4,19 +4,21 @@ import { decodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson, isNestedTooDeeply } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { maxObjectBytes, objectTooLarge } from '../storage/index.js';
+import {
+  backslash,
+  comma,
+  letterL,
+  letterU,
+  newline,
+  openBrace,
+  openBracket,
+  quote,
+  space,
+} from '../apimachinery/json/char-codes.js';
 
 const maxFields = 50_000;
 /** A stored object, with its managedFields, has no more fields than this for a patch to delete. */
 const maxNulls = 100_000;
-const comma = 0x2c;
-const bracket = 0x5b;
-const brace = 0x7b;
-const newline = 0x0a;
-const space = 0x20;
-const backslash = 0x5c;
-const letterU = 0x75;
-const letterL = 0x6c;
-const quote = 0x22;
 
 /** `bytes` is the body size. A body within the limit cannot add an oversized value. */
 export function rejectOversizedObject(object: Json, bytes: number): void {
@@ -35,7 +37,7 @@ export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
   if (body.length <= maxObjectBytes || mediaType.endsWith('protobuf')) return;
   const isPatch = mediaType.endsWith('patch+json');
   // Newlines only count in YAML. For JSON, use a character that is counted anyway.
-  const lineEnd = mediaType.endsWith('yaml') ? newline : brace;
+  const lineEnd = mediaType.endsWith('yaml') ? newline : openBrace;
   let size = 0;
   let fields = 0;
   let nulls = 0;
@@ -56,7 +58,10 @@ export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
     const endsDeletion = byte === comma && isAfterNull && ++nulls <= maxNulls;
     // Brackets count too, because nested lists may have few commas.
     const startsField =
-      (byte === comma && !endsDeletion) || byte === lineEnd || byte === bracket || byte === brace;
+      (byte === comma && !endsDeletion) ||
+      byte === lineEnd ||
+      byte === openBracket ||
+      byte === openBrace;
     if (startsField && ++fields > maxFields && size > maxObjectBytes) {
       // The parser reports such nesting as soon as it reaches it, with kube-apiserver's 400.
       if (!mediaType.endsWith('yaml') && isNestedTooDeeply(decodeUtf8(body.subarray(0, at))))

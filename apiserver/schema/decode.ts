@@ -7,6 +7,7 @@ import { parseYamlDocument, YamlSyntaxError } from '../apimachinery/yaml/yaml.js
 import { decodeProtobuf } from './protobuf/decode.js';
 import { protobufMediaType } from './protobuf/descriptors.js';
 import { duplicateFieldMessage } from './prune.js';
+import { openBrace } from '../apimachinery/json/char-codes.js';
 
 export interface Decoded<T extends Json = Json> {
   readonly value: T;
@@ -107,6 +108,6 @@ const maxSummaryBytes = 30;
 function summarizeBody(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>';
   const head = bytes.subarray(0, maxSummaryBytes);
-  const preview = bytes[0] === 0x7b ? utf8.decode(head) : Buffer.from(head).toString('hex');
+  const preview = bytes[0] === openBrace ? utf8.decode(head) : Buffer.from(head).toString('hex');
   return bytes.length > maxSummaryBytes ? `${preview} ...` : preview;
 }

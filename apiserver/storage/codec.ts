@@ -23,6 +23,7 @@ import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.js';
 import type { StorageHooks } from './storage-hooks.js';
 import { retryDecryption, unreadable } from './decryption-state.js';
+import { closeBrace, newline, quote } from '../apimachinery/json/char-codes.js';
 
 /** Describes a kind's stored and served representations. */
 export interface ObjectForm extends StorageHooks {
@@ -162,8 +163,7 @@ export class Codec {
   spliceResourceVersion(value: Uint8Array, revision: number): Uint8Array {
     const head = this.#servedHead;
     // kube-apiserver ends its JSON with a newline, which must not get into a watch event.
-    const isCompact =
-      value[head.length] !== closingBrace && value[value.length - 1] === closingBrace;
+    const isCompact = value[head.length] !== closeBrace && value[value.length - 1] === closeBrace;
     if (!this.#isSameForm || !isCompact || !startsWith(value, head))
       return this.print(this.decode(value, revision), revision);
     const version = `"resourceVersion":"${revision}",`;
@@ -277,10 +277,6 @@ function serialize(object: KubeObject): string {
   const at = text.indexOf(gap) + gap.length - 2;
   return text.slice(0, at) + fields + text.slice(at + 2);
 }
-
-const closingBrace = 0x7d;
-const quote = 0x22;
-const newline = 0x0a;
 
 const headOf = (kind: string, apiVersion: string): string =>
   `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`;

@@ -6,6 +6,7 @@
 import { endOfString, setKey, JsonSyntaxError } from './util.js';
 import { JsonParser, type WholeFloat } from './parser.js';
 import type { Json, JsonObject } from '../kube-object.js';
+import { backslash, quote, space } from './char-codes.js';
 
 export { integerFromText, JsonSyntaxError, setKey } from './util.js';
 export type { WholeFloat } from './parser.js';
@@ -90,10 +91,6 @@ function countKeys(value: Json | undefined, depthLeft: number): number {
   else for (const key in value) count += 1 + countKeys(value[key], depthLeft - 1);
   return count;
 }
-
-const quote = 0x22;
-const backslash = 0x5c;
-const space = 0x20;
 
 /**
  * Returns an upper bound on the keys in valid JSON, which is usually exact: the colons that follow

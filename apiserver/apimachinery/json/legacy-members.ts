@@ -8,6 +8,16 @@ import { goJson, sortedKeys } from './go-json.js';
 import { equalJson, ownValue, setKey, stringifyJson } from './json.js';
 import { skipString, skipValue } from './metadata-offsets.js';
 import { decodeStringLiteral } from './util.js';
+import {
+  ampersand,
+  backslash,
+  closeBrace,
+  colon,
+  greaterThan,
+  lessThan,
+  openBrace,
+  quote,
+} from './char-codes.js';
 
 const legacyMembers = new WeakMap<JsonObject, ReadonlySet<string>>();
 
@@ -63,15 +73,6 @@ export function printMembers(
   }
   return members;
 }
-
-const quote = 0x22;
-const ampersand = 0x26;
-const colon = 0x3a;
-const lessThan = 0x3c;
-const greaterThan = 0x3e;
-const backslash = 0x5c;
-const openBrace = 0x7b;
-const closeBrace = 0x7d;
 
 /** Returns true if a value has sorted keys and Go's escapes. Parsing it would lose both. */
 function isGoJson(json: Uint8Array, start: number, end: number): boolean {

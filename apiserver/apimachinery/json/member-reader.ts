@@ -5,6 +5,16 @@ import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { Json, JsonObject } from '../kube-object.js';
 import { parseTrustedJson, setKey } from './json.js';
 import { isKey, skipMember, skipValue } from './metadata-offsets.js';
+import {
+  backslash,
+  closeBrace,
+  closeBracket,
+  colon,
+  comma,
+  openBrace,
+  openBracket,
+  quote,
+} from './char-codes.js';
 
 /**
  * Says what is needed of each member: its whole value, only the keys of a map, or some of its own
@@ -51,15 +61,6 @@ const compile = (selection: MemberSelection): readonly Member[] =>
     key: encodeUtf8(`"${name}"`),
     needed: typeof needed === 'string' ? needed : compile(needed),
   }));
-
-const quote = 0x22;
-const comma = 0x2c;
-const colon = 0x3a;
-const openBracket = 0x5b;
-const backslash = 0x5c;
-const closeBracket = 0x5d;
-const openBrace = 0x7b;
-const closeBrace = 0x7d;
 
 /** Throws unless the parts that it enters are compact, and their keys have no escapes. */
 class Scanner {

@@ -1,16 +1,17 @@
 // Locates metadata in a serialized object without parsing it. Metadata informers and tables often
 // need nothing else, and managedFields can be half the object. The JSON must have no whitespace.
 import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
-
-const openBrace = 0x7b;
-const closeBrace = 0x7d;
-const openBracket = 0x5b;
-const closeBracket = 0x5d;
-const quoteMark = 0x22;
-const backslash = 0x5c;
-const comma = 0x2c;
-const letterA = 0x61;
-const letterZ = 0x7a;
+import {
+  backslash,
+  closeBrace,
+  closeBracket,
+  comma,
+  letterA,
+  letterZ,
+  openBrace,
+  openBracket,
+  quote,
+} from './char-codes.js';
 
 const metadataKey = encodeUtf8('"metadata"');
 const managedFieldsKey = encodeUtf8('"managedFields"');
@@ -29,7 +30,7 @@ export interface MetadataSpans {
 /** Scans once and stops at the end of the metadata. */
 export function metadataSpans(json: Uint8Array): MetadataSpans {
   let offset = 1;
-  while (json[offset] === quoteMark) {
+  while (json[offset] === quote) {
     const keyEnd = skipString(json, offset);
     if (isKey(json, offset, keyEnd, metadataKey)) return spansIn(json, keyEnd + 1);
     offset = skipValue(json, keyEnd + 1) + 1;
@@ -41,7 +42,7 @@ export function metadataSpans(json: Uint8Array): MetadataSpans {
 function spansIn(json: Uint8Array, start: number): MetadataSpans {
   let managedFields: Span | undefined;
   let offset = start + 1;
-  while (json[offset] === quoteMark) {
+  while (json[offset] === quote) {
     const keyEnd = skipString(json, offset);
     const isManagedFields = isKey(json, offset, keyEnd, managedFieldsKey);
     const valueEnd = skipMember(json, offset, keyEnd);
@@ -108,7 +109,7 @@ export function skipString(json: Uint8Array, start: number): number {
   while (offset < json.length) {
     const end = Math.min(offset + shortStringBytes, json.length);
     for (; offset < end; offset += json[offset] === backslash ? 2 : 1)
-      if (json[offset] === quoteMark) return offset + 1;
+      if (json[offset] === quote) return offset + 1;
     offset = skipToQuote(json, offset);
   }
   return offset + 1;
@@ -119,7 +120,7 @@ const shortStringBytes = 64;
 
 /** Returns the offset of the next quote, or the one after it if the quote is escaped. */
 function skipToQuote(json: Uint8Array, from: number): number {
-  const quoteAt = json.indexOf(quoteMark, from);
+  const quoteAt = json.indexOf(quote, from);
   if (quoteAt < 0) return json.length;
   let backslashes = 0;
   while (json[quoteAt - backslashes - 1] === backslash) backslashes++;
@@ -133,7 +134,7 @@ export function skipValue(json: Uint8Array, start: number): number {
   for (;;) {
     const byte = json[offset];
     if (byte === undefined) return offset;
-    if (byte === quoteMark) {
+    if (byte === quote) {
       offset = skipString(json, offset);
       if (depth === 0) return offset;
       continue;

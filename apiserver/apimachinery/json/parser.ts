@@ -13,6 +13,17 @@ import {
   integerFromText,
 } from './util.js';
 import type { Json, JsonObject } from '../kube-object.js';
+import {
+  backslash,
+  closeBrace,
+  closeBracket,
+  colon,
+  comma,
+  minus,
+  openBrace,
+  openBracket,
+  quote,
+} from './char-codes.js';
 
 /**
  * Duplicates are limited in count and total length, because one path can be as long as the body.
@@ -24,15 +35,6 @@ const maxReportedLength = 64 * 1024;
 const whitespace = /[ \n\r\t]*/y;
 const shortWhitespaceRun = 100;
 
-const quote = 0x22;
-const backslash = 0x5c;
-const openBrace = 0x7b;
-const closeBrace = 0x7d;
-const openBracket = 0x5b;
-const closeBracket = 0x5d;
-const comma = 0x2c;
-const colon = 0x3a;
-const minus = 0x2d;
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
 /** A whole number that was written with a fraction or an exponent, such as `45.0` or `8e1`. */

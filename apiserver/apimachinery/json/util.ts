@@ -1,5 +1,6 @@
 // Low-level JSON helpers for object keys, syntax errors, integers and string escapes.
 import type { Json, JsonObject } from '../kube-object.js';
+import { backslash } from './char-codes.js';
 
 /** Writes an own property whatever its name: plain assignment of `__proto__` would change the prototype. */
 export function setKey(target: JsonObject, key: string, value: Json): void {
@@ -93,7 +94,7 @@ export const shortEscapes = '"\\/bfnrt';
 export function endOfString(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
     let before = end;
-    while (text.charCodeAt(before - 1) === 0x5c) before--;
+    while (text.charCodeAt(before - 1) === backslash) before--;
     if ((end - before) % 2 === 0) return end;
   }
   return text.length;

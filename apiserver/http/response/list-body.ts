@@ -14,6 +14,7 @@ import { apiVersionOf } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Resource } from '../../kinds/resource.js';
 import { ChunkBuilder } from './chunk-builder.js';
+import { comma, openBrace } from '../../apimachinery/json/char-codes.js';
 
 export interface ListTypeMeta {
   readonly kind: string;
@@ -38,8 +39,6 @@ export function getListLayout({ group, version, kind, listKind, isCustom }: Reso
   return { kind: listKind, apiVersion, itemStart: isCustom === true ? 0 : prefix.length };
 }
 
-const comma = 0x2c;
-const openBrace = 0x7b;
 /**
  * The work between two clock checks. Bytes count too, because defaulting can make a small object
  * large.

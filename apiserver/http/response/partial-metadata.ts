@@ -2,8 +2,7 @@
 // avoids parsing, because metadata informers list entire clusters this way.
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { ChunkBuilder } from './chunk-builder.js';
-
-const closeBrace = 0x7d;
+import { closeBrace } from '../../apimachinery/json/char-codes.js';
 
 const prefixes = {
   v1: buildPrefix('v1'),

@@ -9,18 +9,19 @@ import type { Json } from '../../apimachinery/kube-object.js';
 import { messageNameOf } from './descriptors.js';
 import { encodeValue, type Encoded } from './encode.js';
 import { getMessage, nestedMessage, type Message, type MessageField } from './message.js';
-
-const space = 0x20;
-const quote = 0x22;
-const comma = 0x2c;
-const zero = 0x30;
-const colon = 0x3a;
-const openBracket = 0x5b;
-const backslash = 0x5c;
-const closeBracket = 0x5d;
-const letterN = 0x6e;
-const openBrace = 0x7b;
-const closeBrace = 0x7d;
+import {
+  backslash,
+  closeBrace,
+  closeBracket,
+  colon,
+  comma,
+  letterN,
+  openBrace,
+  openBracket,
+  quote,
+  space,
+  zero,
+} from '../../apimachinery/json/char-codes.js';
 
 const lengthType = 2;
 const maxOutputBytes = 128 * 1024;

@@ -15,6 +15,7 @@ import { createMemberReader, type MemberReader } from '../../apimachinery/json/m
 import { getStringMap } from '../../apimachinery/field-accessors.js';
 import type { CacheEntry } from './watch-cache-types.js';
 import { copyString } from '../../apimachinery/json/util.js';
+import { openBrace } from '../../apimachinery/json/char-codes.js';
 
 /** How the entries of one served kind are read. */
 export interface EntryReader {
@@ -100,7 +101,7 @@ export class StoredEntry implements CacheEntry {
   get text(): Uint8Array {
     const bytes = this.#served ?? this.#value;
     const isLargeJson =
-      bytes !== undefined && this.sizeBytes > largeObjectBytes && bytes[0] === openingBrace;
+      bytes !== undefined && this.sizeBytes > largeObjectBytes && bytes[0] === openBrace;
     return isLargeJson ? bytes : this.sparseBytes;
   }
 
@@ -220,8 +221,6 @@ export class StoredEntry implements CacheEntry {
     }
   }
 }
-
-const openingBrace = 0x7b;
 
 export function namespaceOf(path: string): string {
   const slash = path.indexOf('/');
