@@ -4,18 +4,25 @@
 
 # The gate takes at most 40 minutes on two cores. It uses fixed seeds, so that only a change can
 # make it fail. test/tiers.mjs says which test files it has.
-gate_stages=(lint tests gate-tests first-start browser-sample release-sample examples-sample)
+gate_stages=(lint tests gate-tests browser-sample first-start release-sample examples-sample)
 
 # The full tier has everything that the gate has: `all-tests` includes `tests` and `gate-tests`, and
 # each sample is replaced by the whole.
 full_stages=(
-  lint all-tests first-start browser editors node-versions release installed examples
+  lint all-tests browser editors node-versions first-start release installed examples
   mutants stress soak chaos disk-faults
 )
 
-# These stages leave time for `lint`, which runs beside them. The others wait for it, because they
-# would time out or because they rebuild the bundle.
-stages_beside_lint=(tests gate-tests all-tests first-start)
+# stages_beside STAGE: prints the later stages that may start while this one still runs in the
+# background. Any other stage waits for it, because it would time out or rebuilds the bundle. A
+# stage in the background has a low priority and no timeouts, and uses the time that the others
+# leave.
+stages_beside() {
+  case $1 in
+    lint) echo tests gate-tests all-tests ;;
+    first-start) echo release release-sample examples-sample ;;
+  esac
+}
 
 # Rendering without a GPU takes a whole core, so these tests time out if others run beside them.
 browser_tests=test/browser/
@@ -87,7 +94,7 @@ stage_first-start() {
   git ls-files -z --cached --others --exclude-standard |
     tar -c --null --files-from=- --ignore-failed-read | tar -x -C "$scratch/first-start"
   cd "$scratch/first-start"
-  npm start --silent -- --help >/dev/null
+  nice -n 19 npm start --silent -- --help >/dev/null
 }
 
 stage_browser() {

@@ -11,7 +11,15 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const stages = `
 gate_stages=(lint first)
 full_stages=(lint broken first)
-stages_beside_lint=(first)
+stages_beside() {
+  case $1 in
+    lint) echo first ;;
+    reader) echo writer ;;
+  esac
+}
+stage_pipe() { mkfifo "$scratch/pipe"; }
+stage_reader() { cat "$scratch/pipe"; }
+stage_writer() { echo 'through the pipe' >"$scratch/pipe"; }
 stage_lint() { echo 'output of lint'; [ -z "\${LINT_FAILS:-}" ]; }
 stage_first() { cd "$scratch"; echo 'output of first'; }
 stage_second() { true; }
@@ -28,7 +36,7 @@ beforeAll(() => {
 afterAll(() => rmSync(clone, { recursive: true }));
 
 function run(args, { env = {}, directory = clone } = {}) {
-  const options = { encoding: 'utf8', env: { ...process.env, ...env } };
+  const options = { encoding: 'utf8', timeout: 60_000, env: { ...process.env, ...env } };
   const { status, stdout, stderr } = spawnSync(
     'bash',
     [join(directory, '.ci/run'), ...args],
@@ -58,6 +66,13 @@ describe('.ci/run', () => {
     const { status, results } = run([], { env: { LINT_FAILS: '1' } });
     expect(results).toEqual({ lint: 'FAILED', first: 'passed' });
     expect(status).toBe(1);
+  });
+
+  it('runs each stage in the background only beside the stages that it names', () => {
+    const { status, stdout } = run(['lint', 'pipe', 'reader', 'writer', 'first']);
+    expect(stdout).toMatch(/output of lint\n--- pipe/);
+    expect(stdout).toMatch(/--- writer .*\n--- reader .*\nthrough the pipe\n--- first/);
+    expect(status).toBe(0);
   });
 
   it('runs only the named stage', () => {

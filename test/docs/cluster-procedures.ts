@@ -1,0 +1,47 @@
+// The commands of run-a-cluster.md, back-up-and-restore.md and work-with-etcd.md, for the tests that
+// run each procedure after the failure that it is for. See run-procedure.ts.
+import { it } from '@jest/globals';
+import { pageTimeoutMs } from './run-page.js';
+import { runProcedure, sectionCommands } from './run-procedure.js';
+
+export const clusterGuide = (heading) => sectionCommands('docs/guides/run-a-cluster.md', heading);
+export const etcdGuide = (heading) => sectionCommands('docs/guides/work-with-etcd.md', heading);
+export const backupGuide = (heading) =>
+  sectionCommands('docs/guides/back-up-and-restore.md', heading);
+
+export const [joinAll] = clusterGuide('Try three members on one machine');
+export const [startA, joinB, joinC] = joinAll.split('\n');
+const [setCluster, serveAll] = etcdGuide('Start a cluster as in etcd');
+export const [serveA, serveB, serveC] = serveAll
+  .split(/^(?=frontdesk)/m)
+  .map((line) => line.trim());
+export const [removeC, addC, promoteC] = etcdGuide('Replace a member with etcdctl');
+export const [takeSnapshot] = backupGuide('Take a snapshot');
+export const [restoreCluster] = backupGuide('Restore a cluster');
+const [saveSurvivor] = clusterGuide('Recover from the loss of quorum');
+
+export const forB = (commands) =>
+  commands
+    .replace(/,c=\S+/, '')
+    .replace(/\bc\b/g, 'b')
+    .replaceAll('2383', '2382')
+    .replace('6453', '6452');
+
+export const startThree = `${setCluster}
+  ${serveAll}
+  wait_for_servers
+  start_client {a,b,c}/kubeconfig`;
+
+export const continueFromA = `stop_servers
+  unset FRONTDESK_INITIAL_CLUSTER
+  ${saveSurvivor}
+  stop_servers
+  ${restoreCluster.replaceAll('backup.db', 'survivor.db')}
+  ${joinAll}`;
+
+/** A false hash mismatch would raise the CORRUPT alarm, and the client could no longer write. */
+export function itRecovers(title: string, script: string): void {
+  const setUp = `export FRONTDESK_CORRUPT_CHECK_TIME=300ms
+    etcdctl() { ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 command etcdctl "$@"; }`;
+  it(title, () => runProcedure(`${setUp}\n${script}`), pageTimeoutMs);
+}
