@@ -61,7 +61,7 @@ export const tierTable = [
     tier: 'full',
     reason: 'They follow whole guides, lessons and installations.',
     patterns: [
-      'browser/{debugger,lessons,playground-*,report}.long',
+      'browser/{debugger,lessons,playground-*,report,site}.long',
       'cli/{command-help,learn,learn-membership}.long',
       'console/lessons/{challenges,walk}.long',
       'docs/{alerts,guides,hung-disk,recovery}.long',

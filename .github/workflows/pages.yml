@@ -1,4 +1,4 @@
-name: Playground
+name: Website
 
 # In the repository's settings, set the source of GitHub Pages to "GitHub Actions".
 on:
@@ -8,6 +8,7 @@ on:
 
 permissions:
   contents: read
+  pages: read
 
 # A deployment that has started is allowed to finish.
 concurrency:
@@ -23,7 +24,12 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - run: npm run playground
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: npm run site
+        env:
+          SITE_BASE_PATH: ${{ steps.pages.outputs.base_path }}
+          SITE_SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}
       - uses: actions/upload-pages-artifact@v4
         with:
           path: dist/site

@@ -1,0 +1,40 @@
+// Builds the pages of docs/ into dist/site/manual. ../README.md describes the variables.
+import { fileURLToPath } from 'node:url';
+import { slug } from 'github-slugger';
+import { defineConfig } from 'vitepress';
+import { escapeInlineCode, rewriteLinks, toSitePage } from './markdown.js';
+import { readSidebar } from './sidebar.js';
+
+const basePath = (process.env['SITE_BASE_PATH'] ?? '').replace(/\/$/, '');
+const fromRoot = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+
+export default defineConfig({
+  title: 'frontdesk',
+  description: 'A Kubernetes API server with an embedded, etcd-compatible store',
+  base: `${basePath}/manual/`,
+  srcDir: fromRoot('docs'),
+  // Running an example installs packages, which have their own Markdown files.
+  srcExclude: ['examples/*/**/*.md'],
+  outDir: fromRoot('dist/site/manual'),
+  rewrites: toSitePage,
+  // Without an icon, browsers request /favicon.ico, which is outside the site.
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  markdown: {
+    // The pages are written for GitHub, which has these anchors, and treats `{ name }` as text.
+    anchor: { slugify: slug },
+    attrs: { disable: true },
+    config(markdown) {
+      escapeInlineCode(markdown);
+      rewriteLinks(markdown, process.env['SITE_SOURCE_URL']);
+    },
+  },
+  themeConfig: {
+    // The target keeps VitePress's router from treating the playground as one of its pages.
+    nav: [{ text: 'Playground', link: '/../', target: '_self' }],
+    sidebar: readSidebar(fromRoot('docs')),
+    outline: [2, 3],
+    search: { provider: 'local' },
+  },
+  // Each page is compiled to a module in docs/, from where the packages of site/ are not found.
+  vite: { resolve: { alias: { vue: fromRoot('site/node_modules/vue') } } },
+});

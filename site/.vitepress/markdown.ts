@@ -1,0 +1,40 @@
+// Adapts Markdown that is written for GitHub to VitePress.
+import { posix } from 'node:path';
+import type { MarkdownEnv, MarkdownRenderer } from 'vitepress';
+
+/** GitHub shows a directory's README.md, where a web server shows its index. */
+export const toSitePage = (path: string): string => path.replace(/\bREADME\.md/, 'index.md');
+
+/** Keeps Vue from evaluating inline code such as `{{ .Values.name }}`. */
+export function escapeInlineCode(markdown: MarkdownRenderer): void {
+  markdown.core.ruler.push('escape-inline-code', ({ tokens }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? []))
+      if (token.type === 'code_inline') token.attrSet('v-pre', '');
+  });
+}
+
+/**
+ * Points each relative link to a page of the site, or else to the file below `sourceUrl`. Without
+ * that URL, a link to such a file becomes text, with the file's path as its tooltip.
+ */
+export function rewriteLinks(markdown: MarkdownRenderer, sourceUrl: string | undefined): void {
+  markdown.core.ruler.push('rewrite-links', (state) => {
+    const { relativePath = '' }: Partial<MarkdownEnv> = state.env;
+    const tokens = state.tokens.flatMap(({ children }) => children ?? []);
+    for (const [index, token] of tokens.entries()) {
+      const href = token.attrGet('href');
+      if (href === null || /^(#|\w+:)/.test(href)) continue;
+      const path = posix.join('docs', posix.dirname(relativePath), href);
+      if (/^docs\/.*\.md(#|$)/.test(path)) {
+        token.attrSet('href', toSitePage(href));
+      } else if (sourceUrl !== undefined) {
+        token.attrSet('href', `${sourceUrl}/${path}`);
+      } else {
+        const end = tokens.slice(index).find(({ type }) => type === 'link_close');
+        token.attrs = [['title', `In the repository: ${path}`]];
+        token.tag = 'span';
+        if (end) end.tag = 'span';
+      }
+    }
+  });
+}

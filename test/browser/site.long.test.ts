@@ -1,0 +1,128 @@
+// Builds the website, and serves it below a path, as GitHub Pages does.
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import express from 'express';
+import { allPages, root } from '../docs/pages.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
+import { it, useBrowser } from './console-page.js';
+import { laptopSize } from './playground-page.js';
+
+const basePath = '/frontdesk';
+const sourceUrl = 'https://source.invalid/blob/main';
+const siteDirectory = join(root, 'dist/site');
+
+/** The paths of the pages below manual/. */
+const pages = allPages
+  .filter((page) => page.startsWith('docs/'))
+  .map((page) => page.slice('docs/'.length).replace('README.md', '').replace(/md$/, 'html'));
+
+const fileOf = ({ pathname }: URL): string =>
+  join(siteDirectory, pathname.slice(basePath.length).replace(/\/$/, '/index.html'));
+
+describeWithBrowser('the website', (executablePath) => {
+  const ui = useBrowser(executablePath);
+  const foreignRequests: string[] = [];
+  let server;
+  let siteUrl: string;
+  const urlOf = (page: string): URL => new URL(`manual/${page}`, siteUrl);
+
+  beforeAll(async () => {
+    const env = { ...process.env, SITE_BASE_PATH: basePath, SITE_SOURCE_URL: sourceUrl };
+    await promisify(execFile)('npm', ['run', '--silent', 'site'], { cwd: root, env });
+    server = express().use(basePath, express.static(siteDirectory)).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    siteUrl = `http://127.0.0.1:${server.address().port}${basePath}/`;
+    await ui.page.route(
+      ({ href }) => !href.startsWith(siteUrl),
+      (route) => {
+        foreignRequests.push(route.request().url());
+        return route.abort();
+      },
+    );
+  }, 600_000);
+  afterAll(() => {
+    server?.close().closeAllConnections();
+  });
+  afterEach(() => {
+    expect(foreignRequests.splice(0)).toEqual([]);
+  });
+
+  async function open(page: string): Promise<void> {
+    await ui.page.goto(urlOf(page).href);
+    // The buttons work only once Vue has taken over the rendered page.
+    await ui.page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined");
+  }
+
+  /** Only a link may lead to another host, and such a link is not followed. */
+  function isDead(tag: string, url: URL): boolean {
+    if (url.href.startsWith(sourceUrl))
+      return !existsSync(join(root, url.href.slice(sourceUrl.length).split('#')[0]));
+    if (url.origin !== new URL(siteUrl).origin) return tag !== 'a' && url.protocol !== 'data:';
+    if (!url.href.startsWith(siteUrl) || !existsSync(fileOf(url))) return true;
+    const id = decodeURIComponent(url.hash.slice(1));
+    return id !== '' && !readFileSync(fileOf(url), 'utf8').includes(` id="${id}"`);
+  }
+
+  it('has the target of each link, image, script and style', async () => {
+    const references = pages.flatMap((page) => {
+      const html = readFileSync(fileOf(urlOf(page)), 'utf8');
+      const matches = [...html.matchAll(/<(\w+)[^<>]* (?:href|src)="([^"]*)"/g)];
+      return matches.map(([, tag, target]) => ({ page, tag, target }));
+    });
+    expect(references.map(({ target }) => target)).toContain(`${sourceUrl}/action.yml`);
+    expect(
+      references.filter(({ page, tag, target }) => isDead(tag, new URL(target, urlOf(page)))),
+    ).toEqual([]);
+  });
+
+  it('lists each page in the sidebar', async () => {
+    await open('');
+    const listed = await ui.page
+      .locator('.VPSidebar a')
+      .evaluateAll((links: HTMLAnchorElement[]) => links.map(({ href }) => href));
+    expect(pages.filter((page) => page !== '' && !listed.includes(urlOf(page).href))).toEqual([]);
+  });
+
+  it('links to the playground, which is at the root and follows a link to a lesson', async () => {
+    await open('guides/troubleshoot.html');
+    await ui.page.getByRole('link', { name: 'Playground', exact: true }).click();
+    await ui.page.waitForURL(siteUrl);
+    await ui.page.goto('about:blank');
+    await ui.page.goto(`${siteUrl}#lesson=1`);
+    await ui.page.locator('#lessons h2', { hasText: 'What is stored' }).waitFor();
+    expect(await ui.page.title()).toContain('playground');
+  });
+
+  describe.each([
+    ['a laptop', laptopSize],
+    ['a phone', { width: 390, height: 844 }],
+  ])('on %s', (_, size) => {
+    beforeAll(() => ui.page.setViewportSize(size));
+
+    test.each([
+      ['410', 'guides/list-and-watch.html'],
+      ['baseline', 'reference/validate.html'],
+      ['restore', 'guides/back-up-and-restore.html'],
+      ['envtest', 'guides/test-in-go.html'],
+    ])('a search for %s has %s among its first three results', async (query, page) => {
+      await open('');
+      await ui.page.getByRole('button', { name: 'Search' }).click();
+      await ui.page.locator('#localsearch-input').fill(query);
+      const results = ui.page.locator('a.result');
+      await results.first().locator('mark', { hasText: query }).first().waitFor();
+      const paths = await results.evaluateAll((links: HTMLAnchorElement[]) =>
+        links.map(({ pathname }) => pathname),
+      );
+      expect(paths.slice(0, 3)).toContain(urlOf(page).pathname);
+
+      await results.nth(paths.indexOf(urlOf(page).pathname)).click();
+      await ui.page.locator('h1', { hasNotText: 'The frontdesk manual' }).waitFor();
+      const width = await ui.page.evaluate('document.documentElement.scrollWidth');
+      expect(width).toBeLessThanOrEqual(size.width);
+    });
+  });
+});
