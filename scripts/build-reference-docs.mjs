@@ -14,6 +14,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { formatPage } from './format-page.mjs';
 import { controllerFiles } from './controller-reference.mjs';
+import { featureGatesPage } from './feature-gates-reference.mjs';
 import { fromRoot } from './project.mjs';
 import { tryFiles } from './try-reference.mjs';
 import { validateFiles } from './validate-reference.mjs';
@@ -340,6 +341,7 @@ async function metricsPage() {
 
 const pages = {
   'docs/reference/cli.md': cliPage,
+  'docs/reference/feature-gates.md': () => featureGatesPage(notice),
   'docs/reference/metrics.md': metricsPage,
   ...controllerFiles,
   ...tryFiles,

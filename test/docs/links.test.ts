@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { allPages, readPage, root } from './pages.js';
+import { allPages, linksOf, readPage, root } from './pages.js';
 
 /** Returns the anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string): string =>
@@ -22,9 +22,6 @@ function isBroken(page: string, link: string): boolean {
   if (!existsSync(join(root, target))) return true;
   return anchor !== undefined && target.endsWith('.md') && !anchorsOf(target).includes(anchor);
 }
-
-const linksOf = (page: string): string[] =>
-  [...readPage(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => link);
 
 it('each relative link points to an existing file and heading', () => {
   const broken = allPages.flatMap((page) =>

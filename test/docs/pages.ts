@@ -17,8 +17,13 @@ export const allPages = [
 ];
 
 export const handwrittenPages = allPages.filter(
-  (path) => !/^docs\/(reference\/(cli|metrics|validate-codes)\.md|lessons\/)/.test(path),
+  (path) =>
+    !/^docs\/(reference\/(cli|feature-gates|metrics|validate-codes)\.md|lessons\/)/.test(path),
 );
+
+/** Returns the targets of a page's relative links and images. */
+export const linksOf = (page: string): string[] =>
+  [...readPage(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => link);
 
 export interface Block {
   readonly language: string;

@@ -1,0 +1,37 @@
+// Generates the reference of the feature gates from the server's table.
+import { pathToFileURL } from 'node:url';
+import { fromRoot } from './project.mjs';
+
+/** @type {typeof import('../apiserver/releases/gates.js')} */
+// oxlint-disable-next-line typescript/no-unsafe-assignment -- The line above has the type.
+const { gates } = await import(pathToFileURL(fromRoot('dist/apiserver/releases/gates.js')).href);
+
+/** @param {number | undefined} minor */
+const formatRelease = (minor) => (minor === undefined ? '' : `1.${minor}`);
+
+/** @param {string} notice Says that the page is generated. */
+export function featureGatesPage(notice) {
+  const rows = [
+    '| Gate | Added in | On by default from | Locked from | Removed in |',
+    '| --- | --- | --- | --- | --- |',
+  ];
+  for (const [name, gate] of Object.entries(gates)) {
+    if (gate.isImplemented === false) continue;
+    const exception = gate.reverted === undefined ? '' : `, except ${formatRelease(gate.reverted)}`;
+    const cells = [
+      `\`${name}\``,
+      formatRelease(gate.since),
+      formatRelease(gate.enabled) + exception,
+      formatRelease(gate.locked),
+      formatRelease(gate.removed),
+    ];
+    rows.push(`| ${cells.join(' | ')} |`);
+  }
+  return [
+    '# Feature gates',
+    notice,
+    '[`--feature-gates`](kubernetes-versions.md#feature-gates-and-api-versions) can switch these gates. ' +
+      'A locked gate cannot be disabled. If "Added in" is empty, frontdesk accepts the gate from its oldest release on.',
+    rows.join('\n'),
+  ].join('\n\n');
+}
