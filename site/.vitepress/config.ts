@@ -33,7 +33,8 @@ export default defineConfig({
     nav: [{ text: 'Playground', link: '/../', target: '_self' }],
     sidebar: readSidebar(fromRoot('docs')),
     outline: [2, 3],
-    search: { provider: 'local' },
+    // With the default fuzziness, a search for the status 410 also finds 10 and 400.
+    search: { provider: 'local', options: { miniSearch: { searchOptions: { fuzzy: 0.15 } } } },
   },
   // Each page is compiled to a module in docs/, from where the packages of site/ are not found.
   vite: { resolve: { alias: { vue: fromRoot('site/node_modules/vue') } } },
