@@ -211,9 +211,19 @@ const startsWithDamagedData: Exception = {
   reason: 'a member served a damaged value until the alarm, and now refuses to start with it',
 };
 
+const showsNoCode = ['test/e2e/readme.test.ts', 'test/docs/guides.long.test.ts'].map(
+  (file): Exception => ({
+    file,
+    title: /(?:README|validate-manifests\.md) works as written/,
+    message: /Expected {2}- 0\n[^]*\n\+ +code: invalid-value\n/,
+    reason: 'the text report of validate keeps its lines, and adds one with the code of a finding',
+  }),
+);
+
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
   f4a24f27: [
+    ...showsNoCode,
     {
       file: 'test/cli/commands/help.test.ts',
       title: /lists every command under a heading/,
@@ -221,8 +231,9 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'the list of commands has another line, for member',
     },
   ],
-  '2d926e4a': [refusesPathPattern, startsWithDamagedData],
+  '2d926e4a': [...showsNoCode, refusesPathPattern, startsWithDamagedData],
   '8d5ad49d': [
+    ...showsNoCode,
     startsWithDamagedData,
     refusesPathPattern,
     { ...refusesParentPath, file: 'test/checkers/try/gitops/confinement.test.ts' },
@@ -246,8 +257,15 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'an invalid values-prod.yaml passed, because it was not rendered',
     },
   ],
-  '12faba05': [startsWithDamagedData, refusesPathPattern, refusesParentPath, deletesServiceInVain],
+  '12faba05': [
+    ...showsNoCode,
+    startsWithDamagedData,
+    refusesPathPattern,
+    refusesParentPath,
+    deletesServiceInVain,
+  ],
   '31766d5b': [
+    ...showsNoCode,
     startsWithDamagedData,
     refusesParentPath,
     refusesHelmCharts,

@@ -220,7 +220,7 @@ export class TreeInputs {
       check: (catalog, options) => {
         const known = this.#validObjects.get(key);
         if (known !== undefined) return known;
-        // Of several copies of a CRD, the catalog uses the one nearest to the checked file. Passing
+        // If a CRD has several copies, the catalog uses the one nearest to the checked file. Passing
         // the root's kustomization as that file selects the root's own copy.
         const top = this.#nameOf(checked.tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
