@@ -338,6 +338,7 @@ export const mayImport = {
     'console/report/report-types',
     'console/report/packed-report',
     'console/lessons',
+    'console/ui/lab/lab-dialog',
     'apiserver/apimachinery/test-control-types',
     'runtime/columns',
     'runtime/format-bytes',
@@ -345,6 +346,8 @@ export const mayImport = {
     'runtime/shell/shell-quote',
     'runtime/shell/shells',
   ],
+  'console/ui/lab': ['console/ui', 'console/lab', 'console/lessons', 'runtime/pluralize'],
+  'console/lab': ['console/lessons', 'store/consensus/raft'],
   'console/lessons': ['console/events'],
   console: [
     ...apiBase,
@@ -437,7 +440,7 @@ export const mayImport = {
     'store/etcd-server/version',
     'store/kv',
   ],
-  'playground/node': [],
+  'playground/node': ['console/ui/lab/browser-assert'],
   'playground/cluster': [
     'playground/node/unavailable',
     'cluster',
@@ -523,6 +526,7 @@ export const packageImporters = {
 
 /** These may not use I/O, npm packages, timers, clocks, randomness or async. Assertions are allowed. */
 export const pureDirectories = [
+  'console/lab',
   'store/consensus/raft',
   'apiserver/apimachinery',
   'apiserver/patch',

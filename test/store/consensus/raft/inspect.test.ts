@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { fieldsOf } from '../../../../store/consensus/raft/inspect.js';
 import type { MessageBody } from '../../../../store/consensus/raft/core.js';
 import type { Message } from '../../../../store/consensus/raft/message.js';
-import { defaultSettings, Member, MemoryDisk } from './member.js';
+import { defaultSettings, Member, MemoryDisk } from '../../../../console/lab/member.js';
 import {
   append,
   entry,

@@ -1,6 +1,6 @@
 // Tests a leader's timers, limits, transfers and membership changes (dissertation §3.10, §4, §6.2).
 import { describe, expect, it } from '@jest/globals';
-import { defaultSettings } from './member.js';
+import { defaultSettings } from '../../../../console/lab/member.js';
 import {
   acceptance,
   append,

@@ -3,7 +3,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplicatedLog } from '../../../../store/consensus/raft/log.js';
 import type { Entry } from '../../../../store/consensus/raft/message.js';
-import { MemoryDisk } from './member.js';
+import { MemoryDisk } from '../../../../console/lab/member.js';
 import { change, changeEntry, entry, threeVoters } from './scripted-member.js';
 
 const entries = [entry(2, 2, 32), entry(3, 2, 96), entry(4, 4), entry(5, 4), entry(6, 5, 32)];

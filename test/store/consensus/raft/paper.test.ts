@@ -3,7 +3,7 @@
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
-import { Member, MemoryDisk, defaultSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
 import { seededRandom } from './simulation.js';
 import type { MessageBody } from '../../../../store/consensus/raft/core.js';
 import type { Entry, Message } from '../../../../store/consensus/raft/message.js';

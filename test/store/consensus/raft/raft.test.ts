@@ -1,6 +1,6 @@
 // Tests the contract between the core and its driver, which the header of raft.ts states.
 import { describe, expect, it } from '@jest/globals';
-import { defaultSettings, Member, MemoryDisk } from './member.js';
+import { defaultSettings, Member, MemoryDisk } from '../../../../console/lab/member.js';
 import {
   acceptance,
   append,

@@ -2,7 +2,7 @@
 // lost, late and duplicated messages. The transcripts and safety.test.ts cover whole clusters.
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { Member, MemoryDisk, defaultSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
 import type { MessageBody } from '../../../../store/consensus/raft/core.js';
 import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
 

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { entryText } from './transcript-text.js';
 import type { Entry, MemberId, Ready } from '../../../../store/consensus/raft/message.js';
-import type { Member, ReadOutcome } from './member.js';
+import type { Member, ReadOutcome } from '../../../../console/lab/member.js';
 
 /** The index of the initial membership. */
 const startIndex = 1;

@@ -7,7 +7,12 @@ import type {
   Membership,
   Message,
 } from '../../../../store/consensus/raft/message.js';
-import { defaultSettings, Member, MemoryDisk, type Settings } from './member.js';
+import {
+  defaultSettings,
+  Member,
+  MemoryDisk,
+  type Settings,
+} from '../../../../console/lab/member.js';
 
 export const threeVoters: Membership = { voters: [1n, 2n, 3n], learners: [] };
 /** The election timeout that results from `defaultSettings`. */

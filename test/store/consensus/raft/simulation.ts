@@ -2,10 +2,10 @@
 // and reordered, links are cut, saves are delayed, and members crash (losing unsaved data or
 // tearing a save) and restart. A run is deterministic for its seed.
 
-import { Member, MemoryDisk, defaultSettings } from './member.js';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
 import { SafetyChecker } from './safety.js';
 import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.js';
-import type { Packet } from './member.js';
+import type { Packet } from '../../../../console/lab/member.js';
 
 const maxPoolSize = 200;
 const changeTypes = ['add-voter', 'add-learner', 'remove'] as const;
