@@ -16,6 +16,8 @@ type ViewerHandler = (request: Request, response: Response, viewer: Viewer) => P
 const contentTypeByPath: Readonly<Record<string, string>> = {
   '/': 'text/html; charset=utf-8',
   '/page.js': 'text/javascript; charset=utf-8',
+  '/chunk.js': 'text/javascript; charset=utf-8',
+  '/lab-dialog.js': 'text/javascript; charset=utf-8',
   '/page.css': 'text/css; charset=utf-8',
 };
 

@@ -32,6 +32,11 @@ const { secondTerminalHint } = /** @type {typeof import('../console/lessons/less
   await importString(bundleToString('console/lessons/lesson.ts'))
 );
 
+const { experimentTitles } =
+  /** @type {typeof import('../console/lessons/experiment-titles.js')} */ (
+    await importString(bundleToString('console/lessons/experiment-titles.ts'))
+  );
+
 /** @param {Lesson} lesson */
 const linkTo = (lesson) => `[${lesson.title}](${fileNameOf(lesson)})`;
 
@@ -69,6 +74,12 @@ function formatLesson(lesson) {
     '## Recap',
     recap,
     `**In a real cluster:** ${realCluster}`,
+    ...(lesson.experiments
+      ? [
+          '**Stop time in the [Raft lab](../guides/use-the-raft-lab.md):**',
+          lesson.experiments.map((name) => `- ${experimentTitles[name]}`).join('\n'),
+        ]
+      : []),
     ...(cleanup === undefined ? [] : ['To delete what this lesson created:', codeBlock(cleanup)]),
     next === undefined
       ? 'Next: the [challenges](README.md#challenges)'

@@ -40,7 +40,7 @@ writeBundle({
   format: 'cjs',
 });
 
-const consolePage = buildConsole();
+const consoleBundles = buildConsole();
 buildFieldDescriptions();
 writeFileSync(fromRoot('dist/bundle/commit.txt'), describeCommit());
 await buildValidators();
@@ -65,7 +65,7 @@ if (!process.argv.includes('--assets-only')) {
   writeFileSync(fromRoot('dist/bin/frontdesk.cmd'), batchFile);
 
   buildLicenses(
-    [esModules, yamlWorker, ...buildCommonJs(), ...buildClient(), consolePage],
+    [esModules, yamlWorker, ...buildCommonJs(), ...buildClient(), ...consoleBundles],
     descriptionPackages,
   );
 }

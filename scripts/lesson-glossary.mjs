@@ -56,7 +56,8 @@ export const glossary = {
   Raft: {
     Apply: 'To carry out a committed entry on a member’s copy of the data.',
     Candidate: 'A member that is requesting votes in an election.',
-    Commit: 'To make an entry final. The leader commits a new entry once a quorum has it on disk.',
+    Commit:
+      'To make an entry final. The leader commits an entry of its own term, and all before it, once a quorum has it on disk.',
     Consensus: 'Agreement among the members on one ordered log, even if some of them fail.',
     Election:
       'The vote for a new leader. It starts when a follower hears no leader for its election timeout.',

@@ -66,6 +66,7 @@ export const partitionedLeader: Lesson = {
     'An entry in a leader’s log is not final until a quorum has it. A member that is cut off can commit nothing, and its own copy becomes stale.',
   realCluster:
     'etcd behaves in the same way. `etcdctl get --consistency=s` makes a serializable read from the member in `--endpoints`. A Kubernetes read with `resourceVersion=0` can also be stale.',
+  experiments: ['figure-7', 'figure-8'],
   cleanup: 'kubectl delete configmap light lost --ignore-not-found',
   abort: 'frontdesk learn heal',
   undo: [{ type: 'heal', member: 'all' }],

@@ -6,7 +6,7 @@ export const replicationAndQuorum: Lesson = {
   minutes: 8,
   focus: 'raft',
   goal: 'Find out how many members can fail before writes stop.',
-  introduction: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. An entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
+  introduction: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. The leader’s new entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
   needs: 'members',
   steps: [
     {
@@ -97,9 +97,10 @@ export const replicationAndQuorum: Lesson = {
     },
   ],
   recap:
-    'A write needs a quorum. Three members tolerate one failure, and five tolerate two. Four tolerate only one, which is why clusters have an odd number of members.',
+    'A write needs a quorum. Three members tolerate one failure, and five tolerate two. Four tolerate only one, which is why clusters have an odd number of members. A quorum alone commits only an entry of the leader’s current term, the period since its election. An entry from an earlier term is committed when a quorum has a later entry of the current term.',
   realCluster:
     'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here all three share your machine.',
+  experiments: ['figure-8'],
   cleanup: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
   abort: 'frontdesk learn heal',
   undo: [

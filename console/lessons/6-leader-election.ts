@@ -49,6 +49,7 @@ export const leaderElection: Lesson = {
     'When heartbeats stop, the followers elect a new leader. Writes pause during the election, and the new leader has every committed entry. A member is a pre-candidate during its pre-vote. If several candidates share the votes and none gets a quorum, that is a split vote, and they try again.',
   realCluster:
     'etcd elects its leader in the same way. By default, it sends a heartbeat every 100 ms and has an election timeout of one second. Requests can time out during an election, so clients retry.',
+  experiments: ['split-vote', 'empty-entry'],
   cleanup: 'kubectl delete configmap before after --ignore-not-found',
   abort: 'frontdesk learn heal',
   undo: [{ type: 'heal', member: 'all' }],

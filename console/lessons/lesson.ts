@@ -3,6 +3,7 @@
 // action, regardless of the command that caused it.
 import type { ControlCommand, MonitorQuery } from '../events.js';
 import type { LessonAction } from './action-detector.js';
+import type { ExperimentName } from './experiment-titles.js';
 
 /**
  * The part of a write's path that a lesson is about. The other parts get no captions. `raft` and
@@ -22,6 +23,8 @@ export interface Lesson {
   readonly recap: string;
   /** How a cluster with kube-apiserver and etcd compares, shown after the recap. */
   readonly realCluster: string;
+  /** The experiments of the Raft lab to which the end of the lesson links. */
+  readonly experiments?: readonly ExperimentName[];
   /** Set if the lesson needs the three killable members of `frontdesk learn`. */
   readonly needs?: 'members';
   /** Set if the UI shows write latency during the lesson. */

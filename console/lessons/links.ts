@@ -15,6 +15,7 @@ export const links = {
   limits: `${etcd}/dev-guide/limit/`,
   guarantees: `${etcd}/learning/api_guarantees/`,
   raft: 'https://raft.github.io/',
+  raftPaper: 'https://raft.github.io/raft.pdf',
   admission: `${kubernetes}/reference/access-authn-authz/admission-controllers/`,
   apply: `${kubernetes}/reference/using-api/server-side-apply/`,
   configMap: `${kubernetes}/concepts/configuration/configmap/`,

@@ -2,6 +2,7 @@
 import { effect } from '@preact/signals';
 import { PlaybackBar } from './components/playback-bar.js';
 import { AppState } from './state/app-state.js';
+import { followLabLinks } from './state/open-lab.js';
 import { LessonsState } from './state/lessons.js';
 import { connectEventSource } from './state/event-source.js';
 import { installKeyboardHandlers, installPointerHandlers } from './components/input-handlers.js';
@@ -150,6 +151,7 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   });
   installKeyboardHandlers(app, lessons);
   installPointerHandlers(app);
+  followLabLinks(app);
   effect(() => {
     const lesson = lessons.current.value?.progress.lesson;
     app.focus.value = (lesson ?? lessons.challenge.value)?.focus;

@@ -171,6 +171,19 @@ describeWithBrowser('the console', (executablePath) => {
     expect(stored).toContain(btoa('314159'));
   });
 
+  it('requests the Raft lab only when its tab is opened', async () => {
+    const countRequests = () =>
+      page.evaluate(() => performance.getEntriesByName(`${origin}/lab-dialog.js`).length);
+    await page.reload();
+    await page.getByRole('tab', { name: 'Raft', exact: true }).waitFor();
+    expect(await countRequests()).toBe(0);
+    await ui.openTab('Raft lab');
+    await page.getByRole('button', { name: 'Run this step' }).click();
+    await page.waitForURL(/#lab=split-vote&step=1$/);
+    expect(await countRequests()).toBe(1);
+    await page.keyboard.press('Escape');
+  });
+
   it('rejects requests with no valid token or with a foreign Host or Origin', async () => {
     const { host, port } = new URL(learn.link);
     const getStatus = (

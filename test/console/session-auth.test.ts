@@ -55,7 +55,7 @@ describe('console authentication', () => {
   it('rejects a wrong or missing token', async () => {
     const { url } = await Viewer.login(page.newLink());
     expect(await requestConsole(new URL('/?token=guess', url))).toMatchObject({ code: 401 });
-    for (const path of ['/', '/events', '/keys', '/page.js', '/trace'])
+    for (const path of ['/', '/events', '/keys', '/page.js', '/lab-dialog.js', '/trace'])
       expect(await requestConsole(new URL(path, url))).toMatchObject({ code: 401 });
     expect((await requestConsole(new URL('/', url))).text).toMatch(/^not authenticated: .*\n$/);
   });

@@ -13,6 +13,10 @@ import { largePanel, plain, type Caption } from './detail-panel.js';
 
 type Append = MessageFields & { type: 'append' };
 
+/** The part of a flight that its caption needs. The lab's messages have no playback time. */
+type SentMessage = Pick<Flight, 'sender' | 'to' | 'message'> &
+  Partial<Pick<Flight, 'request' | 'receipt' | 'heldBy' | 'isBlocked'>>;
+
 const statusNames: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created' };
 
 function appendLabels({ prevIndex, prevTerm, entries, commit }: Append): string[] {
@@ -92,7 +96,7 @@ const titles: Readonly<Record<Flight['message']['type'], string>> = {
   forward: 'Forwarded write',
 };
 
-function fieldsOf({ message, sender }: Flight): Record<string, string | number | boolean> {
+function fieldsOf({ message, sender }: SentMessage): Record<string, string | number | boolean> {
   if (!('term' in message)) return {};
   const { term } = message;
   switch (message.type) {
@@ -131,11 +135,14 @@ function fieldsOf({ message, sender }: Flight): Record<string, string | number |
   }
 }
 
-function explainAcceptance({ message, to, sender, receipt }: Flight): string {
+function explainAcceptance({ message, to, sender, receipt }: SentMessage): string {
   switch (message.type) {
     case 'append': {
       const { prevIndex, prevTerm, entries } = message;
-      const match = `Accepted: ${to} has entry ${prevIndex} of term ${prevTerm}, so the logs agree up to there`;
+      const match =
+        prevIndex === 0
+          ? `Accepted: ${to} needs no earlier entry`
+          : `Accepted: ${to} has entry ${prevIndex} of term ${prevTerm}, so the logs agree up to there`;
       const last = entries.at(-1)?.last;
       if (last === undefined) return `${match}.`;
       const ownLog = receipt?.state?.log ?? [];
@@ -162,7 +169,7 @@ function explainAcceptance({ message, to, sender, receipt }: Flight): string {
 }
 
 /** Says in one sentence what the receiver did with a request, and why. */
-function explainOutcome(flight: Flight): string {
+function explainOutcome(flight: SentMessage): string {
   const { message, to, sender, receipt } = flight;
   const { log = [], term, vote, leader } = receipt?.state ?? {};
   const prevIndex = message.type === 'append' ? message.prevIndex : 0;
@@ -182,7 +189,7 @@ function explainOutcome(flight: Flight): string {
     case 'log-behind':
       return `Refused: the log of ${to} ends with entry ${lastIndexOf(log)} of term ${lastTermOf(log)}, so it is more up to date than that of ${sender}.`;
     case 'missing-entry':
-      return `Refused: the log of ${to} ends at entry ${lastIndexOf(log)}, so it lacks entry ${prevIndex}, and the leader must go further back.`;
+      return `Refused: the log of ${to} ${receipt.state?.log.length === 0 ? 'is empty' : `ends at entry ${lastIndexOf(log)}`}, so it lacks entry ${prevIndex}, and the leader must go further back.`;
     case 'conflicting-entry':
       return `Refused: entry ${prevIndex} of ${to} is from term ${termAt(log, prevIndex) ?? '?'}, unlike the leader’s, so the leader must go further back.`;
     case 'held':
@@ -198,14 +205,14 @@ function explainOutcome(flight: Flight): string {
 }
 
 /** A reply that arrived is explained by the decision that it reports. */
-export function explain(flight: Flight): string {
+export function explain(flight: SentMessage): string {
   const { request, receipt } = flight;
   if (flight.sender === clientName || flight.to === clientName) return '';
   const isDecided = request?.receipt?.outcome !== undefined && receipt?.outcome === 'accepted';
   return explainOutcome(isDecided ? request : flight);
 }
 
-export const messageCaption = (flight: Flight): Caption => ({
+export const messageCaption = (flight: SentMessage): Caption => ({
   headline: `${titles[flight.message.type]} from ${flight.sender} to ${flight.to}`,
   description: explain(flight),
   panel: largePanel(

@@ -4,6 +4,11 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
 import { course, lessonAfter, lessonsBySubject } from '../../lessons/lessons.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
+import {
+  experimentNames,
+  experimentTitles,
+  type ExperimentName,
+} from '../../lessons/experiment-titles.js';
 import { ChallengeView } from './challenge-view.js';
 import { ClusterSizeNotice } from './cluster-size-notice.js';
 import type { AppState } from '../state/app-state.js';
@@ -188,6 +193,7 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
       ))}
     </div>
     <ChallengeList lessons={lessons} />
+    <LabLinks names={experimentNames} />
   </>
 );
 
@@ -207,6 +213,17 @@ const ChallengeList = ({ lessons }: { readonly lessons: LessonsState }) => (
       ))}
     </ol>
   </>
+);
+
+const LabLinks = ({ names }: { readonly names: readonly ExperimentName[] }) => (
+  <p class="lab-links">
+    <b>Stop time in the Raft lab:</b>
+    {names.map((name) => (
+      <a key={name} href={`#lab=${name}`}>
+        {experimentTitles[name]}
+      </a>
+    ))}
+  </p>
 );
 
 function LessonView({ app, lessons }: DrawerProps) {
@@ -277,6 +294,7 @@ function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson 
       <p>
         <b>In a real cluster:</b> {markdown(lesson.realCluster)}
       </p>
+      {lesson.experiments && <LabLinks names={lesson.experiments} />}
       {lesson.cleanup !== undefined && (
         <>
           <p>To delete what this lesson created:</p>

@@ -30,7 +30,13 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   return (
     <section aria-live="polite">
       <Instruction lessons={lessons} step={step} />
-      {prediction && <Question lessons={lessons} prediction={prediction} />}
+      {prediction && (
+        <Question
+          prediction={prediction}
+          choice={choice}
+          onChoose={lessons.predict.bind(lessons)}
+        />
+      )}
       {keepsRunning && !isEmbedded && <p>{markdown(secondTerminalHint)}</p>}
       {showsCommand && !isAsking && (
         <LessonCommand
@@ -97,11 +103,16 @@ const RunningStep = ({ app, lessons, step }: CurrentStepProps) => (
 );
 
 interface QuestionProps {
-  readonly lessons: LessonsState;
   readonly prediction: Prediction;
+  readonly choice: number | undefined;
+  readonly onChoose: (choice: number) => void;
 }
 
-const Question = ({ lessons, prediction: { question, choices } }: QuestionProps) => (
+export const Question = ({
+  prediction: { question, choices },
+  choice,
+  onChoose,
+}: QuestionProps) => (
   <div class="prediction" role="group" aria-label="Prediction">
     <p>
       <b>Predict:</b> {markdown(question)}
@@ -110,9 +121,9 @@ const Question = ({ lessons, prediction: { question, choices } }: QuestionProps)
       <button
         key={text}
         type="button"
-        aria-pressed={n === lessons.current.value?.choice}
+        aria-pressed={n === choice}
         onClick={() => {
-          lessons.predict(n);
+          onChoose(n);
         }}
       >
         {markdown(text)}
@@ -131,6 +142,12 @@ function describeAnswer({ choices, answer }: Prediction, choice: number | undefi
   return `${own}The answer is: ${correct}`;
 }
 
+export const Answer = ({ prediction, choice }: Omit<QuestionProps, 'onChoose'>) => (
+  <p class={`answer ${verdictOf(prediction, choice)}`}>
+    {markdown(describeAnswer(prediction, choice))}
+  </p>
+);
+
 interface FinishedStepProps {
   readonly lessons: LessonsState;
   readonly step: LessonStep;
@@ -146,11 +163,7 @@ export function FinishedStep({ lessons, step, isLast, isSkipped }: FinishedStepP
       <pre class="summary">
         {isSkipped ? '–' : '✓'} {lessons.commandLine(step.command)}
       </pre>
-      {step.prediction && !isSkipped && (
-        <p class={`answer ${verdictOf(step.prediction, choice)}`}>
-          {markdown(describeAnswer(step.prediction, choice))}
-        </p>
-      )}
+      {step.prediction && !isSkipped && <Answer prediction={step.prediction} choice={choice} />}
       <p>{isSkipped ? 'Skipped.' : markdown(step.explanation)}</p>
       {isLast && step.etcdctl && <EtcdctlCommand {...step.etcdctl} />}
     </section>

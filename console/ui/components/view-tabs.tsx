@@ -3,11 +3,12 @@ import type { Signal } from '@preact/signals';
 import { playbackSpeeds } from '../playback/player.js';
 import { Switch } from '../report/run-table.js';
 import type { AppState } from '../state/app-state.js';
+import { openLab } from '../state/open-lab.js';
 import { tabsHeight } from '../view-model/timeline-layout.js';
 import { inPixels } from './shapes.js';
 
 export function ViewTabs({ app }: { readonly app: AppState }) {
-  const { pad, scale, minFontSize } = app.layout.value;
+  const { pad, scale, minFontSize, isNarrow } = app.layout.value;
   const { members = [], hasRequests = false } = app.hello.value ?? {};
   const tabs = [
     ['timeline', 'Timeline', true],
@@ -46,6 +47,12 @@ export function ViewTabs({ app }: { readonly app: AppState }) {
             {title}
           </button>
         ))}
+      {/* A phone has no space for another tab. The list of lessons opens the lab too. */}
+      {!isNarrow && (
+        <button type="button" role="tab" aria-haspopup="dialog" onClick={() => void openLab(app)}>
+          Raft lab
+        </button>
+      )}
     </div>
   );
 }

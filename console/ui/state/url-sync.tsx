@@ -3,6 +3,7 @@
 import { challenges } from '../../lessons/challenges/challenges.js';
 import type { LessonsState } from './lessons.js';
 import type { AppState } from './app-state.js';
+import { isLabLink } from './open-lab.js';
 import { buildPermalink, resolvePermalink } from './permalink.js';
 
 const updateIntervalMs = 300;
@@ -48,6 +49,8 @@ export function createUrlUpdater(app: AppState, lessons: LessonsState): (at: num
   let nextUpdateAt = 0;
   return (at) => {
     if (at < nextUpdateAt || !app.isConnected.value) return;
+    // While the lab is open, the fragment holds its state.
+    if (isLabLink(location.hash)) return;
     nextUpdateAt = at + updateIntervalMs;
     const fragment = buildFragment(app, lessons);
     if (fragment === lastFragment) return;

@@ -1,0 +1,127 @@
+// Each leader's empty entry plays the paper's entry of that term. The empty entry of term 2 comes
+// before the write, so it plays entry 1, and all indexes are those of the paper.
+import { experimentTitles } from '../../lessons/experiment-titles.js';
+import { election, emptyLogs, type Experiment } from './experiment.js';
+
+/** The number of the step that ends at stage (c), from which all endings continue. */
+const stageC = 6;
+
+/** S5 restarts in term 3, and the others have voted in term 4, so it needs two elections. */
+const replaceS1WithS5 = ['drop', 'crash 1', 'restart 5', ...election(5), ...election(5)];
+const replicateToAll = ['restart 1', 'stabilize'];
+
+export const figure8: Experiment = {
+  name: 'figure-8',
+  title: experimentTitles['figure-8'],
+  introduction:
+    'A leader copies the entries of its log to the other members, and then commits them: it declares them final. Is it enough that a majority, three of five, has an entry? Each election starts a numbered term, whose leader first appends an empty entry: S1 leads term 2, and has committed that entry. Stages (a) to (e) are those of the paper.',
+  logs: emptyLogs(5),
+  term: 1,
+  setup: ['timeout 1', 'stabilize'],
+  steps: [
+    {
+      action: 'Give S1 the write x=1, deliver it to S2, and drop all other messages.',
+      commands: ['write 1', 'deliver 1->2', 'drop'],
+      result: 'Stage (a): the write is entry 2 on two members, which is too few to commit it.',
+    },
+    {
+      action: 'Crash S1, and make S5 time out, so that it asks for votes in term 3.',
+      commands: ['crash 1', ...election(5)],
+      result:
+        'Stage (b): S5 wins with S3 and S4, and like every new leader it appends an empty entry, so there are now two different entries 2.',
+    },
+    {
+      action:
+        'Crash S5 and drop its messages, then restart S1 and let it ask for votes twice, in terms 3 and 4.',
+      commands: ['drop', 'crash 5', 'restart 1', ...election(1), ...election(1)],
+      result:
+        'S3 and S4 have already given their one vote of term 3 to S5, but S1 wins term 4, and appends its empty entry 3.',
+    },
+    {
+      action:
+        'Drop the messages with entry 3, and let S2 and S3 answer a heartbeat, the leader’s regular sign that it is up.',
+      commands: ['drop', 'heartbeat 1', 'drop ->4', 'drop ->5', 'deliver', 'deliver'],
+      result:
+        'S1 notices that they have not confirmed entry 3, so it asks them whether they have entry 2.',
+    },
+    {
+      action: 'Deliver both questions and their replies.',
+      commands: ['deliver', 'deliver'],
+      result:
+        'S1 learns that S2 has entry 2 (“match 2”) and that S3 lacks it, and sends each the next entry that it needs.',
+    },
+    {
+      action: 'Deliver entry 2 to S3, and the reply to S1.',
+      prediction: {
+        question: 'S1 then knows that three of five have x=1. Does it commit it?',
+        choices: ['Yes.', 'No.'],
+        answer: 1,
+      },
+      commands: ['deliver 1->3', 'deliver 3->1'],
+      result:
+        'Stage (c): x=1 is from term 2, and the current-term rule lets S1 commit only when a majority has an entry of its own term, 4.',
+    },
+    {
+      action:
+        'To see why, drop both messages and crash S1, then restart S5 and let it ask for votes in term 4, which S1 has already won, and in term 5.',
+      prediction: {
+        question: 'S5 lacks x=1. Who votes for it in term 5?',
+        choices: ['Only S4.', 'S2, S3 and S4.'],
+        answer: 1,
+      },
+      commands: replaceS1WithS5,
+      result:
+        'A member refuses only if its own log is more up to date, which depends first on the term of the last entry: 3 for S5, but 2 for them.',
+    },
+    {
+      action: 'Restart S1, and deliver messages until none are left.',
+      commands: replicateToAll,
+      result:
+        'Stage (d): a leader’s log overwrites the others, so x=1 is gone, which is safe only because it was never committed.',
+      goal: 'Overwrite entry 2 of term 2 after a majority has stored it.',
+    },
+    {
+      action: 'For the other ending, go back to stage (c).',
+      rewindsTo: stageC,
+      commands: [],
+      result: 'The two messages with entry 3, of the current term 4, are pending again.',
+    },
+    {
+      action: 'This time, deliver them and their replies.',
+      commands: ['deliver', 'deliver'],
+      result:
+        'Stage (e): a majority has an entry of term 4, so S1 commits it and all entries before it, including x=1.',
+    },
+    {
+      action: 'As before, crash S1, restart S5, and let it ask for votes in terms 4 and 5.',
+      prediction: {
+        question: 'Who votes for S5 now?',
+        choices: ['Only S4.', 'S2, S3 and S4.'],
+        answer: 0,
+      },
+      commands: replaceS1WithS5,
+      result:
+        'The logs of S2 and S3 now end with term 4, so they refuse, and no member without x=1 can ever win.',
+      goal: 'Protect entry 2 with an entry of term 4 on a majority.',
+    },
+    {
+      action: 'Go back to stage (c) once more, and switch the current-term rule off.',
+      rewindsTo: stageC,
+      commands: ['rule off'],
+      result: 'S1 counts three copies and commits x=1, so clients may now rely on that value.',
+    },
+    {
+      action: 'Repeat the first ending: drop both messages, crash S1, and elect S5.',
+      commands: replaceS1WithS5,
+      result: 'The commit changed no log, so S5 gets the same votes as the first time.',
+    },
+    {
+      action: 'Restart S1, and deliver messages until none are left.',
+      commands: replicateToAll,
+      result: 'x=1 was committed, and now no member has it.',
+      goal: 'Without the rule, lose a committed write.',
+    },
+  ],
+  recap:
+    'An entry is safe only when no member that lacks it can win an election. A majority guarantees that only for an entry of the leader’s current term, and for those before it (section 5.4.2).',
+};

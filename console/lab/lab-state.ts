@@ -1,0 +1,91 @@
+// What the lab shows of its cluster, as plain data with the members' names.
+import assert from 'node:assert/strict';
+import { fieldsOf } from '../../store/consensus/raft/inspect.js';
+import type { Entry, MemberId, Message } from '../../store/consensus/raft/message.js';
+import { quorumIndex } from '../../store/consensus/raft/quorum.js';
+import type { Raft } from '../../store/consensus/raft/raft.js';
+import type { MessageFields, RaftState, Verdict } from '../../store/consensus/raft/report.js';
+
+export interface LabEntry {
+  readonly index: number;
+  readonly term: number;
+  /** A write such as `x=1`, or `empty`. */
+  readonly content: string;
+}
+
+export interface LabMessage {
+  readonly sender: string;
+  readonly to: string;
+  readonly message: MessageFields;
+  /** In the lab, an append carries at most one entry. */
+  readonly entry: LabEntry | undefined;
+}
+
+export interface MemberState extends RaftState<string> {
+  readonly name: string;
+  /** For a leader, the last index that it knows a majority to have. Otherwise 0. */
+  readonly majorityIndex: number;
+}
+
+export interface LabMember extends MemberState {
+  readonly id: MemberId;
+  readonly isRunning: boolean;
+  readonly entries: readonly LabEntry[];
+  /** The last write that it has applied. */
+  readonly value: string | undefined;
+  readonly ticksUntilTimeout: number;
+  /** The votes that it has received as a candidate in this term, including its own. */
+  readonly voteCount: number;
+}
+
+export interface Delivery extends LabMessage {
+  readonly type: 'delivered';
+  readonly receipt: { readonly outcome: Verdict; readonly state: MemberState };
+}
+
+export type LabEvent =
+  | Delivery
+  | ({ readonly type: 'dropped' | 'unreachable' } & LabMessage)
+  | { readonly type: 'command'; readonly command: string }
+  | { readonly type: 'changed'; readonly before: MemberState; readonly after: MemberState }
+  /** The member's Raft core found that a committed entry is lost. */
+  | { readonly type: 'stopped'; readonly name: string };
+
+const decoder = new TextDecoder();
+
+export const nameOf = (id: MemberId | string): string => `S${id}`;
+
+export const toLabEntry = ({ index, term, data }: Entry): LabEntry => ({
+  index,
+  term,
+  content: data.length === 0 ? 'empty' : decoder.decode(data),
+});
+
+export function toLabMessage(sent: Message): LabMessage {
+  const message = fieldsOf(sent);
+  assert(message !== undefined, 'the lab has no reads and no leadership transfers');
+  const [entry] = sent.type === 'append' ? sent.entries.map(toLabEntry) : [];
+  return { sender: nameOf(sent.from), to: nameOf(sent.to), message, entry };
+}
+
+export function majorityIndexOf(raft: Raft): number {
+  const matches = new Map(raft.progress().map(({ member, match }) => [member, match]));
+  // In the lab, a member's whole log is on its disk.
+  matches.set(raft.id, raft.lastIndex);
+  return quorumIndex(raft.membership.voters, (voter) => matches.get(voter) ?? 0);
+}
+
+export function toMemberState(raft: Raft): MemberState {
+  const { role, term, commit, log, vote, leader, progress } = raft.describe();
+  return {
+    role,
+    term,
+    commit,
+    log,
+    name: nameOf(raft.id),
+    vote: vote === undefined ? undefined : nameOf(vote),
+    leader: leader === undefined ? undefined : nameOf(leader),
+    progress: progress.map(({ member, match, next }) => ({ member: nameOf(member), match, next })),
+    majorityIndex: majorityIndexOf(raft),
+  };
+}

@@ -1,0 +1,49 @@
+// The whole state of the lab. Each change replays it from the start, so Undo and links need no more.
+import { commandsBefore, type Experiment } from './experiments/experiment.js';
+import { Lab } from './lab.js';
+
+export interface Position {
+  readonly experiment: Experiment;
+  /** The number of the experiment's steps that have run. */
+  readonly step: number;
+  /** The student's own commands after that step. */
+  readonly commands: readonly string[];
+}
+
+/** This bounds the time of a replay and the length of a link. */
+export const maxCommands = 1000;
+
+export class ImpossibleCommand extends Error {}
+
+export const startOf = (experiment: Experiment): Position => ({
+  experiment,
+  step: 0,
+  commands: [],
+});
+
+/** Returns the position before the last command or step, or undefined at the start. */
+export function positionBefore({ experiment, step, commands }: Position): Position | undefined {
+  if (commands.length > 0) return { experiment, step, commands: commands.slice(0, -1) };
+  return step > 0 ? { experiment, step: step - 1, commands } : undefined;
+}
+
+/**
+ * Returns the lab at a position, with the events of the last command or step.
+ * @throws {ImpossibleCommand}
+ */
+export function replay({ experiment, step, commands }: Position): Lab {
+  const actions = [
+    commandsBefore(experiment, step),
+    experiment.steps[step - 1]?.commands ?? [],
+    ...commands.map((command) => [command]),
+  ];
+  const lab = new Lab(experiment);
+  for (const [n, action] of actions.entries()) {
+    if (n === actions.length - 1) lab.startRecording();
+    for (const command of action) {
+      if (!lab.allows(command)) throw new ImpossibleCommand(command);
+      lab.run(command);
+    }
+  }
+  return lab;
+}

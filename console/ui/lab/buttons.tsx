@@ -1,0 +1,34 @@
+// The lab's buttons. A disabled one keeps the focus, so that the keyboard does not lose its place.
+import type { ComponentChildren } from 'preact';
+import type { ControlsProps } from './lab-controls.js';
+
+interface ButtonProps {
+  readonly children: ComponentChildren;
+  readonly onPress: () => void;
+  readonly isEnabled?: boolean;
+}
+
+export const Button = ({ children, onPress, isEnabled = true }: ButtonProps) => (
+  <button
+    type="button"
+    aria-disabled={!isEnabled}
+    tabIndex={isEnabled ? 0 : -1}
+    onClick={isEnabled ? onPress : undefined}
+  >
+    {children}
+  </button>
+);
+
+interface CommandButtonProps extends ControlsProps {
+  readonly command: string;
+  readonly label: string;
+}
+
+export const CommandButton = ({ controls, command, label }: CommandButtonProps) => (
+  <Button
+    isEnabled={controls.lab.value.allows(command)}
+    onPress={controls.run.bind(controls, command)}
+  >
+    {label}
+  </Button>
+);

@@ -1,0 +1,146 @@
+// The Raft lab's entry point. The lab covers the window, and shares nothing with the live cluster.
+import { render } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { experiments } from '../../lab/experiments/experiments.js';
+import { formatLink } from '../../lab/link.js';
+import { positionBefore } from '../../lab/position.js';
+import type { AppState } from '../state/app-state.js';
+import { Button } from './buttons.js';
+import { Guide } from './guide.js';
+import { LabControls } from './lab-controls.js';
+import { MemberRows } from './member-rows.js';
+import { LastAction, PendingMessages } from './messages.js';
+
+/** Browsers limit how often a page may change its URL, and a held key would exceed that. */
+const urlDelayMs = 200;
+
+const controls = new LabControls();
+const container = document.createElement('div');
+
+export function showLab(app: AppState, link: string | undefined): void {
+  if (link !== undefined) controls.followLink(link);
+  if (!container.isConnected) document.body.append(container);
+  render(<LabDialog app={app} />, container);
+}
+
+export function hideLab(): void {
+  render(null, container);
+}
+
+function onClose(): void {
+  hideLab();
+  history.replaceState(undefined, '', '#');
+}
+
+function updateUrl(): void {
+  history.replaceState(undefined, '', formatLink(controls.position.value));
+}
+
+async function copyLink(): Promise<void> {
+  updateUrl();
+  try {
+    await navigator.clipboard.writeText(location.href);
+    controls.notice.value = 'Copied a link to this state.';
+  } catch {
+    controls.notice.value = 'The address bar has a link to this state.';
+  }
+}
+
+function onKeyDown(event: KeyboardEvent): void {
+  // The console behind the dialog has shortcuts of its own.
+  event.stopPropagation();
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  const action = { n: controls.runStep, u: controls.undo, r: controls.redo }[
+    event.key.toLowerCase()
+  ];
+  if (action === undefined) return;
+  event.preventDefault();
+  action();
+}
+
+function LabDialog({ app }: { readonly app: AppState }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    const timer = window.setTimeout(updateUrl, urlDelayMs);
+    // The focused button may have disappeared with its message or its step.
+    const frame = requestAnimationFrame(() => {
+      if (document.activeElement !== document.body) return;
+      const isInScript = controls.position.value.commands.length === 0;
+      const selector = isInScript ? 'aside :is(button, summary)' : '.lab-pending button';
+      dialog.current?.querySelector<HTMLElement>(selector)?.focus({ preventScroll: true });
+    });
+    return () => {
+      window.clearTimeout(timer);
+      cancelAnimationFrame(frame);
+    };
+  }, [controls.position.value]);
+  return (
+    <dialog
+      id="lab"
+      aria-label="Raft lab"
+      class={app.isProjector.value ? 'large' : ''}
+      ref={dialog}
+      onClose={onClose}
+      onKeyDown={onKeyDown}
+    >
+      <header>
+        <h2>Raft lab</h2>
+        <Toolbar />
+        <Button onPress={() => (app.isDark.value = !app.isDark.value)}>
+          {app.isDark.value ? 'Light' : 'Dark'}
+        </Button>
+        <Button onPress={() => dialog.current?.close()}>Close</Button>
+      </header>
+      <p role="status">{controls.notice.value}</p>
+      <Guide controls={controls} />
+      <div class="lab-cluster">
+        <MemberRows controls={controls} />
+        <p role="alert">{controls.lab.value.findViolation()}</p>
+        <PendingMessages controls={controls} />
+        <LastAction controls={controls} />
+      </div>
+    </dialog>
+  );
+}
+
+function Toolbar() {
+  const position = controls.position.value;
+  const { isRuleOn } = controls.lab.value;
+  const canUndo = positionBefore(position) !== undefined;
+  return (
+    <>
+      <select
+        aria-label="Experiment"
+        value={position.experiment.name}
+        onChange={({ currentTarget }) => {
+          controls.start(experiments[currentTarget.selectedIndex] ?? position.experiment);
+        }}
+      >
+        {experiments.map(({ name, title }) => (
+          <option key={name} value={name}>
+            {title}
+          </option>
+        ))}
+      </select>
+      <button
+        type="button"
+        role="switch"
+        aria-checked={isRuleOn}
+        onClick={controls.run.bind(controls, isRuleOn ? 'rule off' : 'rule on')}
+      >
+        Current-term rule: <b>{isRuleOn ? 'on' : 'off'}</b>
+      </button>
+      <Button isEnabled={canUndo} onPress={controls.undo}>
+        Undo <kbd>U</kbd>
+      </Button>
+      <Button isEnabled={controls.undone.value.length > 0} onPress={controls.redo}>
+        Redo <kbd>R</kbd>
+      </Button>
+      <Button isEnabled={canUndo} onPress={controls.start.bind(controls, position.experiment)}>
+        Start again
+      </Button>
+      <Button onPress={() => void copyLink()}>Copy link</Button>
+    </>
+  );
+}

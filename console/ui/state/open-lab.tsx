@@ -1,0 +1,28 @@
+// Loads the Raft lab when it is first opened. No other module of the page imports it.
+import type { AppState } from './app-state.js';
+
+export const isLabLink = (fragment: string): boolean =>
+  new URLSearchParams(fragment.slice(1)).has('lab');
+
+const loadLab = () => import('../lab/lab-dialog.js');
+let lab: Awaited<ReturnType<typeof loadLab>> | undefined;
+
+/** Without a link, the lab continues where it was closed. */
+export async function openLab(app: AppState, link?: string): Promise<void> {
+  try {
+    lab = await loadLab();
+  } catch {
+    app.controls.errorMessage.value = 'The Raft lab did not load. Reload the page to try again.';
+    return;
+  }
+  lab.showLab(app, link);
+}
+
+export function followLabLinks(app: AppState): void {
+  const follow = (): void => {
+    if (isLabLink(location.hash)) void openLab(app, location.hash);
+    else lab?.hideLab();
+  };
+  addEventListener('hashchange', follow);
+  follow();
+}

@@ -1,0 +1,66 @@
+// The Raft lab in the playground. console.long.test.ts checks how the console loads it.
+import { expect } from '@jest/globals';
+import { figure8 } from '../../console/lab/experiments/figure-8.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
+import { it } from './console-page.js';
+import { usePlayground } from './playground-page.js';
+
+describeWithBrowser('the Raft lab', (executablePath) => {
+  const ui = usePlayground(executablePath);
+  const lab = () => ui.page.getByRole('dialog', { name: 'Raft lab' });
+  const press = (key: string) => ui.page.keyboard.press(key);
+
+  async function tabTo(label: string): Promise<void> {
+    const focusedText = () => ui.page.evaluate(() => document.activeElement.textContent);
+    for (let i = 0; i < 60 && (await focusedText()) !== label; i++) await press('Tab');
+    expect(await focusedText()).toBe(label);
+  }
+
+  const findScrollingPanes = () =>
+    lab()
+      .locator('aside, .lab-cluster')
+      .evaluateAll((panes) =>
+        panes
+          .filter((it) => it.scrollHeight > it.clientHeight || it.scrollWidth > it.clientWidth)
+          .map((it) => it.textContent),
+      );
+
+  it('plays figure 8 by keyboard within 1280x720, and names the lost write', async () => {
+    await ui.open('#lab=figure-8');
+    await tabTo('Run this step N');
+    for (const { result } of figure8.steps) {
+      await press('Enter');
+      expect(await lab().innerText()).toContain(result);
+      expect(await findScrollingPanes()).toEqual([]);
+    }
+    expect(await lab().getByRole('alert').innerText()).toMatch(/^A committed write is lost/);
+    await ui.screenshot('lab');
+  });
+
+  it('leaves the script by keyboard, and restores that state from the address', async () => {
+    await press('u');
+    await tabTo('Drop');
+    await press('Enter');
+    await press('Shift+Tab');
+    await press('Enter');
+    await ui.page.waitForURL(/commands=drop\+m\d+\.deliver\+m\d+$/);
+    const text = await lab().innerText();
+    expect(text).toContain('You have left the script, with 2 commands');
+    await ui.open(new URL(ui.page.url()).hash);
+    expect(await lab().innerText()).toBe(text);
+  });
+
+  it('reports a link that was cut short', async () => {
+    await ui.page.evaluate(() => (location.hash = location.hash.slice(0, -1)));
+    const notice = lab().getByRole('status').filter({ hasText: 'link' });
+    expect(await notice.innerText()).toMatch('it was cut short or changed');
+  });
+
+  it('closes with Escape, and opens from the list of lessons', async () => {
+    await press('Escape');
+    await ui.console.openTab('Lessons');
+    await ui.page.getByRole('link', { name: 'Figure 7' }).click();
+    await lab().getByRole('group', { name: 'S7' }).waitFor();
+    expect(await findScrollingPanes()).toEqual([]);
+  });
+});

@@ -1,0 +1,39 @@
+import { expect, it } from '@jest/globals';
+import { formatLink, parseLink } from '../../../console/lab/link.js';
+import { maxCommands, replay } from '../../../console/lab/position.js';
+import { playAtRandom, positionAt } from './positions.js';
+
+it.each([1, 2, 3])('a link restores the members and messages of random list %i', (seed) => {
+  const { lab, position } = playAtRandom(seed, { length: maxCommands, switchesRule: true });
+  expect(parseLink(formatLink(position))).toEqual({ type: 'valid', position });
+  const restored = replay(position);
+  expect(restored.listMembers()).toEqual(lab.listMembers());
+  expect(restored.listMessages()).toEqual(lab.listMessages());
+});
+
+const linkWith = (...commands: string[]): string => formatLink(positionAt('3', 0, ...commands));
+const invalid = (reason: string) => ({ type: 'invalid', reason: expect.stringContaining(reason) });
+
+it.each([
+  ['no experiment', '#lab=constructor'],
+  ['no experiment', '#lab=%E0%A4%A'],
+  ['no such step', '#lab=figure-8&step=15'],
+  ['no such step', '#lab=figure-8&step=-1'],
+  ['changed', linkWith('timeout 1').replace('timeout+1', 'timeout+2')],
+  ['more than 1000 commands', linkWith(...Array(maxCommands + 1).fill('wait'))],
+])('parseLink reports "%s" for a damaged link', (reason, link) => {
+  expect(parseLink(link)).toEqual(invalid(reason));
+});
+
+it.each(['timeout 4', 'write 1', 'restart 1', 'deliver m1', 'tick 1 999999999', 'hold 1', '<b>'])(
+  'parseLink rejects the command %s in a new cluster of three',
+  (command) => {
+    expect(parseLink(linkWith(command))).toEqual(invalid('cannot run'));
+  },
+);
+
+it('parseLink rejects a link that is cut anywhere in its commands', () => {
+  const link = linkWith('timeout 1', 'deliver m1', 'deliver');
+  for (let end = link.indexOf('commands'); end < link.length; end++)
+    expect(parseLink(link.slice(0, end))).toEqual(invalid('cut short'));
+});
