@@ -1,4 +1,4 @@
-// What the lab shows of its cluster, as plain data with the members' names.
+// Converts the state of the lab's cluster to plain data, with names in place of member IDs.
 import assert from 'node:assert/strict';
 import { fieldsOf } from '../../store/consensus/raft/inspect.js';
 import type { Entry, MemberId, Message } from '../../store/consensus/raft/message.js';

@@ -5,7 +5,7 @@
 //   drop [SELECTOR …]      Drop them. A selector is a link (2->1), a receiver (->1) or an ID (m7).
 //   stabilize [1 2]        Deliver (between these members) until no messages remain.
 //   tick 1 [times]         Advance the clock of member 1.
-//   cut 1->2, cut 3, mend  Drop the messages of a link or a member; restore all links.
+//   cut 1->2, cut 3, heal  Drop the messages of a link or a member; restore all links.
 //   hold 1                 Delay the saves of member 1.
 //   save 1, release 1      Finish its oldest save; finish all of them.
 //   crash 1, restart 1     Lose unsaved data; start from disk.
@@ -94,7 +94,7 @@ export class TranscriptCluster {
       case 'cut':
         for (const arg of args) this.#cuts.add(arg);
         break;
-      case 'mend':
+      case 'heal':
         this.#cuts.clear();
         break;
       case 'hold':
