@@ -1,7 +1,9 @@
 // Plays some lessons and challenges in an installed Firefox.
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { formatLink } from '../../console/lab/link.js';
 import { whatIsStored } from '../../console/lessons/1-what-is-stored.js';
 import { lessons } from '../../console/lessons/lessons.js';
+import { playAtRandom } from '../console/lab/positions.js';
 import { findBrowser } from '../support/programs/describe-with-browser.js';
 import { playInFirefox } from './firefox.js';
 import { buildPlayground, playgroundUrl } from './playground-page.js';
@@ -57,6 +59,22 @@ async function solveSickCluster(page) {
 
 describeWithFirefox('the playground in Firefox, if that is in the PATH', () => {
   beforeAll(() => buildPlayground(), timeoutMs);
+
+  it(
+    'restores the Raft lab from a link that another JavaScript engine made',
+    async () => {
+      const { lab, position } = playAtRandom(2, { length: 500, switchesRule: false });
+      const url = new URL(formatLink(position), playgroundUrl);
+      const text = await playInFirefox(executablePath, url, (page) => page.textOf('#lab'), null);
+      expect(text).toContain(`Pending messages: ${lab.listMessages().length}`);
+      for (const { name, role, term, isRunning, entries } of lab.listMembers()) {
+        const last = entries.at(-1);
+        expect(text).toContain(`${name} ${isRunning ? role : 'down'} term ${term}`);
+        expect(text).toContain(`${last.index} t${last.term}${last.content}`);
+      }
+    },
+    timeoutMs,
+  );
 
   it(
     'plays lesson 1, and accepts the solution of challenge 6',

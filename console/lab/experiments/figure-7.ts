@@ -21,7 +21,7 @@ export const figure7: Experiment = {
     {
       action: 'Make S7, with its long log, ask for votes.',
       prediction: {
-        question: 'How many others vote for it?',
+        question: 'How many others vote for S7?',
         choices: ['None.', 'Four.', 'Five.'],
         answer: 0,
       },
@@ -30,7 +30,7 @@ export const figure7: Experiment = {
         'A member refuses a candidate whose log is less up to date: its last entry has an earlier term, or the same term and a lower index.',
     },
     {
-      action: 'Start again, and make S2 ask for votes.',
+      action: 'Take that election back, and make S2 ask for votes.',
       prediction: {
         question: 'Three logs are more up to date. Can S2 win?',
         choices: ['Yes.', 'No.'],
@@ -42,7 +42,7 @@ export const figure7: Experiment = {
         'S3, S6 and S7 give S2 a majority, so S1, S4 and S5 could win too: exactly those that have entries 1 to 9, which may be committed.',
     },
     {
-      action: 'Start again, and elect S1, as the paper does.',
+      action: 'Take that election back, and elect S1, as the paper does.',
       rewindsTo: 0,
       commands: election(1),
       result:

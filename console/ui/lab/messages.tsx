@@ -8,7 +8,7 @@ import { describeContent, narrate } from './narration.js';
 
 /** These bound the time to draw a step. */
 const maxMessages = 60;
-const maxEvents = 400;
+const maxEvents = 240;
 
 export function PendingMessages({ controls }: ControlsProps) {
   const messages = controls.lab.value.listMessages();
