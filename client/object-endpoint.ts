@@ -8,6 +8,8 @@ export interface WriteOptions {
   readonly fieldManager: string;
   readonly fieldValidation: 'Strict' | 'Warn' | 'Ignore';
   readonly dryRun: 'none' | 'client' | 'server';
+  /** Whether a client-side apply warns of a live object without a last-applied annotation. */
+  readonly warnsOfMissingAnnotation?: boolean | undefined;
   readonly onWarning: (text: string) => void;
 }
 

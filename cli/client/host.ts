@@ -11,6 +11,7 @@ import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubec
 import type { ManifestInputs } from '../../client/manifests/manifests.js';
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { describeFailure } from '../../client/describe-failure.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
@@ -120,10 +121,14 @@ export async function reportRejection(
 }
 
 /** Adds the fields that caused an error, unless it names them already. */
-export async function diagnose(error: unknown, manifest: SourceManifest): Promise<DiagnosedError> {
+export async function diagnose(
+  error: unknown,
+  manifest: SourceManifest,
+  live?: KubeObject,
+): Promise<DiagnosedError> {
   if (error instanceof DiagnosedError) return error;
   const { describeManifestError } = await import('../../client/manifests/manifest-errors.js');
-  return describeManifestError(error, manifest);
+  return describeManifestError(error, manifest, live);
 }
 
 export function reportWarning(host: ClientHost, text: string, diagnostic?: Diagnostic): void {

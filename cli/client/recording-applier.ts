@@ -4,6 +4,7 @@ import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reade
 import type { ApiClient } from '../../client/api-client.js';
 import { Applier, type ApplierOptions, type AppliedLine } from '../../client/apply/applier.js';
 import { HttpEndpoint } from '../../client/object-endpoint.js';
+import { diagnose } from './host.js';
 import type { OfflineCheck } from './offline-check.js';
 
 export interface AppliedManifest extends AppliedLine {
@@ -36,16 +37,23 @@ export class RecordingApplier {
     });
   }
 
+  /** Rejects with a DiagnosedError, which takes the live object into account. */
   async apply(manifest: SourceManifest): Promise<AppliedManifest> {
     const previous = this.#endpoint;
-    const result = await this.#applier.applyAndLocate(manifest.object, async (crd) => {
-      this.#offlineCheck ??= await this.#openOfflineCheck();
-      await this.#offlineCheck.check(manifest, { crd, mutators: this.#mutators });
-    });
-    if (mutatorKinds.includes(manifest.object.kind)) this.#mutators.push(manifest.object);
     // A dry run opens no endpoint for an object whose CRD does not exist yet.
-    const endpoint = this.#endpoint === previous ? undefined : this.#endpoint;
-    return { ...result, before: endpoint?.before, after: endpoint?.after ?? manifest.object };
+    const recorded = (): RecordingEndpoint | undefined =>
+      this.#endpoint === previous ? undefined : this.#endpoint;
+    try {
+      const result = await this.#applier.applyAndLocate(manifest.object, async (crd) => {
+        this.#offlineCheck ??= await this.#openOfflineCheck();
+        await this.#offlineCheck.check(manifest, { crd, mutators: this.#mutators });
+      });
+      if (mutatorKinds.includes(manifest.object.kind)) this.#mutators.push(manifest.object);
+      const { before, after = manifest.object } = recorded() ?? {};
+      return { ...result, before, after };
+    } catch (error) {
+      throw await diagnose(error, manifest, recorded()?.before);
+    }
   }
 }
 

@@ -5,13 +5,7 @@ import type { ManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
-import {
-  connect,
-  reportError,
-  reportRejection,
-  reportWarning,
-  type ClientHost,
-} from '../client/host.js';
+import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
 import { explainIncompleteInput } from '../client/incomplete-input.js';
 import type { PruneCandidate, Pruner } from '../client/pruner.js';
 import { readToApply, type ApplyInput } from '../client/read-to-apply.js';
@@ -99,6 +93,7 @@ async function applyAll(
     serverSide: serverSideOf(flags),
     forceConflicts: flags['force-conflicts'],
     force: flags.force,
+    warnsOfMissingAnnotation: flags['dry-run'] !== 'client',
     fieldManager: flags['field-manager'],
     onWarning: (text) => {
       reportWarning(host, text);
@@ -117,7 +112,7 @@ async function applyAll(
       if (printer === undefined) host.stdout(`${result.line}\n`);
       applied.push(result);
     } catch (error) {
-      await reportRejection(host, error, manifest);
+      reportError(host, error);
     }
   }
   printer?.printAll(applied.map(({ after }) => after));

@@ -6,13 +6,7 @@ import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last
 import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { clientFlags, manifestSelectorFlag, parseKubectlArguments } from '../client/flags.js';
-import {
-  connect,
-  reportError,
-  reportRejection,
-  reportWarning,
-  type ClientHost,
-} from '../client/host.js';
+import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
 import { explainIncompleteInput } from '../client/incomplete-input.js';
 import { Pruner } from '../client/pruner.js';
 import { readToApply } from '../client/read-to-apply.js';
@@ -88,7 +82,7 @@ async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
         print(formatChange(result, host.screen));
         applied.push(result);
       } catch (error) {
-        await reportRejection(host, error, manifest);
+        reportError(host, error);
         exitCode = exitCodes.failed;
       }
     }

@@ -19,7 +19,10 @@ const crdTimeoutMs = 30_000;
 const crdPollIntervalMs = 25;
 
 /** An option with the name of a kubectl flag has that flag's meaning. */
-export interface ApplierOptions extends Pick<WriteOptions, 'onWarning'> {
+export interface ApplierOptions extends Pick<
+  WriteOptions,
+  'onWarning' | 'warnsOfMissingAnnotation'
+> {
   readonly namespace?: string | undefined;
   readonly dryRun?: WriteOptions['dryRun'] | undefined;
   readonly validate?: keyof typeof fieldValidations | undefined;
@@ -72,7 +75,13 @@ export class Applier {
     const fieldValidation = fieldValidations[validate];
     this.#client = client;
     this.#options = options;
-    this.#writeOptions = { fieldManager, fieldValidation, dryRun, onWarning };
+    this.#writeOptions = {
+      fieldManager,
+      fieldValidation,
+      dryRun,
+      onWarning,
+      warnsOfMissingAnnotation: options.warnsOfMissingAnnotation,
+    };
     this.#resources = new RestMapper(client);
   }
 

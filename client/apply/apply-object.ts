@@ -69,10 +69,23 @@ export async function applyClientSide(
       if (live === undefined) throw error;
     }
   }
-  const isChanged = wasAppliedServerSide(live, endpoint.options.fieldManager)
+  const wasServerSide = wasAppliedServerSide(live, endpoint.options.fieldManager);
+  if (!wasServerSide) warnOfMissingAnnotation(endpoint, live);
+  const isChanged = wasServerSide
     ? await patchAfterServerSide(endpoint, { configuration, desired, live })
     : await patchLive(endpoint, desired, live);
   return isChanged ? 'configured' : 'unchanged';
+}
+
+function warnOfMissingAnnotation(
+  { options }: ObjectEndpoint,
+  { kind, metadata }: KubeObject,
+): void {
+  const { name = '', annotations = {} } = metadata;
+  if (options.warnsOfMissingAnnotation !== true || lastAppliedAnnotation in annotations) return;
+  options.onWarning(
+    `${kind} ${JSON.stringify(name)} is missing the ${lastAppliedAnnotation} annotation, so apply keeps the fields that the manifest omits. The missing annotation will be patched automatically.`,
+  );
 }
 
 /**

@@ -20,7 +20,7 @@ async function* readInputs(
   argument: string,
   recursive: boolean,
 ): AsyncGenerator<[name: string, bytes: Uint8Array]> {
-  if (argument === '-') yield ['standard input', await buffer(process.stdin)];
+  if (argument === '-') yield ['standard input', await readStandardInput()];
   else if (isUrl(argument)) yield [hideUrlSecrets(argument), await readUrl(argument)];
   else {
     const paths = await expandGlob(argument);
@@ -28,6 +28,14 @@ async function* readInputs(
     for (const file of await findManifestFiles(paths, { recursive }))
       yield [file, await readFile(file)];
   }
+}
+
+function readStandardInput(): Promise<Uint8Array> {
+  if (process.stdin.isTTY) {
+    const keys = process.platform === 'win32' ? 'Ctrl-Z and Enter' : 'Ctrl-D';
+    process.stderr.write(`frontdesk: reading manifests from the terminal; end them with ${keys}\n`);
+  }
+  return buffer(process.stdin);
 }
 
 async function* readSkipped(

@@ -4,7 +4,11 @@ import type { StatusCause } from '../../apiserver/apimachinery/api-error.js';
 import { parseDocuments } from '../../apiserver/apimachinery/document-stream.js';
 import { JsonSyntaxError, parseJson } from '../../apiserver/apimachinery/json/json.js';
 import { keyPath } from '../../apiserver/apimachinery/json/util.js';
-import { stringOrEmpty, type Json } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  stringOrEmpty,
+  type Json,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import {
   describeSource,
   type ManifestError,
@@ -34,6 +38,7 @@ import { quote, Subject } from '../diagnostics/wording.js';
 import { UnknownKindError } from '../rest-mapper.js';
 import { printable } from '../../runtime/sanitize.js';
 import { DiagnosedError } from './diagnosed-error.js';
+import { findMergeCauses } from './merge-causes.js';
 
 // These patterns match the messages of kube-apiserver.
 /** The server could not decode the object. It then reports only one mistake, and often no field. */
@@ -66,15 +71,27 @@ interface LocatedProblem extends Problem {
   readonly diagnostic: Diagnostic | undefined;
 }
 
-let catalog: KindCatalog | undefined;
+let sharedCatalog: KindCatalog | undefined;
 
-/** The message has the position, the server's own words, and then what they leave out. */
-export function describeManifestError(error: unknown, manifest: SourceManifest): DiagnosedError {
+/**
+ * The message has the position, the server's own words, and then what they leave out.
+ * @param live The object that the server merged the manifest into, if any.
+ */
+export function describeManifestError(
+  error: unknown,
+  manifest: SourceManifest,
+  live?: KubeObject,
+): DiagnosedError {
   const { object, origin } = manifest;
+  const causes = causesOf(error);
+  const mergeCauses = live
+    ? findMergeCauses(causes, { manifest: object, live }, createContext(object))
+    : [];
+  const ownCauses = causes.filter((cause) => !mergeCauses.includes(cause));
   const locator = origin && new Locator(origin.file, origin.parsed);
   const secrecy = locator ?? { holdsSecret: object.kind === 'Secret' };
   const diagnose = (subject: Subject): LocatedProblem[] =>
-    findProblems(error, subject, manifest)
+    findProblems(error, ownCauses, subject, object)
       .map((problem) => ({
         ...problem,
         diagnostic: locator?.atField(problem, { object, path: origin?.path ?? [] }),
@@ -92,14 +109,11 @@ export function describeManifestError(error: unknown, manifest: SourceManifest):
   const diagnostics = diagnose(new Subject(object, secrecy)).flatMap(
     ({ diagnostic }) => diagnostic ?? [],
   );
-  return new DiagnosedError(
-    `${source}: ${reason}${printable(summarize(problems, describeFailure(error).line))}`,
-    diagnostics,
-    {
-      cause: error,
-      line: line ?? origin?.line,
-    },
-  );
+  const notes = summarize(problems, describeFailure(error).line) + describeMergeCauses(mergeCauses);
+  return new DiagnosedError(`${source}: ${reason}${printable(notes)}`, diagnostics, {
+    cause: error,
+    line: line ?? origin?.line,
+  });
 }
 
 /** Returns the problem that the server's message starts with, whose line precedes that message. */
@@ -137,29 +151,45 @@ function summarize(problems: readonly LocatedProblem[], reason: string): string 
   return only.hint === undefined || reason.includes(only.hint) ? '' : `; ${only.hint}`;
 }
 
-function findProblems(error: unknown, subject: Subject, { object }: SourceManifest): Problem[] {
-  catalog ??= new KindCatalog();
-  const resource = catalog.find(object.apiVersion, object.kind);
+function createContext({ apiVersion, kind }: KubeObject) {
+  sharedCatalog ??= new KindCatalog();
+  // An apply may leave out the fields that the stored object has.
+  return {
+    catalog: sharedCatalog,
+    resource: sharedCatalog.find(apiVersion, kind) ?? sharedCatalog.schemaless,
+    completeness: 'partial',
+    placeholders: [],
+    isLiteral: true,
+  } as const;
+}
+
+const causesOf = (error: unknown): readonly StatusCause[] =>
+  error instanceof ServerError && error.code === 422 ? (error.status?.details?.causes ?? []) : [];
+
+function describeMergeCauses(causes: readonly StatusCause[]): string {
+  if (causes.length === 0) return '';
+  const fields = [...new Set(causes.map(({ field }) => field))].join(', ');
+  return `; ${fields}: invalid only after the merge with the live object, which has values that the manifest omits; remove them with edit, or use replace -f`;
+}
+
+/** @param causes The causes of the error that the manifest is responsible for. */
+function findProblems(
+  error: unknown,
+  causes: readonly StatusCause[],
+  subject: Subject,
+  object: KubeObject,
+): Problem[] {
+  const context = createContext(object);
   if (error instanceof UnknownKindError) {
     // The server may have other kinds than the catalog, so its own answer is the message.
-    const unknown = classifyKind(object.apiVersion, object.kind, catalog);
+    const unknown = classifyKind(object.apiVersion, object.kind, context.catalog);
     return 'problem' in unknown
       ? [{ code: 'unknown-kind', path: unknown.problem.path, message: error.message }]
       : [];
   }
   if (!(error instanceof ServerError)) return [];
-  // An apply may leave out the fields that the stored object has.
-  const context = {
-    catalog,
-    resource: resource ?? catalog.schemaless,
-    completeness: 'partial',
-    placeholders: [],
-    isLiteral: true,
-  } as const;
-  if (!decodingError.test(error.message)) {
-    const causes = error.code === 422 ? (error.status?.details?.causes ?? []) : [];
+  if (!decodingError.test(error.message))
     return explainCauses(causes.slice(0, maxProblems), subject, context);
-  }
   const found = checkObject(subject, context).filter(({ severity }) => severity !== 'warning');
   // Only the server knows the fields of a custom resource, or of another release.
   for (const [, strict, declared = strict] of error.message.matchAll(unknownField)) {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { delimiter, dirname } from 'node:path';
+import { Readable } from 'node:stream';
 import { describe, expect, it, jest } from '@jest/globals';
 import { createLocalHost } from '../../../cli/client/local-host.js';
 import { apply } from '../../../cli/commands/apply.js';
@@ -604,4 +605,51 @@ it('applies and compares what a kustomization builds', async () => {
     code: 2,
     stderr: expect.stringContaining('-k cannot be used with -f'),
   });
+});
+
+describe('apply to an object that create has made', () => {
+  const service = (port: number) =>
+    `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n    - port: ${port}\n`;
+  const probe = (livenessProbe: object) => deployment({ livenessProbe });
+  const createThenApply = async (before, after, ...flags: string[]) => {
+    await cli.run('create', '-f', await cli.write('before.yaml', before));
+    return cli.apply(after, ...flags);
+  };
+
+  it('warns of the missing annotation once', async () => {
+    expect(await createThenApply(service(80), service(80))).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(`Warning: Service "web" is missing the ${lastApplied}`),
+    });
+    expect((await cli.apply(service(80))).stderr).toBe('');
+  });
+
+  it.each([
+    ['a port', service(8080), service(80), []],
+    ['a port, server-side', service(8080), service(80), ['--server-side']],
+    ['a handler', probe({ httpGet: { port: 80 } }), probe({ tcpSocket: { port: 80 } }), []],
+  ])('blames the live object if it keeps %s', async (_title, before, after, flags) => {
+    const { code, stderr } = await createThenApply(before, after, ...flags);
+    expect(code).toBe(1);
+    expect(stderr).toContain('invalid only after the merge with the live object');
+    expect(stderr).not.toContain('line 7');
+  });
+
+  it.each([
+    ['an invalid value', '      targetPort: 70000'],
+    ['an immutable field', '  clusterIP: None'],
+  ])('blames the line of the manifest that has %s', async (_title, line) => {
+    const { stderr } = await createThenApply(service(80), service(80) + line);
+    expect(stderr).toMatch(/line [58]: error from server/);
+    expect(stderr).not.toContain('live object');
+  });
+});
+
+it.each([true, false])('apply -f - says that it waits only on a terminal: %s', async (isTTY) => {
+  const stdin = Object.assign(Readable.from([JSON.stringify(configMap('a'))]), { isTTY });
+  const spy = jest.spyOn(process, 'stdin', 'get').mockReturnValue(stdin);
+  const { stdout, stderr } = await cli.run('apply', '-f', '-');
+  spy.mockRestore();
+  expect(stdout).toBe(created('a'));
+  expect(stderr.includes('reading manifests from the terminal')).toBe(isTTY);
 });
