@@ -35,9 +35,12 @@ function outputFormat(text: string): string {
   return oneOf('table', 'wide', 'yaml', 'json', 'name', 'jsonpath', 'custom-columns')(text);
 }
 
-/** As in kubectl, a bare number counts seconds. The limit is below that of a timer, 24.8 days. */
+/** A timer cannot wait for more than 24.8 days. */
+export const maxTimeoutMs = 24 * 86_400_000;
+
+/** As in kubectl, a bare number counts seconds. */
 const requestTimeout = (text: string): number =>
-  durationIn(0, 24 * 86_400_000)(/^\d+$/.test(text) ? `${text}s` : text);
+  durationIn(0, maxTimeoutMs)(/^\d+$/.test(text) ? `${text}s` : text);
 
 export const clientFlags = {
   kubeconfig: fileFlag(
@@ -132,7 +135,16 @@ export const clientFlags = {
   },
   all: switchFlag('Select all objects of the resource in the namespace.'),
   'ignore-not-found': switchFlag('Do not treat an object that does not exist as an error.'),
-  wait: switchFlag('Wait until the objects are gone, which includes waiting for their finalizers.'),
+  wait: {
+    ...switchFlag('Wait until the objects are gone, which includes waiting for their finalizers.'),
+    default: undefined,
+  },
+  timeout: {
+    value: 'DURATION',
+    default: undefined,
+    help: 'Fail if the objects are not gone after this time, such as 30s. Implies --wait. 0 sets no limit.',
+    parse: durationIn(0, maxTimeoutMs),
+  },
   'server-side': {
     ...switchFlag('Use server-side apply. Implied by --field-manager and --force-conflicts.'),
     default: undefined,
@@ -165,7 +177,11 @@ export const clientFlags = {
   watch: { ...switchFlag('Watch for changes and print them as they happen.'), shorthand: 'w' },
   'output-watch-events': switchFlag('With --watch, also print the type of each event.'),
   raw: textFlag('PATH', 'Print the response to a GET request for this path, such as /readyz.'),
-  history: textFlag('KEY', 'Show the revisions of this key that have not been compacted.'),
+  history: {
+    ...textFlag('KEY', 'Show the revisions of this key or KIND/NAME that have not been compacted.'),
+    // If the value is empty, the arguments name the key.
+    parse: (text: string) => text,
+  },
   'keys-only': switchFlag('Print keys without their values.'),
   'show-managed-fields': switchFlag('Include metadata.managedFields in the output.'),
   limit: {
@@ -228,7 +244,7 @@ const flagsByCommand = {
     'output-watch-events',
     'raw',
   ],
-  watch: [...readFlags, 'resource-version'],
+  watch: [...readFlags, 'filename', 'resource-version'],
   delete: [
     ...manifestFlags,
     'selector',
@@ -238,6 +254,9 @@ const flagsByCommand = {
     'cascade',
     'ignore-not-found',
     'wait',
+    'timeout',
+    'force',
+    'output',
   ],
   inspect: [
     ...connectionFlags,
@@ -292,6 +311,14 @@ const overrides: Partial<Record<ClientCommand, FlagTable>> = {
     output: objectOutputFlag,
     selector: manifestSelectorFlag,
     all: switchFlag('With --prune, consider the objects with any labels.'),
+  },
+  delete: {
+    force: switchFlag('Delete Pods at once, without a grace period. Finalizers still apply.'),
+    output: {
+      ...clientFlags.output,
+      help: 'With name, print only TYPE/NAME for each object.',
+      parse: oneOf('name'),
+    },
   },
   inspect: { output: keyOutputFlag, limit: keyLimitFlag },
 };

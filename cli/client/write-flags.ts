@@ -3,7 +3,7 @@
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { durationIn, integerIn, list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { UsageError, type Flag, type FlagValues } from '../../runtime/flag-parser.js';
-import { clientFlags, objectOutputFlag } from './flags.js';
+import { clientFlags, maxTimeoutMs, objectOutputFlag } from './flags.js';
 
 const { kubeconfig, context, as, namespace, filename, recursive, selector, all, validate } =
   clientFlags;
@@ -29,9 +29,6 @@ export const fileFlags = { filename, recursive };
 export const targetFlags = { ...fileFlags, selector, all };
 
 export type WriteFlags = FlagValues<typeof commonFlags>;
-
-/** A timer cannot wait for more than 24.8 days. */
-const maxTimeoutMs = 24 * 86_400_000;
 
 export const timeoutFlag = (help: string, defaultValue: string): Flag<number> => ({
   value: 'DURATION',

@@ -11,6 +11,7 @@ import { formatObjectName } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
+import { deadlineAfter } from '../client/objects.js';
 import { createPlanner, isSelection, type Target } from '../client/targets.js';
 
 type Flags = ClientArguments['flags'];
@@ -20,6 +21,12 @@ const propagationPolicies = {
   foreground: 'Foreground',
   orphan: 'Orphan',
 };
+
+const forceWarning =
+  'Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.';
+
+/** kubectl waits by default, so its users expect --timeout alone to wait. */
+const shouldWait = (flags: Flags): boolean => flags.wait ?? flags.timeout !== undefined;
 
 export async function deleteObjects(argv: readonly string[], host: ClientHost): Promise<number> {
   const args = parseClientArguments('delete', argv);
@@ -32,13 +39,16 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
   if (flags['all-namespaces'] === true && flags.namespace !== undefined)
     throw new UsageError('cannot set --all-namespaces and --namespace at the same time');
   const plan = await createPlanner('delete', args, argv, host);
+  if (flags.force === true) reportWarning(host, forceWarning);
+  if (flags.wait === false && flags.timeout !== undefined)
+    reportWarning(host, '--timeout has no effect with --wait=false');
   // The deletion of one selected object can remove another, as with a ReplicaSet and its Pods.
   const ignoresNotFound = flags['ignore-not-found'] === true || isSelection(flags);
   const client = await connect(host, flags);
   try {
     const { targets, isComplete } = await plan(client);
     let exitCode = isComplete ? 0 : 1;
-    const deleted: [path: string, deletion: Deletion][] = [];
+    const deleted: [Target, Deletion][] = [];
     if (targets.length === 0 && flags.filename === undefined) host.stdout('No resources found\n');
     const ignoresNamespace = targets.some(({ resource }) => !resource.namespaced);
     if (isSelection(flags) && flags.namespace !== undefined && ignoresNamespace)
@@ -49,7 +59,7 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
     // Manifests are deleted in the reverse of the apply order, with Namespaces and CRDs last.
     for (const target of flags.filename === undefined ? targets : targets.toReversed()) {
       try {
-        deleted.push([target.path, await deleteTarget(client, target, flags, host)]);
+        deleted.push([target, await deleteTarget(client, target, flags, host)]);
       } catch (error) {
         if (!(error instanceof ServerError)) throw error;
         if (error.code === 404 && ignoresNotFound) continue;
@@ -57,12 +67,29 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
         exitCode = 1;
       }
     }
-    if (flags.wait === true && flags['dry-run'] === 'none')
-      for (const [path, deletion] of deleted) await waitUntilGone(client, path, deletion);
-    return exitCode;
+    if (!shouldWait(flags) || flags['dry-run'] !== 'none') return exitCode;
+    return Math.max(exitCode, await waitForAll(client, deleted, flags, host));
   } finally {
     client.close();
   }
+}
+
+/** Resolves to the exit code. All objects share one timeout. */
+async function waitForAll(
+  client: ApiClient,
+  deleted: readonly [Target, Deletion][],
+  { timeout: timeoutMs = 0 }: Flags,
+  host: ClientHost,
+): Promise<number> {
+  const deadline = deadlineAfter(timeoutMs === 0 ? Infinity : timeoutMs);
+  let exitCode = 0;
+  for (const [{ path, resource, name }, deletion] of deleted) {
+    if ((await waitUntilGone(client, path, deletion, deadline)) === 'gone') continue;
+    const problem = `timed out waiting for the condition on ${resource.plural}/${name}`;
+    reportError(host, new Error(problem));
+    exitCode = 1;
+  }
+  return exitCode;
 }
 
 async function deleteTarget(
@@ -71,7 +98,7 @@ async function deleteTarget(
   flags: Flags,
   host: ClientHost,
 ): Promise<Deletion> {
-  const { 'dry-run': dryRun = 'none', cascade = 'background' } = flags;
+  const { 'dry-run': dryRun = 'none', cascade = 'background', force = false } = flags;
   const onWarning = (text: string): void => {
     reportWarning(host, text);
   };
@@ -79,10 +106,12 @@ async function deleteTarget(
   const deletion = await deleteObject(client, target.path, {
     dryRun,
     propagationPolicy,
+    gracePeriodSeconds: force ? 0 : undefined,
     onWarning,
   });
   const label = formatObjectName(target.resource, target.name);
-  host.stdout(`${label} deleted${dryRunSuffixes[dryRun]}\n`);
-  if (flags.wait !== true) warnOfFinalizers(label, deletion, onWarning);
+  const result = `${force ? 'force deleted' : 'deleted'}${dryRunSuffixes[dryRun]}`;
+  host.stdout(flags.output === 'name' ? `${label}\n` : `${label} ${result}\n`);
+  if (!shouldWait(flags)) warnOfFinalizers(label, deletion, onWarning);
   return deletion;
 }

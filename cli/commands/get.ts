@@ -5,7 +5,6 @@ import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, watchLines, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
-import { KubectlOnlyError } from '../client/kubectl-advice.js';
 import { itemsOf } from '../../client/list-items.js';
 import {
   checkName,
@@ -57,8 +56,7 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
   const output = parseOutput(flags);
   if (flags.watch === true) {
     if (flags['sort-by'] !== undefined) throw new UsageError('--sort-by cannot sort a watch');
-    if (flags.filename !== undefined) throw new KubectlOnlyError('-f does not take --watch');
-    const watched = await parseResourceArgs('get', argv, host);
+    const watched = await findWatched('get', argv, host);
     await printListThenChanges(watched, output, flags['output-watch-events'] === true, host);
     watched.client.close();
     return 0;
@@ -149,10 +147,31 @@ function parseTargets(words: readonly string[]): [resource: string, name?: strin
 
 export async function watch(argv: readonly string[], host: ClientHost): Promise<number> {
   const output = parseOutput(parseClientArguments('watch', argv).flags);
-  const args = await parseResourceArgs('watch', argv, host);
+  const args = await findWatched('watch', argv, host);
   await printListThenChanges(args, output, true, host);
   args.client.close();
   return 0;
+}
+
+/** As in kubectl, a file to watch must have exactly one object. */
+async function findWatched(
+  command: 'get' | 'watch',
+  argv: readonly string[],
+  host: ClientHost,
+): Promise<ResourceArgs> {
+  const args = parseClientArguments(command, argv);
+  const { filename } = args.flags;
+  if (filename === undefined) return parseResourceArgs(command, argv, host);
+  const plan = await planManifests(args, argv, host);
+  const client = await connect(host, args.flags);
+  const { targets, isComplete } = await plan(client);
+  const [target] = targets;
+  if (isComplete && target !== undefined && targets.length === 1) return target;
+  client.close();
+  if (!isComplete) throw new Error(`cannot watch ${filename}`);
+  throw new UsageError(
+    `a watch takes one object, but ${filename} has ${targets.length}; specify RESOURCE [NAME] instead`,
+  );
 }
 
 function parseOutput(flags: Flags): Output {

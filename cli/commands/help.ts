@@ -29,6 +29,7 @@ export const findCommand = (name: string): Command | undefined =>
 
 /** The commands for the API's verbs and other common words that are not commands themselves. */
 const synonyms: ReadonlyMap<string, string> = new Map([
+  ['history', 'log'],
   ['list', 'get'],
   ['ls', 'get'],
   ['update', 'apply'],

@@ -14,6 +14,7 @@ const cascadeFinalizers = [
 
 export interface DeleteOptions extends Pick<WriteOptions, 'dryRun' | 'onWarning'> {
   readonly propagationPolicy?: string;
+  readonly gracePeriodSeconds?: number | undefined;
   /** With a UID, the server responds with 409 if another object has taken the name. */
   readonly uid?: string | undefined;
 }
@@ -37,11 +38,12 @@ const asResponse = (json: unknown): ObjectOrStatus => json as ObjectOrStatus;
 export async function deleteObject(
   client: ApiClient,
   path: string,
-  { dryRun, onWarning, uid, propagationPolicy = 'Background' }: DeleteOptions,
+  { dryRun, onWarning, uid, gracePeriodSeconds, propagationPolicy = 'Background' }: DeleteOptions,
 ): Promise<Deletion> {
   if (dryRun === 'client') return { uid, finalizers: [] };
   const body = JSON.stringify({
     propagationPolicy,
+    gracePeriodSeconds,
     preconditions: uid === undefined ? undefined : { uid },
     dryRun: dryRun === 'server' ? ['All'] : undefined,
   });
@@ -66,19 +68,25 @@ export function warnOfFinalizers(
   onWarning(`${label} still exists until ${subject} removed: ${finalizers.join(', ')}`);
 }
 
-/** An object with the same name and another UID has replaced the deleted one. */
+/**
+ * An object with the same name and another UID has replaced the deleted one. The object is read at
+ * least once, even after the deadline.
+ */
 export async function waitUntilGone(
   client: ApiClient,
   path: string,
   { uid }: Deletion,
-): Promise<void> {
+  deadline?: AbortSignal,
+): Promise<'gone' | 'timed-out'> {
   try {
     for (;;) {
       const { metadata } = asResponse(await client.json({ path }));
-      if (uid !== undefined && metadata?.uid !== uid) return;
+      if (uid !== undefined && metadata?.uid !== uid) return 'gone';
+      if (deadline?.aborted === true) return 'timed-out';
       await client.pause(waitIntervalMs);
     }
   } catch (error) {
     if (!(error instanceof ServerError && error.code === 404)) throw error;
+    return 'gone';
   }
 }

@@ -121,3 +121,34 @@ it('delete --all warns that -n does not limit a cluster-scoped resource', async 
   );
   expect((await deleteAll('cm')).stderr).toBe('');
 });
+
+it('delete -o name prints only the names', async () => {
+  expect((await cli.run('delete', 'cm', 'a', '-o', 'name')).stdout).toBe('configmap/a\n');
+  expect((await cli.run('delete', 'cm', 'b', '-o', 'yaml')).code).toBe(2);
+  expect(await remaining()).toEqual(['b']);
+});
+
+it('delete --force removes a Pod that is in its grace period', async () => {
+  const spec = { nodeName: 'node', containers: [{ name: 'main', image: 'nginx' }] };
+  await cli.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+  await cli.run('delete', 'pod', 'web');
+  expect(await cli.run('delete', 'pod', 'web', '--force')).toEqual({
+    code: 0,
+    stdout: 'pod/web force deleted\n',
+    stderr: expect.stringMatching(/^Warning: Immediate deletion does not wait/),
+  });
+  expect((await cli.run('get', 'pods', '-o', 'name')).stdout).toBe('');
+});
+
+it('delete --timeout waits, and fails only for the objects that remain', async () => {
+  await cli.apply({ ...configMap('c'), metadata: { name: 'c', finalizers: ['example.com/hold'] } });
+  expect(await cli.run('delete', 'cm', 'c', 'a', '--timeout=1ms')).toEqual({
+    code: 1,
+    stdout: 'configmap/c deleted\nconfigmap/a deleted\n',
+    stderr: 'frontdesk: timed out waiting for the condition on configmaps/c\n',
+  });
+  expect(await cli.run('delete', 'cm', 'c', '--timeout=1ms', '--wait=false')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('--timeout has no effect with --wait=false'),
+  });
+});

@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { clientCommands } from '../../../cli/client-commands.js';
+import { createLocalHost } from '../../../cli/client/local-host.js';
+import { until } from '../../support/until.js';
 import { ServerError } from '../../../client/api-client.js';
 import { RestMapper } from '../../../client/rest-mapper.js';
 import { runCli, useCli } from '../in-process.js';
@@ -120,3 +123,36 @@ it('--request-timeout ends a watch without failing, as in kubectl', async () => 
     stderr: 'frontdesk: --request-timeout ended the watch\n',
   });
 });
+
+it.each(['watch', 'get -w'])(
+  '%s -f watches the object of a file, and refuses several',
+  async (line) => {
+    const [name, ...flags] = line.split(' ');
+    const both = await cli.write('both.yaml', configMap('a'), configMap('b'));
+    await cli.run('apply', '-f', both);
+    expect(await cli.run(name, ...flags, '-f', both)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('a watch takes one object, but'),
+    });
+
+    process.env['KUBECONFIG'] = cli.kubeconfigPath();
+    const interruption = new AbortController();
+    const lines: string[] = [];
+    const host = {
+      ...createLocalHost(),
+      stdout: (text) => lines.push(text),
+      signal: interruption.signal,
+    };
+    const run = await clientCommands[name].load();
+    const watching = run(
+      [...flags, '-f', await cli.write('b.yaml', configMap('b')), '-oname'],
+      host,
+    );
+    await until(() => lines.length > 0);
+    await cli.run('delete', 'cm', 'a', 'b');
+    await until(() => lines.length > 1);
+    interruption.abort();
+    await expect(watching).rejects.toMatchObject({ name: 'AbortError' });
+    expect(lines).toEqual(['configmap/b\n', 'configmap/b\n']);
+  },
+);

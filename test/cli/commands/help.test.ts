@@ -59,10 +59,13 @@ describe('help', () => {
     });
   });
 
-  it('suggests get for the verb list', async () => {
-    expect(await runCli(['list', 'pods'])).toMatchObject({
+  it.each([
+    ['get', 'list'],
+    ['log', 'history'],
+  ])('suggests %s for the word %s', async (command, word) => {
+    expect(await runCli([word, 'pods'])).toMatchObject({
       code: 2,
-      stderr: 'frontdesk: unknown command "list"; did you mean get?\n',
+      stderr: `frontdesk: unknown command "${word}"; did you mean ${command}?\n`,
     });
   });
 
