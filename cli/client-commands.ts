@@ -48,7 +48,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   },
   watch: {
     group: 'List and watch objects',
-    usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
+    usage: 'RESOURCE [NAME] | -f FILE [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
     objectArguments: 'TYPE NAME',
     summary: 'Watch objects and print the type of each event.',
     help: helpOf('watch'),
@@ -230,7 +230,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   },
   inspect: {
     group: 'Learn how state is stored',
-    usage: '[PREFIX|KIND/NAME] [--watch] [--history KEY]',
+    usage: '[PREFIX|KIND/NAME] [--watch] [--history [KEY]]',
+    objectArguments: 'KEY',
     summary: "Show the store's keys and revisions, or stream changes with --watch.",
     help: helpOf('inspect'),
     load: async () => (await import('./commands/inspect.js')).inspect,

@@ -46,6 +46,7 @@ export interface Command<Run = RunCommand> {
     | 'TYPE/NAME'
     | 'TYPE'
     | 'POD'
+    | 'KEY'
     | 'none';
   /** The subcommands, each with its own flags. */
   readonly subcommands?: () => Promise<Readonly<Record<string, FlagTable>>>;

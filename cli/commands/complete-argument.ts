@@ -8,6 +8,7 @@ import { clientFlags } from '../client/flags.js';
 import { connect, type ClientHost } from '../client/host.js';
 import { metadataOnly, readList } from '../client/objects.js';
 import type { Command } from '../command.js';
+import { readKeys, readKeySummary } from './inspect-selection.js';
 
 interface CommandLine {
   /** The values of the flags, by their long names. */
@@ -19,11 +20,15 @@ interface CommandLine {
 
 type Lookup =
   | { readonly of: 'nothing' }
+  | { readonly of: 'keys' }
   | { readonly of: 'types'; readonly suffix: string }
   | { readonly of: 'names'; readonly type: string; readonly prefix: string };
 
 /** The shell inserts a candidate without quotes, and the name of a Role can have any character. */
 const safeWord = /^[\w.,:/=@-]+$/;
+
+/** The server sends each key with its value. */
+const maxListedKeys = 1000;
 
 const beforeCommand = {
   objectArguments: 'none',
@@ -89,7 +94,7 @@ function choicesOf(flag: Flag<unknown> | undefined): string[] {
 }
 
 /**
- * Returns the resource types or the object names that match.
+ * Returns the resource types, object names or store keys that match.
  * @param line The command line up to the cursor, including the program's name.
  */
 export async function completeArgument(
@@ -114,13 +119,7 @@ export async function completeArgument(
     as: flags.get('as'),
   });
   try {
-    const earlierTypes = current.slice(0, current.lastIndexOf(',') + 1);
-    const candidates =
-      lookup.of === 'types'
-        ? (await listTypes(client)).map((type) => earlierTypes + type + lookup.suffix)
-        : (await listNames(client, lookup.type, flags.get('namespace'))).map(
-            (it) => lookup.prefix + it,
-          );
+    const candidates = await listCandidates(client, lookup, current, flags.get('namespace'));
     return candidates.filter(
       (it) => it.startsWith(current) && safeWord.test(it) && !positionals.includes(it),
     );
@@ -162,8 +161,11 @@ function chooseLookup(
   if (openFlag === 'namespace') return { of: 'names', type: 'namespaces', prefix: '' };
   if (current.startsWith('--namespace='))
     return { of: 'names', type: 'namespaces', prefix: '--namespace=' };
-  if (openFlag !== undefined || current.startsWith('-') || form === 'none')
-    return { of: 'nothing' };
+  const isArgument = openFlag === undefined || openFlag === 'history';
+  if (!isArgument || current.startsWith('-') || form === 'none') return { of: 'nothing' };
+  // Any other argument of `inspect` names an object.
+  if (form === 'KEY' && positionals.length === 0 && (current === '' || current.startsWith('/')))
+    return { of: 'keys' };
 
   const hasSubcommand = form === 'SUBCOMMAND TYPE NAME';
   if (hasSubcommand && positionals.length === 0) return { of: 'nothing' };
@@ -178,6 +180,32 @@ function chooseLookup(
   return first === undefined
     ? { of: 'types', suffix: '' }
     : { of: 'names', type: first, prefix: '' };
+}
+
+async function listCandidates(
+  client: ApiClient,
+  lookup: Exclude<Lookup, { of: 'nothing' }>,
+  current: string,
+  namespace: string | undefined,
+): Promise<string[]> {
+  if (lookup.of === 'keys') return listKeySegments(client, current || '/');
+  if (lookup.of === 'names')
+    return (await listNames(client, lookup.type, namespace)).map((name) => lookup.prefix + name);
+  const earlierTypes = current.slice(0, current.lastIndexOf(',') + 1);
+  return (await listTypes(client)).map((type) => earlierTypes + type + lookup.suffix);
+}
+
+/** Keys complete like paths, one segment at a time. */
+async function listKeySegments(client: ApiClient, prefix: string): Promise<string[]> {
+  const { count, keys } = await readKeys(client, prefix, maxListedKeys);
+  // From a partial list, the shell would insert text that only the first keys share.
+  const paths =
+    count > keys.length
+      ? (await readKeySummary(client)).prefixes.map((it) => it.prefix)
+      : keys.map(({ key }) => key);
+  const upToNextSlash = (path: string): string =>
+    path.slice(0, path.indexOf('/', prefix.length) + 1) || path;
+  return [...new Set(paths.map(upToNextSlash))];
 }
 
 /** A type gets its group only if an earlier one has the same name, as `events.events.k8s.io` does. */

@@ -1,9 +1,10 @@
 // Turns the arguments of `frontdesk inspect` into the keys to show.
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import type { KeySummary } from '../../apiserver/storage/key-summary.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { inspectKeysPath } from './inspect-format.js';
+import { inspectKeysPath, type InspectedKey } from './inspect-format.js';
 
 export interface KeySelection {
   readonly prefix: string;
@@ -30,17 +31,36 @@ export async function selectKeys(
   namespace: string | undefined,
 ): Promise<KeySelection> {
   const [first = '/registry/'] = words;
-  const [word = '', name = '', extra] = words.length === 2 ? words : first.split('/');
+  const mayBePrefix = words.length === 1 && namespace === undefined && !first.startsWith('/');
+  const isPrefix = mayBePrefix && first !== '' && (await hasKeys(client, first));
+  const object = isPrefix ? undefined : await findObject(client, words, namespace);
+  if (object === undefined) return { prefix: first, isOneKey: false };
+  return { prefix: (await prefixOf(client, object.resource)) + object.path, isOneKey: true };
+}
+
+interface NamedObject {
+  readonly resource: ServedResource;
+  /** The part of the key after the resource's prefix. */
+  readonly path: string;
+}
+
+/** Resolves `RESOURCE/NAME` or `RESOURCE NAME`. The result is undefined for a key or a prefix. */
+export async function findObject(
+  client: ApiClient,
+  words: readonly string[],
+  namespace: string | undefined,
+): Promise<NamedObject | undefined> {
+  const [word = '', name = '', extra] = words.length > 1 ? words : (words[0]?.split('/') ?? []);
   const isObject = word !== '' && name !== '' && extra === undefined;
-  const mayBePrefix = words.length === 1 && namespace === undefined;
-  const isPrefix = !isObject || (mayBePrefix && (await hasKeys(client, first)));
-  const resource = isPrefix ? undefined : await findResource(client, word);
-  if (resource === undefined) {
-    if (words.length > 1) throw new UsageError('inspect takes one prefix, or RESOURCE NAME');
-    return { prefix: first, isOneKey: false };
+  const resource = isObject ? await findResource(client, word) : undefined;
+  if (resource !== undefined) {
+    const path = resource.namespaced ? `${namespace ?? client.namespace}/${name}` : name;
+    return { resource, path };
   }
-  const path = resource.namespaced ? `${namespace ?? client.namespace}/${name}` : name;
-  return { prefix: (await prefixOf(client, resource)) + path, isOneKey: true };
+  if (words.length > 1) throw new UsageError('inspect takes one prefix, or RESOURCE NAME');
+  if (namespace !== undefined)
+    throw new UsageError('--namespace needs RESOURCE/NAME; a prefix contains its namespace');
+  return undefined;
 }
 
 /** Says what was probably meant by a prefix that has no keys. */
@@ -69,21 +89,42 @@ const findResource = (client: ApiClient, word: string): Promise<ServedResource |
     throw error;
   });
 
-/** Discovery does not tell the storage layout, so this looks for the prefix that has keys. */
-async function prefixOf(client: ApiClient, resource: ServedResource): Promise<string> {
-  const { plural, groupVersion } = resource;
+/** Discovery does not tell the storage layout, so this lists each possible prefix, the usual first. */
+export function listPrefixes({ plural, groupVersion }: ServedResource): [string, ...string[]] {
   const { group } = parseApiVersion(groupVersion);
-  const isCustom = group.includes('.') && !group.endsWith('.k8s.io');
-  for (const path of [`${group}/${plural}`, kubernetesPaths[plural] ?? plural]) {
-    const prefix = `/registry/${path}/`;
-    if (isCustom || (await hasKeys(client, prefix))) return prefix;
-  }
-  return `/registry/${plural}/`;
+  const withGroup = `/registry/${group}/${plural}/`;
+  if (group.includes('.') && !group.endsWith('.k8s.io')) return [withGroup];
+  const renamed = kubernetesPaths[plural];
+  return [
+    `/registry/${plural}/`,
+    withGroup,
+    ...(renamed === undefined ? [] : [`/registry/${renamed}/`]),
+  ];
 }
 
-async function hasKeys(client: ApiClient, prefix: string): Promise<boolean> {
-  const query = new URLSearchParams({ prefix, limit: '1' });
-  const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
+async function prefixOf(client: ApiClient, resource: ServedResource): Promise<string> {
+  const [usual, ...others] = listPrefixes(resource);
+  for (const prefix of others) if (await hasKeys(client, prefix)) return prefix;
+  return usual;
+}
+
+const hasKeys = async (client: ApiClient, prefix: string): Promise<boolean> =>
+  (await readKeys(client, prefix, 1)).count > 0;
+
+interface KeyList {
+  readonly revision: number;
+  /** Includes the keys beyond the limit. */
+  readonly count: number;
+  readonly keys: readonly InspectedKey[];
+}
+
+export async function readKeys(client: ApiClient, prefix: string, limit: number): Promise<KeyList> {
+  const query = new URLSearchParams({ prefix, limit: String(limit) });
   // Safe because this is the response of our own endpoint.
-  return (response as { count: number }).count > 0;
+  return (await client.json({ path: `${inspectKeysPath}?${query.toString()}` })) as KeyList;
+}
+
+export async function readKeySummary(client: ApiClient): Promise<KeySummary> {
+  // Safe because this is the response of our own endpoint.
+  return (await client.json({ path: `${inspectKeysPath}?summary=1` })) as KeySummary;
 }

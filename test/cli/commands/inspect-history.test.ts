@@ -1,0 +1,61 @@
+import { expect, it } from '@jest/globals';
+import { onTestFinished } from '../../support/cleanup.js';
+import { widgets } from '../../support/servers/cluster-in-process.js';
+import { TestServer } from '../../support/servers/running-server.js';
+import { runCli, useCli } from '../in-process.js';
+
+const cli = useCli();
+
+it.each([
+  '--history configmap/settings',
+  '--history cm settings',
+  '--history cm/settings -n default',
+  'cm/settings --history',
+  'cm settings --history -n default',
+  '/registry/configmaps/default/settings --history',
+])('inspect %s shows the revisions of the object', async (line) => {
+  for (const level of ['info', 'debug'])
+    await cli.apply({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'settings' },
+      data: { level },
+    });
+  const { stdout } = await cli.run('inspect', ...line.split(' '), '--limit=2', '-ojson');
+  const { key, events } = JSON.parse(stdout);
+  expect(key).toBe('/registry/configmaps/default/settings');
+  expect(events.map(({ kv }) => kv.value.data.level)).toEqual(['info', 'debug']);
+});
+
+it('inspect --history finds the last object of a resource after its deletion', async () => {
+  const name = `crd/${widgets.metadata.name}`;
+  await cli.apply(widgets);
+  await cli.run('delete', name, '--wait');
+  expect((await cli.run('inspect', name, '--history')).stdout).toMatch(/^delete at revision/m);
+});
+
+it('inspect --history without a key is a usage error', async () => {
+  expect(await cli.run('inspect', '--history')).toMatchObject({
+    code: 2,
+    stderr: 'frontdesk: --history needs a key or RESOURCE/NAME\n',
+  });
+});
+
+it('after a compaction, inspect --history reports no changes only for a key that exists', async () => {
+  const running = await TestServer.start();
+  onTestFinished(() => running.stop());
+  const { recorderSource, kubeconfigs } = running.server;
+  const store = recorderSource.node.storeFor();
+  const put = { type: 'put', key: Buffer.from('services/web'), value: Buffer.from('up') } as const;
+  const write = () => store.txn({ compare: [], success: [put], failure: [] });
+  await store.compact((await write()).revision);
+  await write();
+  process.env['KUBECONFIG'] = await cli.write('kubeconfig', kubeconfigs.forAdmin());
+  const history = (name: string) => runCli(['inspect', name, '--history']);
+  expect((await history('ns/default')).stdout).toContain('no changes since the compaction');
+  expect((await history('services/web')).stdout).toMatch(/^# services\/web at .*\nput at/);
+  expect(await history('ns/defaul')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('no history for key /registry/namespaces/defaul since'),
+  });
+});
