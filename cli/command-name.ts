@@ -31,14 +31,16 @@ export function splitFirstWord(
   return [name, [...argv.slice(0, index), ...argv.slice(index + 1)]];
 }
 
-export const asksForHelp = (args: readonly string[]): boolean =>
-  args.includes('--help') || args.includes('-h');
+export function asksForHelp(args: readonly string[]): boolean {
+  return ownArguments(args).some((word) => word === '--help' || word === '-h');
+}
+
+/** The arguments after `--` belong to another program. */
+export const ownArguments = (args: readonly string[]): readonly string[] =>
+  args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
 
 export const isServerCommand = (argv: readonly string[]): boolean =>
   serverCommands.includes(splitCommand(argv)[0]);
 
-export const isCheckerCommand = (name: string): boolean =>
-  ['validate', 'try', 'test-controller'].includes(name);
-
-export const runsFromBundle = (argv: readonly string[]): boolean =>
-  isServerCommand(argv) || isCheckerCommand(splitCommand(argv)[0]);
+/** The completion scripts run `frontdesk completion __arguments LINE`, and discard its errors. */
+export const argumentsRequest = '__arguments';

@@ -1,6 +1,6 @@
 // The commands and flags of kubectl. The entry point imports this file, so it has no imports.
 
-const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+export const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** The commands that frontdesk does not have. */
 export const kubectlCommands = words(`

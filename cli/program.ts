@@ -1,5 +1,5 @@
 // Dispatches the command line and imports only the selected command.
-import { asksForHelp, splitCommand, isServerCommand } from './command-name.js';
+import { asksForHelp, ownArguments, splitCommand, isServerCommand } from './command-name.js';
 import { commands } from './command-table.js';
 import { exitOnBrokenPipe, prepareClientProcess, runCommand } from './run-command.js';
 
@@ -13,9 +13,7 @@ export async function program(argv: readonly string[]): Promise<number> {
   if (name === 'help') return help(undefined);
   if (!isServerCommand(argv)) prepareClientProcess();
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  // The arguments after `--` belong to another program.
-  const ownArgs = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  if (command === undefined || asksForHelp(ownArgs)) return help(name, ownArgs);
+  if (command === undefined || asksForHelp(args)) return help(name, ownArguments(args));
   return runCommand(() => command.load(), args);
 }
 

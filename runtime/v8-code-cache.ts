@@ -46,8 +46,8 @@ export interface ScriptRun {
  */
 const headerBytes = 12;
 
-/** An idle server does less work than this. */
-const minWorkMs = 200;
+/** Less work, such as that of an idle server, never extends a cache. */
+export const minWorkMs = 200;
 
 interface Cache {
   readonly data: Buffer;
@@ -65,10 +65,12 @@ export function cachePathFor(file: string, use: string): string | undefined {
   if (disabled !== '') return undefined;
   const name = `frontdesk-${use}-${process.version}-${process.arch}`;
   if (configured !== '') return join(configured, name);
-  const path = join(dirname(file), '..', 'compiled', name);
+  const directory = join(dirname(file), '..', 'compiled');
+  const path = join(directory, name);
   try {
     // An image may hold a cache that was saved before it became read-only.
-    if (!existsSync(path)) accessSync(join(dirname(file), '..'), constants.W_OK);
+    if (!existsSync(path))
+      accessSync(existsSync(directory) ? directory : dirname(directory), constants.W_OK);
     return path;
   } catch {
     return join(tmpdir(), `${name}-${process.getuid?.() ?? 'user'}-${crc32(file)}`);

@@ -1,5 +1,5 @@
-// Builds the library as one CommonJS file, whose compiled code V8 can cache. Each module in it is
-// evaluated on first use. The entry points for `import` and `require` only load that file.
+// Builds the library and the programs as CommonJS files, whose compiled code V8 can cache. Each module
+// in them is evaluated on first use. The entry points only load one of these files.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
@@ -10,7 +10,7 @@ const require = createRequire(import.meta.url);
 
 const outdir = 'dist/bundle/commonjs';
 
-/** `lsp` never runs from these files, and its code would add to the start of the commands that do. */
+/** `lsp` has its own bundle, because its code would add to the start of a server. */
 const omittedModule = './lsp/lsp.js';
 
 // jose is only an ES module, which neither Jest nor Node.js 22 before 22.12 can require(). A separate
@@ -30,8 +30,8 @@ const commonJsOptions = {
 };
 
 /**
- * Most runs of `validate` call nothing in these modules, so each is loaded at the first use of an
- * export. esbuild turns each use of a named import into a property access.
+ * Most runs of a short command call nothing in these modules, so each is loaded at the first use of
+ * an export. esbuild turns each use of a named import into a property access.
  */
 const lazyModulesBanner = `{
   const load = require;
@@ -46,7 +46,7 @@ const lazyModulesBanner = `{
 }`;
 
 /** @type {import('esbuild').BuildOptions} */
-const validateOptions = {
+const shortCommandOptions = {
   banner: { js: `${banner}\n${lazyModulesBanner}` },
   // A path is bundled, unlike the name. It leads to the CommonJS build, which parses twice as fast.
   alias: { 'js-yaml': require.resolve('js-yaml') },
@@ -56,11 +56,21 @@ const validateOptions = {
 export function buildCommonJs() {
   const { index, store, testing } = entryPoints;
   const libraries = { index, store, testing };
-  // The server commands also start from this file, because V8 can cache its compiled code.
   const programs = { program: 'cli/program.ts', worker: 'checkers/try/cases/case-worker.ts' };
+  // cli/process/choose-bundle.ts says which commands run from each file.
   const metafiles = [
-    writeCachedBundle('all.js', { ...libraries, ...programs }),
-    writeCachedBundle('validate.js', { program: 'cli/validate-program.ts' }, validateOptions),
+    writeCachedBundle(
+      'all.js',
+      { ...libraries, ...programs },
+      { external: [...(nodeOptions.external ?? []), omittedModule] },
+    ),
+    writeCachedBundle('validate.js', { program: 'cli/validate-program.ts' }, shortCommandOptions),
+    writeCachedBundle(
+      'client-commands.js',
+      { program: 'cli/client-program.ts' },
+      shortCommandOptions,
+    ),
+    writeCachedBundle('lsp.js', { program: 'cli/lsp-program.ts' }),
   ];
   writeFileSync(fromRoot(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   writeFileSync(fromRoot(outdir, joseImporter), "module.exports = () => import('jose');\n");
@@ -74,7 +84,21 @@ export function buildCommonJs() {
   // worker-pool.ts starts this file. Reading the property runs the worker's module.
   writeFileSync(fromRoot(outdir, 'case-worker.js'), "require('./load.js').library.worker;\n");
   writeStoreForBundlers();
+  writeMain();
   return metafiles;
+}
+
+/** Writes the package's `bin`, and the same program at the path that users' unit files name. */
+function writeMain() {
+  const main = { entryPoints: ['cli/main.ts'], external: ['./program.js'] };
+  writeBundle({ ...commonJsOptions, ...main, outfile: `${outdir}/main.js` });
+  writeFileSync(
+    fromRoot('dist/bundle/frontdesk/main.js'),
+    `#!/usr/bin/env node
+import { createRequire } from 'node:module';
+createRequire(import.meta.url)('../commonjs/main.js');\n`,
+    { mode: 0o755 },
+  );
 }
 
 /**
@@ -115,7 +139,6 @@ function writeCachedBundle(file, pathsByName, options = {}) {
     ...options,
     stdin: { contents: `module.exports = {${getters.join()}};`, resolveDir: root },
     outfile: `${outdir}/${file}`,
-    external: [...(nodeOptions.external ?? []), omittedModule],
   });
   const code = readFileSync(fromRoot(outdir, file), 'utf8');
   assertAscii(code);

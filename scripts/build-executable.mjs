@@ -175,7 +175,6 @@ fs.mkdirSync(scratch, { recursive: true });
 const packages = findRuntimePackages();
 const licenses = collectLicenses(packages);
 const archive = pack([
-  ['start.cjs', Buffer.from("import('./dist/bundle/frontdesk/main.js');\n")],
   ['package.json', fs.readFileSync(fromRoot('package.json'))],
   ...licenses,
   ...['dist/bundle', 'schemas', 'manifests', ...packages].flatMap(readTree),

@@ -1,6 +1,5 @@
 // Builds dist/bundle, the program and library that the package ships. Loading a few bundled files
-// takes less than half the startup time of loading the modules one by one. Dynamic imports become
-// separate chunks, so they still load on first use.
+// takes less than half the startup time of loading the modules one by one.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { buildCommonJs } from './build-cjs.mjs';
@@ -12,8 +11,8 @@ import { buildValidators } from './build-validators.mjs';
 import { nodeOptions, requireBanner, writeBundle } from './esbuild.mjs';
 import { entryPoints, fromRoot } from './project.mjs';
 
-// A package must contain only the files of this build. Other builds keep outdated chunks, because
-// a running server may still load them.
+// A package must contain only the files of this build. Other builds delete nothing, because a
+// running server may still read the files.
 if (process.argv.includes('--clean')) {
   rmSync(fromRoot('dist/bundle'), { recursive: true, force: true });
 }
@@ -49,8 +48,8 @@ await buildValidators();
 if (!process.argv.includes('--assets-only')) {
   const esModules = writeBundle({
     ...nodeOptions,
-    // build-cjs.mjs explains the second entry point.
-    entryPoints: { main: 'cli/main.ts', 'store-module': entryPoints.store },
+    // build-cjs.mjs explains this entry point.
+    entryPoints: { 'store-module': entryPoints.store },
     outdir: 'dist/bundle/frontdesk',
     splitting: true,
     format: 'esm',
@@ -59,9 +58,9 @@ if (!process.argv.includes('--assets-only')) {
 
   // The README adds this directory to PATH.
   mkdirSync(fromRoot('dist/bin'), { recursive: true });
-  const launcher = '#!/bin/sh\nexec node "${0%/*}/../bundle/frontdesk/main.js" "$@"\n';
+  const launcher = '#!/bin/sh\nexec node "${0%/*}/../bundle/commonjs/main.js" "$@"\n';
   writeFileSync(fromRoot('dist/bin/frontdesk'), launcher, { mode: 0o755 });
-  const batchFile = '@node "%~dp0..\\bundle\\frontdesk\\main.js" %*\r\n';
+  const batchFile = '@node "%~dp0..\\bundle\\commonjs\\main.js" %*\r\n';
   writeFileSync(fromRoot('dist/bin/frontdesk.cmd'), batchFile);
 
   buildLicenses(

@@ -8,9 +8,11 @@ import {
   readCurrentContext,
   type ClientConfig,
 } from '../../client/transport/kubeconfig-loader.js';
+import type { ClientTransport } from '../../client/transport/transport.js';
 import { localInputs } from '../../client/manifests/local-manifests.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { screenOf, stdoutScreen } from '../output/screen.js';
+import { markStartupComplete } from '../process/startup-complete.js';
 import { reportWarning, type ClientHost } from './host.js';
 import { formatKubeconfig } from './kubeconfig-writer.js';
 
@@ -48,12 +50,26 @@ export const createLocalHost = (): ClientHost => ({
     writeTemporary,
     temporaryDirectoryOf,
   },
-  connect: (config) => HttpTransport.open(config),
+  connect,
   openEditor: async () => (await import('./local-editor.js')).localEditor,
   checkKeyPair,
   controllersAdvice:
     'To run them, start the server with --simulated-nodes=1. Under `frontdesk learn`, run `frontdesk learn start-controllers`.',
 });
+
+async function connect(config: ClientConfig): Promise<ClientTransport> {
+  const transport = await HttpTransport.open(config);
+  return {
+    async request(request) {
+      const response = await transport.request(request);
+      markStartupComplete();
+      return response;
+    },
+    close() {
+      transport.close();
+    },
+  };
+}
 
 async function checkKeyPair(certificate: string, key: string): Promise<void> {
   const { createPrivateKey, X509Certificate } = await import('node:crypto');

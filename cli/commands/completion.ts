@@ -1,13 +1,11 @@
 // `frontdesk completion` generates a shell completion script from the command and flag tables.
 import { homedir } from 'node:os';
-import { UsageError } from '../../cluster/flags/config.js';
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import { UsageError, type FlagTable } from '../../runtime/flag-parser.js';
 import { createLocalHost } from '../client/local-host.js';
+import { argumentsRequest } from '../command-name.js';
 import type { Command } from '../command.js';
 import { completeArgument, completeSyntax, flagWordsOf } from './complete-argument.js';
 
-/** The scripts run `frontdesk completion __arguments LINE`, and discard its errors. */
-const argumentsRequest = '__arguments';
 /** The shell is blocked meanwhile. */
 const lookupTimeoutMs = 5000;
 
@@ -27,7 +25,7 @@ const generators: Readonly<Record<string, (entries: readonly CommandCompletions[
 };
 
 export async function completion(
-  commands: Readonly<Record<string, Command>>,
+  commands: Readonly<Record<string, Command<unknown>>>,
   argv: readonly string[],
 ): Promise<number> {
   const [shell = '', extra] = argv;

@@ -39,5 +39,7 @@ const isOwnScript =
   /\/dist\/bundle\/((?:sandbox|network)-main\.cjs|commonjs\/case-worker\.js)$/.test(
     script.replaceAll('\\', '/'),
   );
-// The main script of an executable cannot use import(), but a file that it loads can.
-createRequire(process.execPath)(isOwnScript ? script : join(unpack(), 'start.cjs'));
+// The require() of an executable's main script loads only built-in modules.
+createRequire(process.execPath)(
+  isOwnScript ? script : join(unpack(), 'dist/bundle/commonjs/main.js'),
+);

@@ -1,14 +1,21 @@
-// Loads the single-file bundle that the servers and the checkers run. Reading and compiling it takes a third of
-// the startup time, so V8's code cache is saved.
+// Loads the single-file bundle that runs a command. Compiling it would take much of the startup time,
+// so V8's code cache is saved.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { asksForHelp, isCheckerCommand } from '../command-name.js';
-import { cachePathFor, cpuMsSince, runScript } from '../../runtime/v8-code-cache.js';
+import { isServerCommand } from '../command-name.js';
+import {
+  cachePathFor,
+  cpuMsSince,
+  minWorkMs,
+  runScript,
+  type ScriptRun,
+} from '../../runtime/v8-code-cache.js';
 import type { program, startupComplete } from '../program.js';
+import { chooseBundle } from './choose-bundle.js';
 
 export interface Program {
   readonly program: typeof program;
-  /** Absent from the bundle of `validate`. */
+  /** Absent from the bundles of `validate` and `lsp`. */
   readonly startupComplete?: typeof startupComplete;
 }
 
@@ -23,23 +30,29 @@ const extendDelayMs = 10_000;
 const maxIdleUtilization = 0.2;
 const idleIntervalMs = 500;
 
-/** @param command Selects the cache file, because each command runs different code at startup. */
-export function loadBundle(command: string, args: readonly string[]): Program | undefined {
-  // The help of any command needs the whole program.
-  if (command === 'validate' && asksForHelp(args)) return undefined;
-  const name = command === 'validate' ? 'validate' : 'all';
-  const file = fileURLToPath(new URL(`../commonjs/${name}.js`, import.meta.url));
-  // Without a bundle, the caller falls back to the individual modules.
+/**
+ * A pause in the middle of a check would look like an idle controller, and tune-compiler.ts
+ * restores V8's flags only on exit.
+ */
+const savedOnlyOnExit = ['try', 'test-controller', 'validate', 'lsp'];
+
+/** Returns undefined if the bundle does not exist. */
+export function loadBundle(argv: readonly string[]): Program | undefined {
+  const { bundle, use } = chooseBundle(argv);
+  const file = fileURLToPath(new URL(`../commonjs/${bundle}.js`, import.meta.url));
   if (!existsSync(file)) return undefined;
-  const { exports, saveCache, extendCache } = runScript(file, cachePathFor(file, command));
+  const run = runScript(file, cachePathFor(file, use));
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
-  const { program } = exports as { program: Program };
-  if (isCheckerCommand(command)) {
-    // A pause in the middle of a check would look like an idle controller.
-    process.once('exit', () => (saveCache ?? extendCache)?.(cpuMsSince()));
-    return program;
-  }
-  void program.startupComplete?.then(() => {
+  const { program } = run.exports as { program: Program };
+  if (savedOnlyOnExit.includes(use))
+    process.once('exit', () => (run.saveCache ?? run.extendCache)?.(cpuMsSince()));
+  else if (isServerCommand([use])) saveForServer(run, program);
+  else saveForClient(run, program);
+  return program;
+}
+
+function saveForServer({ saveCache, extendCache }: ScriptRun, { startupComplete }: Program): void {
+  void startupComplete?.then(() => {
     if (saveCache) scheduleSave(saveCache, saveDelayMs);
     if (!extendCache) return;
     const startupCpu = process.cpuUsage();
@@ -47,12 +60,21 @@ export function loadBundle(command: string, args: readonly string[]): Program | 
       extendCache(cpuMsSince(startupCpu));
     }, extendDelayMs);
   });
-  return program;
 }
 
 /**
- * Saves after a delay or on exit, because test servers may never live as long as the delay. Saving
- * blocks the event loop, so a busy server waits until it is idle.
+ * A run that reaches no server, for example after a usage error, leaves out much of the command's
+ * code. It counts as no work, so that the first run that does reach one extends the cache.
+ */
+function saveForClient({ saveCache, extendCache }: ScriptRun, { startupComplete }: Program): void {
+  let workMs = 0;
+  void startupComplete?.then(() => (workMs = minWorkMs));
+  scheduleSave(() => (saveCache ?? extendCache)?.(workMs), saveDelayMs);
+}
+
+/**
+ * Saves after a delay or on exit, whichever is first. A watch that a signal ends has no exit event.
+ * Saving blocks the event loop, so a busy process waits until it is idle.
  */
 function scheduleSave(save: () => void, delayMs: number): void {
   const saveOnce = (): void => {

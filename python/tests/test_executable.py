@@ -104,7 +104,7 @@ def test_concurrent_first_runs_unpack_one_private_directory(tmp_path):
 def test_files_that_vanish_from_the_cache_are_unpacked_again(tmp_path):
     env = {**os.environ, "XDG_CACHE_HOME": str(tmp_path)}
     expected = run("version", env=env)
-    [main] = tmp_path.glob("frontdesk/executable/*/dist/bundle/frontdesk/main.js")
+    [main] = tmp_path.glob("frontdesk/executable/*/dist/bundle/commonjs/main.js")
     main.unlink()
     assert run("version", env=env) == expected
 

@@ -496,6 +496,7 @@ export const packageImporters = {
     'apiserver/apimachinery/yaml/yaml',
     'apiserver/apimachinery/yaml/builder',
     'apiserver/apimachinery/yaml/source-map',
+    'cli/client-program',
     'cli/validate-program',
     'playground/node/module',
     'scripts/client-require',

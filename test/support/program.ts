@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const bundle = fileURLToPath(new URL('../../bundle/frontdesk/main.js', import.meta.url));
+const bundle = fileURLToPath(new URL('../../bundle/commonjs/main.js', import.meta.url));
 const modules = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 
 export const program = existsSync(bundle) ? bundle : modules;

@@ -1,0 +1,25 @@
+import { expect, it } from '@jest/globals';
+import { clientCommands } from '../../../cli/client-commands.js';
+import { commands } from '../../../cli/command-table.js';
+import { chooseBundle } from '../../../cli/process/choose-bundle.js';
+
+it('gives each command its own cache, and exactly the client commands their bundle', () => {
+  const names = Object.keys(commands);
+  expect(names.map((name) => chooseBundle([name]).use)).toEqual(names);
+  expect(names.filter((name) => chooseBundle([name]).bundle === 'client-commands')).toEqual(
+    Object.keys(clientCommands),
+  );
+});
+
+it.each([
+  [[], 'all', 'serve'],
+  [['--version'], 'all', 'version'],
+  [['../unknown'], 'all', 'help'],
+  [['get', '-h'], 'all', 'help'],
+  [['-n', 'shop', 'run', 'web', '--', '--help'], 'client-commands', 'run'],
+  [['completion', '__arguments', 'frontdesk -n shop get '], 'client-commands', 'client-completion'],
+  [['completion', '__arguments', 'frontdesk -n shop get'], 'all', 'completion'],
+  [['completion', '__arguments', 'frontdesk try -o '], 'all', 'completion'],
+])('runs %j from the bundle %s with the cache %s', (argv, bundle, use) => {
+  expect(chooseBundle(argv)).toEqual({ bundle, use });
+});
