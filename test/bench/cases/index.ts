@@ -1,6 +1,7 @@
 // All cases, in the order of the report.
 import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
+import { clientCommands } from './client-commands.js';
 import { controllers } from './controllers.js';
 import { fanOut } from './fan-out.js';
 import { informer } from './informer.js';
@@ -19,6 +20,7 @@ import { tryRepositoryCases } from './try-repository.js';
 import { validateCases } from './validate.js';
 
 export const cases: readonly Case[] = [
+  clientCommands,
   firstCluster,
   tryObjects,
   tryPhases,
