@@ -36,6 +36,34 @@ interface GroupList {
   }[];
 }
 
+/** See KEP-3352, Aggregated Discovery. A group's versions are in the order of preference. */
+interface AggregatedList {
+  readonly items:
+    | readonly {
+        readonly metadata: { readonly name: string };
+        readonly versions?: readonly {
+          readonly version: string;
+          readonly freshness?: 'Current' | 'Stale';
+          readonly resources?: readonly AggregatedResource[];
+        }[];
+      }[]
+    | null;
+}
+
+interface AggregatedResource {
+  readonly resource: string;
+  readonly singularResource: string;
+  /** Missing or empty if only the subresources are served. */
+  readonly responseKind?: { readonly kind: string };
+  readonly scope: 'Cluster' | 'Namespaced';
+  readonly shortNames?: readonly string[];
+  readonly categories?: readonly string[];
+  readonly verbs: readonly string[] | null;
+}
+
+const aggregatedOrPlain =
+  'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList, application/json';
+
 /** The server does not serve the kind in the API version. */
 export class UnknownKindError extends UsageError {}
 
@@ -86,7 +114,7 @@ export class RestMapper {
   async listPreferred(): Promise<{ resources: ServedResource[]; failures: string[] }> {
     const byName = new Map<string, ServedResource>();
     const failures: string[] = [];
-    for await (const resource of this.#discover('', failures)) {
+    for await (const resource of this.#discover('', failures, aggregatedOrPlain)) {
       const key = formatObjectName(resource, '');
       if (!byName.has(key)) byName.set(key, resource);
     }
@@ -143,19 +171,46 @@ export class RestMapper {
    * A group's preferred version comes first, but it need not contain all of the group's resources.
    * An unavailable version, such as a stopped metrics server's, is added to `failures` and skipped.
    */
-  async *#discover(qualifier: string, failures: string[]): AsyncGenerator<ServedResource> {
-    // Safe because the discovery API defines this shape.
-    const { groups } = (await this.#client.json({ path: '/apis' })) as GroupList;
-    const versions = groups.flatMap((group) => [group.preferredVersion, ...group.versions]);
-    for (const groupVersion of new Set(['v1', ...versions.map((entry) => entry.groupVersion)])) {
+  async *#discover(
+    qualifier: string,
+    failures: string[],
+    accept = 'application/json',
+  ): AsyncGenerator<ServedResource> {
+    // A caller that finds its resource in the core group needs no list of the other groups.
+    if (['', 'v1.'].includes(qualifier)) yield* await this.#list('v1');
+    for (const groupVersion of await this.#listGroupVersions(accept)) {
       const { group, version } = parseApiVersion(groupVersion);
       if (!['', group, `${version}.${group}`].includes(qualifier)) continue;
       yield* await this.#list(groupVersion).catch((error: unknown) => {
-        if (!(error instanceof ServerError) || groupVersion === 'v1') throw error;
+        if (!(error instanceof ServerError)) throw error;
         failures.push(`${groupVersion} (${error.message})`);
         return [];
       });
     }
+  }
+
+  /** An aggregated response also has the resources, which saves a request for each version. */
+  async #listGroupVersions(accept: string): Promise<ReadonlySet<string>> {
+    // Safe because the discovery API defines these shapes.
+    const list = (await this.#client.json({ path: '/apis', accept })) as GroupList | AggregatedList;
+    if ('groups' in list) {
+      const versions = list.groups.flatMap((group) => [group.preferredVersion, ...group.versions]);
+      return new Set(versions.map(({ groupVersion }) => groupVersion));
+    }
+    const groupVersions = new Set<string>();
+    for (const { metadata, versions = [] } of list.items ?? []) {
+      for (const { version, freshness, resources = [] } of versions) {
+        const groupVersion = `${metadata.name}/${version}`;
+        groupVersions.add(groupVersion);
+        // A stale version is requested by itself, which tells why it is unavailable.
+        if (freshness !== 'Stale' && !this.#lists.has(groupVersion))
+          this.#lists.set(
+            groupVersion,
+            resources.flatMap((it) => fromAggregated(it, groupVersion)),
+          );
+      }
+    }
+    return groupVersions;
   }
 
   async #list(groupVersion: string): Promise<readonly ServedResource[]> {
@@ -207,6 +262,24 @@ async function readResources(
       verbs: verbs ?? [],
       namespaced,
     }));
+}
+
+function fromAggregated(entry: AggregatedResource, groupVersion: string): ServedResource[] {
+  const { resource, singularResource, scope, verbs, shortNames = [], categories = [] } = entry;
+  const kind = entry.responseKind?.kind ?? '';
+  if (kind === '') return [];
+  return [
+    {
+      groupVersion,
+      plural: resource,
+      singular: singularResource === '' ? kind.toLowerCase() : singularResource,
+      kind,
+      shortNames,
+      categories,
+      verbs: verbs ?? [],
+      namespaced: scope === 'Namespaced',
+    },
+  ];
 }
 
 const isNamed = (resource: ServedResource, name: string): boolean =>
