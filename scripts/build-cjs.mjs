@@ -9,6 +9,8 @@ import { entryPoints, fromRoot, root } from './project.mjs';
 const require = createRequire(import.meta.url);
 
 const outdir = 'dist/bundle/commonjs';
+/** esbuild requires an external file by its path from `outdir`. */
+const pathToRoot = '../../../';
 
 /** `lsp` has its own bundle, because its code would add to the start of a server. */
 const omittedModule = './lsp/lsp.js';
@@ -35,7 +37,9 @@ const commonJsOptions = {
  */
 const lazyModulesBanner = `{
   const load = require;
-  const lazyModules = ['node:crypto', 'node:child_process', 'node:perf_hooks'];
+  const lazyModules = [
+    'node:child_process', 'node:crypto', 'node:os', 'node:perf_hooks', 'node:worker_threads',
+  ];
   require = (name) => {
     if (!lazyModules.includes(name)) return load(name);
     return new Proxy({}, {
@@ -65,11 +69,7 @@ export function buildCommonJs() {
       { external: [...(nodeOptions.external ?? []), omittedModule] },
     ),
     writeCachedBundle('validate.js', { program: 'cli/validate-program.ts' }, shortCommandOptions),
-    writeCachedBundle(
-      'client-commands.js',
-      { program: 'cli/client-program.ts' },
-      shortCommandOptions,
-    ),
+    ...writeClientCommands(),
     writeCachedBundle('lsp.js', { program: 'cli/lsp-program.ts' }),
   ];
   writeFileSync(fromRoot(outdir, 'package.json'), '{ "type": "commonjs" }\n');
@@ -88,10 +88,73 @@ export function buildCommonJs() {
   return metafiles;
 }
 
+/**
+ * The client commands import these modules only for an invalid manifest or a rare flag. They include
+ * the server's rules, which would be two thirds of the bundle.
+ */
+const deferredModules = [
+  'checkers/repository/kustomize/program.ts',
+  'cli/client/offline-check.ts',
+  'client/apply/force-apply.ts',
+  'client/diagnostics/locator.ts',
+  'client/manifests/manifest-errors.ts',
+];
+
+/**
+ * Writes the client commands as two files, which esbuild's own splitting does only for ES modules.
+ * Each module is in one of them, so a class has one identity. The other file requires it by its path.
+ */
+function writeClientCommands() {
+  const program = 'cli/client-program.ts';
+  const mainOptions = importFromOtherFile(
+    deferredModules,
+    "Object.assign(load('./client-deferred.js'), { mainFile: module.exports })",
+  );
+  // This first pass finds the modules of the main file.
+  const { inputs } = writeCachedBundle('client-commands.js', { program }, mainOptions);
+  const deferred = writeCachedBundle(
+    'client-deferred.js',
+    byOwnPath(deferredModules),
+    importFromOtherFile(Object.keys(inputs), 'module.exports.mainFile'),
+  );
+  const sharedModules = Object.values(deferred.outputs)
+    .flatMap(({ imports }) => imports)
+    .filter(({ path }) => path.startsWith(pathToRoot))
+    .map(({ path }) => path.slice(pathToRoot.length));
+  const exported = { program, ...byOwnPath(sharedModules) };
+  return [writeCachedBundle('client-commands.js', exported, mainOptions), deferred];
+}
+
+/** @param {string[]} paths */
+const byOwnPath = (paths) => Object.fromEntries(paths.map((path) => [path, path]));
+
+/**
+ * @param {string[]} paths The modules that the other file has.
+ * @param {string} otherExports The expression for that file's exports.
+ * @returns {import('esbuild').BuildOptions}
+ */
+function importFromOtherFile(paths, otherExports) {
+  const redirect = `{
+  const load = require;
+  require = (name) =>
+    name.startsWith('${pathToRoot}') ? ${otherExports}[name.slice(${pathToRoot.length})] : load(name);
+}`;
+  return {
+    ...shortCommandOptions,
+    banner: { js: [banner, lazyModulesBanner, redirect].join('\n') },
+    external: [...(nodeOptions.external ?? []), ...paths.map((path) => `./${path}`)],
+  };
+}
+
 /** Writes the package's `bin`, and the same program at the path that users' unit files name. */
 function writeMain() {
   const main = { entryPoints: ['cli/main.ts'], external: ['./program.js'] };
-  writeBundle({ ...commonJsOptions, ...main, outfile: `${outdir}/main.js` });
+  writeBundle({
+    ...commonJsOptions,
+    ...shortCommandOptions,
+    ...main,
+    outfile: `${outdir}/main.js`,
+  });
   writeFileSync(
     fromRoot('dist/bundle/frontdesk/main.js'),
     `#!/usr/bin/env node
@@ -132,7 +195,7 @@ function writeStoreForBundlers() {
  */
 function writeCachedBundle(file, pathsByName, options = {}) {
   const getters = Object.entries(pathsByName).map(
-    ([name, path]) => `get ${name}() { return require('./${path}'); }`,
+    ([name, path]) => `get '${name}'() { return require('./${path}'); }`,
   );
   const metafile = writeBundle({
     ...commonJsOptions,

@@ -32,3 +32,16 @@ it('frontdesk/main.js runs a command, also if the cache cannot be written', asyn
   const main = join(program, '../../frontdesk/main.js');
   expect(await run(getNamespace, await cli.write('file', ''), main)).toEqual(expected);
 });
+
+it("the deferred part of the client's bundle recognizes the errors of the main part", async () => {
+  const file = await cli.write('typo.yaml', {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'a' },
+    dta: {},
+  });
+  await expect(run(['apply', '-f', file], dirname(file))).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('unknown field "dta"; did you mean "data"?'),
+  });
+});
