@@ -1,6 +1,7 @@
 // The common mistakes in YAML syntax. Each is a guess, with an edit that would correct it.
 // syntax.ts believes a guess only if the parser gets further after that edit.
 import type { DiagnosticRange } from './diagnostic.js';
+import { findUnindentedText, type UnindentedText } from './unindented-text.js';
 
 export interface Repair {
   /** The index of the line with the mistake. */
@@ -197,6 +198,10 @@ const contentAbove = (lines: readonly string[], index: number): number =>
 /** Yields the guesses for an error at the line with the index `failed`, the likeliest first. */
 export function* guessRepairs(lines: readonly string[], failed: number): Generator<Repair> {
   const previous = contentAbove(lines, failed);
+  const text = findUnindentedText(lines, failed);
+  if (text !== undefined) yield indentText(lines, text);
+  // Any other repair would change the script.
+  if (text?.isHereDocument === true) return;
   if (/^ *\t/.test(lines[failed] ?? '')) {
     yield* replaceTabs(lines, failed);
     return;
@@ -235,6 +240,23 @@ export function* guessRepairs(lines: readonly string[], failed: number): Generat
   const firstChild = lines.findIndex((line, index) => index > parent && hasContent(line));
   for (const index of [firstChild, parent])
     if (index >= 0 && index < previous) yield* reindent(lines, index);
+}
+
+function indentText(lines: readonly string[], { start, end, indent }: UnindentedText): Repair {
+  const text = lines.slice(start, end);
+  const [first = ''] = text;
+  const width = text.reduce(
+    (max, line) => (line.trim() === '' ? max : Math.max(max, indent - indentOf(line))),
+    0,
+  );
+  const subject = text.length === 1 ? 'it' : `these ${text.length} lines`;
+  return {
+    index: start,
+    columns: { column: indentOf(first) + 1, endColumn: first.trimEnd().length + 1 },
+    message: 'the line is indented too little for the block of text above it',
+    hint: `indent ${subject} by ${width} more ${width === 1 ? 'space' : 'spaces'}`,
+    replacement: text.map((line) => (line === '' ? line : ' '.repeat(width) + line)),
+  };
 }
 
 /** The parser reads `apiVersion:v1` and `kind:Pod` below it as one string, and fails after them. */

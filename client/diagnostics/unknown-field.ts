@@ -73,6 +73,7 @@ export function guessField(
   const partial = unset.filter(sharesPart);
   return (
     rename(unset.find(isSpelledAlike)) ??
+    findOtherList(scope, ancestors.at(-1), subject) ??
     place(findEmptyMapAbove(key, value, scope)) ??
     rename(isJsonObject(value) ? undefined : partial.find(isRequired)) ??
     move(true) ??
@@ -91,6 +92,34 @@ function renameTo(key: string | undefined, scope: Scope): FieldGuess | undefined
     hint: `did you mean ${quote(key)}?`,
     changes: [{ type: 'rename', key }],
     target: { scope, key, type },
+  };
+}
+
+/** Recognizes a whole item in the wrong list, such as a variable with `name` and `value` in `envFrom`. */
+function findOtherList(
+  { path, type }: Scope,
+  parent: Scope | undefined,
+  subject: Subject,
+): FieldGuess | undefined {
+  // The scope's own copy has already lost the unknown fields before this one.
+  const item = memberAt(subject.object, path);
+  if (typeof path.at(-1) !== 'number' || !isJsonObject(item)) return undefined;
+  const entries = Object.entries(item);
+  // A single scalar, such as `name`, fits too many lists.
+  const isDistinctive = entries.length > 1 || entries.some(([, value]) => isJsonObject(value));
+  if (!isDistinctive || entries.some(([key]) => type.map?.fields.has(key))) return undefined;
+  const acceptsItem = ({ list }: Type): boolean =>
+    entries.every(([key]) => list?.item.map?.fields.has(key)) &&
+    [...(list?.item.map?.fields ?? [])].every(
+      ([key, { isRequired }]) => !isRequired || key in item,
+    );
+  const lists = [...(parent?.type.map?.fields ?? [])].filter(([, it]) => acceptsItem(it.type));
+  if (lists.length === 0) return undefined;
+  return {
+    hint: `this item belongs in ${listWords(
+      lists.map(([name]) => quote(name)),
+      'or',
+    )}`,
   };
 }
 

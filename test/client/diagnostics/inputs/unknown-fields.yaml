@@ -146,3 +146,22 @@ kind: Deployment
 metadata:
   name: omitted-map
 containers: [{ name: web, image: nginx }]
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: wrong-list
+spec:
+  containers:
+    - name: setup
+      image: postgres:17
+      envFrom:
+        - name: MODE
+          value: fast
+        - name: NODE
+          valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        - name: settings
+    - name: other
+      image: a
+      env:
+        - configMapRef: {name: settings}

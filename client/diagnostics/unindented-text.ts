@@ -1,0 +1,87 @@
+// Finds lines that belong to a block scalar (`|` or `>`) but lack its indentation, as a pasted
+// here-document or certificate does. The parser reads them as YAML, and fails at or after them.
+
+export interface UnindentedText {
+  /** The index of the first line, and that after the last one. */
+  readonly start: number;
+  readonly end: number;
+  /** The indentation of the block. */
+  readonly indent: number;
+  /** Whether the lines end a here-document that the block has opened, which leaves no doubt. */
+  readonly isHereDocument: boolean;
+}
+
+const blockHeader = /(?::|^ *-) +[|>][-+]? *(?:#.*)?$/;
+/** Matches `<<EOF`, `<<-EOF` and `<< 'EOF'`, but not the here-string `<<<`. */
+const hereDocumentStart = /(?<!<)<<-? *["'\\]?([A-Za-z_]\w*)/;
+/** Matches a key, a list item or a comment. */
+const yamlLine = /^\s*(?:[^\s:]+:(?: |$)|-(?: |$)|#)/;
+
+const isBlank = (line: string): boolean => line.trim() === '';
+const indentOf = (line: string): number => line.search(/[^ ]|$/);
+
+/** @param failed The index of the line at which the parser has failed. */
+export function findUnindentedText(
+  lines: readonly string[],
+  failed: number,
+): UnindentedText | undefined {
+  for (let header = 0; header < failed; header++) {
+    if (!blockHeader.test(lines[header] ?? '')) continue;
+    const indent = indentOf(lines[findFrom(lines, header + 1, (it) => !isBlank(it))] ?? '');
+    if (indent <= indentOf(lines[header] ?? '')) continue;
+    const start = findFrom(lines, header + 1, (it) => !isBlank(it) && indentOf(it) < indent);
+    if (start > failed) return undefined;
+    const hereDocumentEnd = findHereDocumentEnd(lines, header, start);
+    const end = hereDocumentEnd ?? findPlainTextEnd(lines, start, indent);
+    const nextLine = findFrom(lines, end, (it) => !isBlank(it));
+    if (end > start && failed <= nextLine)
+      return { start, end, indent, isHereDocument: hereDocumentEnd !== undefined };
+    // A header inside the block is only text.
+    header = start - 1;
+  }
+  return undefined;
+}
+
+/** If a here-document is still open at the end of a block, returns the index after its delimiter. */
+function findHereDocumentEnd(
+  lines: readonly string[],
+  header: number,
+  blockEnd: number,
+): number | undefined {
+  let delimiter: string | undefined;
+  for (const line of lines.slice(header + 1, blockEnd))
+    delimiter =
+      line.trim() === delimiter ? undefined : (delimiter ?? hereDocumentStart.exec(line)?.[1]);
+  if (delimiter === undefined) return undefined;
+  // A shell lets a script end without the delimiter, so a later one may belong to another script.
+  const last = findFrom(
+    lines,
+    blockEnd,
+    (it) => it.trim() === delimiter || hereDocumentStart.exec(it)?.[1] === delimiter,
+  );
+  return lines[last]?.trim() === delimiter ? last + 1 : undefined;
+}
+
+/** Text that was pasted starts in the first column, and lasts until the block or the YAML goes on. */
+function findPlainTextEnd(lines: readonly string[], start: number, indent: number): number {
+  if (/^\s/.test(lines[start] ?? '')) return start;
+  let end = findFrom(
+    lines,
+    start,
+    (it) => yamlLine.test(it) || (!isBlank(it) && indentOf(it) >= indent),
+  );
+  while (end > start && isBlank(lines[end - 1] ?? '')) end--;
+  // One line that the block does not follow is likelier a key without its colon.
+  return end - start > 1 || indentOf(lines[end] ?? '') >= indent ? end : start;
+}
+
+/** Returns the index of the first matching line from `start` on, or else the number of lines. */
+function findFrom(
+  lines: readonly string[],
+  start: number,
+  matches: (line: string) => boolean,
+): number {
+  let index = start;
+  while (index < lines.length && !matches(lines[index] ?? '')) index++;
+  return index;
+}
