@@ -84,7 +84,7 @@ export class AllTemplates {
 
   async check(): Promise<void> {
     const { chartCase, input } = this.#start;
-    const { values } = this.#deps.checks.placementOf(chartCase);
+    const { values } = this.#deps.checks.cases.placementOf(chartCase);
     let kept: Edits = [];
     for (const round of rounds) {
       const edits = listValueEdits(round, input.chart, values, this.#templates);
@@ -133,7 +133,7 @@ export class AllTemplates {
     return new TemplateFiles(this.#start.input.chart).locateError(error);
   }
 
-  /** Returns the edits that a place in a template is likely to depend on, the boldest guess first. */
+  /** Returns the edits that a place in a template is likely to depend on, the smallest set first. */
   #listNarrowings(edits: Edits, at: Position | undefined): Edits[] {
     const { text = '', lines = [] } = this.#templates.find(({ file }) => file === at?.file) ?? {};
     const readIn = (part: string): Edits => {
@@ -167,7 +167,7 @@ export class AllTemplates {
     const { checks, context, selected } = this.#deps;
     const all = [...kept, ...culprit];
     const chartCase = this.#caseOf(await this.#render(all));
-    const { values } = checks.placementOf(chartCase);
+    const { values } = checks.cases.placementOf(chartCase);
     const explanation = explainHelmFailure(
       error,
       chartCase.run,
@@ -246,7 +246,7 @@ export class AllTemplates {
   /** Returns true once for each mistake that is worth reporting, and that no case has. */
   #claim(found: Diagnostic): boolean {
     const { foundMistakes } = this.#deps.checks;
-    // Both entries of a sample have the same mistake.
+    // A generated map has the keys `sample-a` and `sample-b`, which show one mistake twice.
     const key = mistakeKeyOf(found).replace(/sample-\w/, '');
     if (!isError(found) || !isReportable(found) || foundMistakes.has(key)) return false;
     foundMistakes.add(key);

@@ -58,6 +58,7 @@ export class CaseValues {
   readonly #scopes: readonly Scope[];
   /** The first one takes precedence. */
   readonly #sources: readonly ValuesSource[];
+  #all: readonly ChartValue[] | undefined;
 
   constructor(
     { run, knownValuesFiles = [] }: Pick<ChartCase, 'run' | 'knownValuesFiles'>,
@@ -118,8 +119,8 @@ export class CaseValues {
   }
 
   /** Returns the maps, lists and scalars of all sources, those with the highest precedence first. */
-  list(): ChartValue[] {
-    return this.#listIn(this.#sources);
+  list(): readonly ChartValue[] {
+    return (this.#all ??= this.#listIn(this.#sources));
   }
 
   /** Like `list`, without the defaults. */

@@ -2,15 +2,20 @@
 import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { groupBy } from '../../../runtime/collections.js';
 import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import type { OutdatedDependency } from '../../repository/model/chart.js';
 import { realPathOf } from '../survey.js';
-import { atTemplate, findLiteralLine, type Namer } from './chart-diagnostics.js';
+import { atTemplate, type Namer } from './chart-diagnostics.js';
 import { readTemplates } from './template-text.js';
+import { ChartOutlines } from './warning-placement.js';
 
-export function findRepeatedObjects({ manifests }: ChartRendering, nameOf: Namer): Diagnostic[] {
+export function findRepeatedObjects(
+  { run, manifests }: ChartRendering,
+  nameOf: Namer,
+): Diagnostic[] {
   // Helm creates a hook at another time than the release's object of the same name.
   const installed = manifests.filter(
     ({ object }) =>
@@ -20,14 +25,22 @@ export function findRepeatedObjects({ manifests }: ChartRendering, nameOf: Namer
   const groups = groupBy(installed, ({ object: { apiVersion, kind, metadata } }) =>
     [parseApiVersion(apiVersion).group, kind, metadata.namespace, metadata.name].join('/'),
   );
+  const outlines = new ChartOutlines(run.chart);
   return [...groups.values()].flatMap(([first, second]) => {
-    if (first === undefined || second?.position === undefined) return [];
+    if (first === undefined || second?.written === undefined) return [];
     const {
       apiVersion,
       kind,
       metadata: { namespace, name = '' },
     } = second.object;
-    const file = realPathOf(second.position.file);
+    const file = realPathOf(second.written.file);
+    const { text, firstLine } = second.written.document;
+    const line = findFieldLine(text, firstLine, ['metadata', 'name']) ?? firstLine;
+    const at = outlines.findLine({
+      written: { ...second.written, file },
+      line,
+      problem: undefined,
+    })?.line;
     const warning: Diagnostic = {
       file,
       severity: 'warning',
@@ -36,7 +49,8 @@ export function findRepeatedObjects({ manifests }: ChartRendering, nameOf: Namer
       hint: 'rename or remove one of them',
       object: { apiVersion, kind, namespace, name },
     };
-    return atTemplate(warning, file, findLiteralLine(file, '  name:'), nameOf);
+    // A line of a helper would not show which template repeats the object.
+    return atTemplate(warning, file, at?.template.file === file ? at : undefined, nameOf);
   });
 }
 

@@ -16,15 +16,15 @@ export interface ChartCase {
   readonly tree?: Tree | undefined;
   /** For a partial case: whether something else, such as an ApplicationSet, may override the defaults. */
   readonly hasUnknownValues?: boolean;
-  /** Whether the user has asked for this chart, so that each gap in its check is a warning. */
+  /** Whether the user has asked for this chart, so that a skipped check gets a warning. */
   readonly isRequested: boolean;
-  /** Whether the values may be one layer of several, as the defaults and a `values-prod.yaml` may. */
+  /** Whether an installation may add further values, as it may to the defaults or to `values-prod.yaml`. */
   readonly isPartial?: boolean;
-  /** If the case is a layer: the other layers of the chart, which may lie below it. */
-  readonly otherLayers?: readonly string[];
+  /** For a file such as `values-prod.yaml`: the chart's other such files, on which it may build. */
+  readonly otherPartialFiles?: readonly string[];
   /** If the case is partial: the values files of all cases, which show what else may be given. */
   readonly knownValuesFiles?: readonly string[] | undefined;
-  /** Whether other cases stand for the chart if this one needs values. */
+  /** Whether the case is skipped silently if it needs values, because other cases check the chart. */
   readonly isOptional?: boolean;
   /** Whether a helper or a value may come from a chart that is absent: a dependency, or the parent. */
   readonly lacksChart?: boolean;

@@ -15,19 +15,13 @@ import type { Tree } from '../../repository/kustomize/tree.js';
 import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
 import type { CompleteChart } from '../../repository/model/chart.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
-import {
-  LacksDependency,
-  NotPublished,
-  type NotRendered,
-} from '../../repository/model/not-rendered.js';
+import { LacksDependency, NotPublished, NotRendered } from '../../repository/model/not-rendered.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import {
-  fieldAt,
   fieldNameOf,
   parseFields,
-  selectFields,
   toDocument,
   type SourceField,
 } from '../../repository/files/source-files.js';
@@ -44,21 +38,24 @@ import type { SelectedTree } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { realPathOf } from '../survey.js';
-import { CaseValues } from './case-values.js';
 import { findRefusedDependencies } from './case-warnings.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
 import {
   atTemplate,
   atValue,
-  findLiteralLine,
   findMisplacedIndent,
   mistakeKeyOf,
+  toRepeatedKeyWarning,
+  withoutRepeatedWarnings,
 } from './chart-diagnostics.js';
-import { ChartPlacement } from './chart-placement.js';
-import { awaitsSubstitution, awaitsValue, dependsOnReleaseName } from './missing-values.js';
-import { tryLowerLayers } from './lower-layers.js';
-import { MarkedChart } from './marked-chart.js';
+import type { OutputMistake } from './chart-placement.js';
+import { EmptyDefaults } from './empty-defaults.js';
+import { needsSubstitution, needsFurtherValues, dependsOnReleaseName } from './missing-values.js';
+import { tryOnOtherValues } from './combined-values.js';
 import { declaringFileOf, placeInRepository } from './pulled-chart.js';
+import { RenderedCases } from './rendered-cases.js';
+import { textOf } from './template-text.js';
+import { WarningPlacement } from './warning-placement.js';
 
 export interface ChartChecksDeps {
   readonly context: RenderContext;
@@ -84,10 +81,11 @@ interface ChartObject {
 }
 
 export class ChartChecks {
+  readonly cases: RenderedCases;
+  readonly emptyDefaults: EmptyDefaults;
   readonly #deps: ChartChecksDeps;
-  readonly #placements = new Map<HelmRun, ChartPlacement>();
-  readonly #markedCharts = new Map<string, Promise<MarkedChart>>();
-  /** Has the `mistakeKeyOf` each mistake that a case's output has. */
+  readonly #warnings: WarningPlacement;
+  /** The `mistakeKeyOf` each mistake so far, so that --all-templates does not report one again. */
   readonly foundMistakes = new Set<string>();
   /** The results of the built-in objects without a mistake, by their text. Cases share most objects. */
   readonly #validObjects = new Map<string, FileResult>();
@@ -95,6 +93,9 @@ export class ChartChecks {
 
   constructor(deps: ChartChecksDeps) {
     this.#deps = deps;
+    this.cases = new RenderedCases(deps);
+    this.emptyDefaults = new EmptyDefaults({ ...deps, cases: this.cases });
+    this.#warnings = new WarningPlacement(this.cases, deps.selected.nameOf);
   }
 
   get #sources(): SourceFiles {
@@ -186,7 +187,7 @@ export class ChartChecks {
       const { chartCase, written, document } = each;
       this.#markRendered(chartCase);
       results.usedTemplates.add(realPathOf(written.file));
-      // The same object has another name in each release.
+      // An object's name depends on the release, so its template, kind and position identify it.
       const key = `${written.file}\n${getString(written.value, 'kind')}`;
       counts.set(key, (counts.get(key) ?? 0) + 1);
       const problems = new Map<Diagnostic, Problem>();
@@ -212,7 +213,7 @@ export class ChartChecks {
           const placed = await Promise.all(
             result.diagnostics.map((it) => this.#place(it, problems.get(it), each, catalog)),
           );
-          return { ...result, diagnostics: placed.flat() };
+          return { ...result, diagnostics: withoutRepeatedWarnings(placed.flat()) };
         },
       };
       const adapted = adapt === undefined ? input : adapt(input, written);
@@ -263,7 +264,7 @@ export class ChartChecks {
     return result;
   }
 
-  /** Resolves to the mistake with its place and its facts, followed by any gap that it reveals. */
+  /** Resolves to the mistake with its place and its facts, and to a warning if it shows that the chart needs values. */
   async #place(
     found: Diagnostic,
     given: Problem | undefined,
@@ -274,9 +275,7 @@ export class ChartChecks {
     const { nameOf } = this.#deps.selected;
     if (dependsOnReleaseName(found, chartCase, document, catalog))
       return [withFact(found, 'from-release-name')];
-    // Helm keeps the last value of a repeated key, and sends the object without the first.
-    const diagnostic: Diagnostic =
-      found.code === 'repeated-key' ? { ...found, severity: 'warning' } : found;
+    const diagnostic = found.code === 'repeated-key' ? toRepeatedKeyWarning(found) : found;
     const trace = given && object.trace?.(given.path);
     if (given !== undefined && trace !== undefined && trace.at.document !== written.document)
       return [atValue(diagnostic, given, trace.at, document, nameOf)];
@@ -288,37 +287,51 @@ export class ChartChecks {
     const line =
       (trace && problem ? findFieldLine(text, firstLine, problem.path) : found.range?.line) ??
       firstLine;
-    const file = realPathOf(written.file);
-    const output = text.split('\n')[line - firstLine] ?? '';
-    // Only a failing case pays for further renderings.
-    if (!isError(diagnostic))
-      return [atTemplate(diagnostic, file, findLiteralLine(file, output), nameOf)];
+    const mistake = { written: { ...written, file: realPathOf(written.file) }, line, problem };
+    return isError(diagnostic)
+      ? this.#placeError(diagnostic, mistake, object, catalog)
+      : [this.#warnings.place(diagnostic, mistake, object, catalog)];
+  }
 
-    const placement = this.placementOf(chartCase);
-    const cause = await placement.findCause({
-      written: { ...written, file },
-      line,
-      problem,
-    });
+  async #placeError(
+    found: Diagnostic,
+    mistake: OutputMistake,
+    { chartCase, document }: ChartObject,
+    catalog: KindCatalog,
+  ): Promise<Diagnostic[]> {
+    const { nameOf } = this.#deps.selected;
+    const { written, line, problem } = mistake;
+    const { file } = written;
+    const output = written.document.text.split('\n')[line - written.document.firstLine] ?? '';
+    const placement = this.cases.placementOf(chartCase);
+    const cause = await placement.findCause(mistake);
     if (cause.input === 'unknown') return [withFact(found, 'from-missing-value')];
     if (
-      awaitsValue(cause, chartCase) ||
-      awaitsSubstitution(found, output, chartCase, placement.values)
+      needsFurtherValues(cause, chartCase) ||
+      needsSubstitution(found, output, chartCase, placement.values)
     )
       return [
         withFact(found, 'from-missing-value'),
         ...this.#recordNotRendered(chartCase.run.chart, new NeedsValues(), chartCase),
       ];
+    const emptyPaths =
+      cause.input === 'empty' && cause.line
+        ? placement.values.listPathsIn(textOf(cause.line), cause.line.template)
+        : [];
+    const causingPaths =
+      cause.value && found.code !== 'unknown-field' ? [cause.value.path] : emptyPaths;
+    if (await this.emptyDefaults.affectsValues(chartCase.owner, causingPaths))
+      return [this.recordIncompleteOwner(chartCase, found)];
     const indent = cause.line && findMisplacedIndent(cause.line);
     if (found.code === 'syntax' && indent !== undefined)
-      return [atTemplate({ ...diagnostic, hint: indent.hint }, file, indent.at, nameOf)];
+      return [atTemplate({ ...found, hint: indent.hint }, file, indent.at, nameOf)];
     const at = cause.value?.locate();
     const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
-    if (at === undefined) return [atTemplate(diagnostic, file, cause.line, nameOf)];
-    const placed = { ...atValue(diagnostic, problem, at, document, nameOf), through };
+    if (at === undefined) return [atTemplate(found, file, cause.line, nameOf)];
+    const placed = { ...atValue(found, problem, at, document, nameOf), through };
     if (problem === undefined || cause.value?.isDefault === true) return [placed];
-    const mistake = { diagnostic: placed, written, path: problem.path };
-    return [await tryLowerLayers(mistake, chartCase, catalog, this.#deps.context)];
+    const inValues = { diagnostic: placed, written, path: problem.path };
+    return [await tryOnOtherValues(inValues, chartCase, catalog, this.#deps.context)];
   }
 
   /** Resolves to the first mistake that keeps Helm from reading the output of a template. */
@@ -327,7 +340,7 @@ export class ChartChecks {
     file: string,
     catalog: KindCatalog,
   ): Promise<Diagnostic[] | undefined> {
-    const { documents } = await this.placementOf(chartCase).renderMarked();
+    const { documents } = await this.cases.placementOf(chartCase).renderMarked();
     const outputs = documents
       .filter((it) => it.file === file)
       .flatMap(({ lines }) => parseFields(file, lines.join('\n')));
@@ -337,7 +350,7 @@ export class ChartChecks {
       const found = this.#check(file, document, catalog, {}, problems).diagnostics.filter(
         (it) => isError(it) && ['syntax', 'wrong-type', 'not-an-object'].includes(it.code),
       );
-      // Any other mistake is that of a guessed repair, which may be wrong.
+      // The check guesses a repair and goes on, so only the error at which parsing stops is certain.
       const syntax = found.filter(({ code }) => code === 'syntax');
       const first =
         syntax.findLast(({ range }) => range?.line === document.error?.line) ??
@@ -347,35 +360,6 @@ export class ChartChecks {
       return this.#place(first, problems.get(first), { chartCase, written, document }, catalog);
     }
     return undefined;
-  }
-
-  placementOf(chartCase: ChartCase): ChartPlacement {
-    const { run } = chartCase;
-    let placement = this.#placements.get(run);
-    if (placement === undefined) {
-      const values = new CaseValues(chartCase, this.#sources, (path) =>
-        this.#findInlineValue(chartCase, path),
-      );
-      placement = new ChartPlacement(run, values, (options) => {
-        const key = `${String(options.marksHelpers)} ${run.path}`;
-        const chart =
-          this.#markedCharts.get(key) ?? MarkedChart.create(run, this.#deps.context, options);
-        this.#markedCharts.set(key, chart);
-        return chart;
-      });
-      this.#placements.set(run, placement);
-    }
-    return placement;
-  }
-
-  #findInlineValue({ owner, tree }: ChartCase, path: FieldPath): SourceField | undefined {
-    if (tree === undefined) return owner && this.#deps.provenance.findValue(owner, path);
-    return tree.layers
-      .flatMap(({ kustomization }) =>
-        selectFields(kustomization.content, 'helmCharts.valuesInline'),
-      )
-      .map((values) => fieldAt(values, ...path))
-      .find(({ value }) => value !== undefined);
   }
 
   addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
@@ -413,6 +397,18 @@ export class ChartChecks {
     // The warning belongs to no path, so a directory with nothing else still counts as empty.
     for (const warning of this.#recordNotRendered(chart, reason, request))
       this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
+  }
+
+  /** Lists a delivery as not checked, because an empty default of the chart that renders it causes an error. */
+  recordIncompleteOwner(chartCase: ChartCase, error: Diagnostic): Diagnostic {
+    const reason = new NotRendered('it needs a value that is empty in the chart that renders it');
+    this.#deps.results.addNotRendered(
+      'delivery',
+      chartCase.name ?? '',
+      declaringFileOf(chartCase, this.#deps),
+      reason,
+    );
+    return withFact(error, 'from-missing-value');
   }
 
   /** Lists a chart as not rendered, and returns the warning for a local one. */

@@ -6,11 +6,11 @@ import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
-import { isArchive } from '../../repository/model/project-format.js';
+import { uniqueBy } from '../../../runtime/collections.js';
 import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
 import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
 import type { FoundDiagnostic } from '../findings/facts.js';
-import { TemplateText, textOf, type TemplateLine } from './template-text.js';
+import { textOf, type TemplateLine } from './template-text.js';
 
 export type Namer = (file: string) => string;
 
@@ -86,20 +86,29 @@ export function atValue(
   };
 }
 
-/** Returns the only line of a template that has the key of a line of the output. */
-export function findLiteralLine(file: string, output = ''): TemplateLine | undefined {
-  if (isArchive(file)) return undefined;
-  const template = new TemplateText(file, readText(file));
-  const start = /^[ -]*[\w./-]+:/.exec(output)?.[0] ?? '\n';
-  const lines = template.lines.flatMap((text, index) => (text.startsWith(start) ? index + 1 : []));
-  return lines.length === 1 ? template.at(lines[0] ?? 1) : undefined;
-}
+/**
+ * Helm keeps the last value of a repeated key, so the object is still valid. The usual message would
+ * name a line of the output, which the user does not see.
+ */
+export const toRepeatedKeyWarning = (found: Diagnostic): Diagnostic => ({
+  ...found,
+  severity: 'warning',
+  message: `repeated key: the template prints ${found.field ?? 'it'} twice`,
+});
+
+/** A line in a `range` causes its warning once for each item, but is only one mistake. */
+export const withoutRepeatedWarnings = (placed: readonly Diagnostic[]): Diagnostic[] =>
+  uniqueBy(placed, (it) =>
+    it.severity === 'error'
+      ? it
+      : JSON.stringify([it.file, it.range, it.message.replaceAll(/\[\d+\]/g, '')]),
+  );
 
 /** Identifies a mistake in the output of a template, whatever the values and the item of a list. */
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
   [file, code, object?.kind, field.replaceAll(/\[\d+\]/g, '')].join('\n');
 
-/** `indent` needs the start of a line. No number fixes an action that has any text or `{{-` before it. */
+/** Finds an `indent` after text or after `{{-`. It works only at the start of a line, whatever its width. */
 export function findMisplacedIndent({
   template,
   line,

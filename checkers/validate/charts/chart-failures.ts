@@ -1,6 +1,10 @@
 // Turns a failure of Helm into an error at its cause, or into a chart that was not checked.
 import { basename, join } from 'node:path';
-import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  stringOrEmpty,
+  type Json,
+  type KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
 import {
@@ -20,6 +24,16 @@ import { NeedsValues, type ChartCase } from './chart-case.js';
 import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
 import { atTemplate, atValue } from './chart-diagnostics.js';
 import { explainHelmFailure, mayNeedOtherChart } from './helm-failure.js';
+import { textOf } from './template-text.js';
+
+type FailedRendering = Extract<ReturnType<typeof explainHelmFailure>, { type: 'failed' }>;
+
+/** Whether a case has only some of an installation's values, and the others could prevent its failure. */
+function mayPassWithFurtherValues(failure: FailedRendering, chartCase: ChartCase): boolean {
+  const { lacksValue = false, hasWrongType = false } = failure;
+  const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
+  return (isPartial || lacksChart) && (lacksValue || (hasUnknownValues && hasWrongType));
+}
 
 export class ChartFailures {
   readonly #deps: ChartChecksDeps;
@@ -41,7 +55,7 @@ export class ChartFailures {
   ): void {
     const { run } = chartCase;
     const { nameOf } = this.#deps.selected;
-    const { values } = this.#checks.placementOf(chartCase);
+    const { values } = this.#checks.cases.placementOf(chartCase);
     const explanation = explainHelmFailure(
       error,
       run,
@@ -79,24 +93,35 @@ export class ChartFailures {
         return;
       }
       case 'failed':
-        // The caller reports a missing dependency, and a parent has cases of its own.
+        // A missing dependency is reported separately, and a subchart is also checked with its parent.
         if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
-        if (
-          (explanation.lacksValue === true ||
-            (chartCase.hasUnknownValues === true && explanation.hasWrongType === true)) &&
-          !isAborted &&
-          (chartCase.isPartial === true || chartCase.lacksChart === true)
-        )
+        if (!isAborted && mayPassWithFurtherValues(explanation, chartCase))
           this.#checks.addNotRendered(run.chart, new NeedsValues(), chartCase);
-        else add(this.#placeFailure(explanation, run));
+        else
+          this.#addUnlessIncomplete(chartCase, this.#placeFailure(explanation, run), (owner) => {
+            const { line, lacksValue = false } = explanation;
+            const paths = lacksValue && line ? values.listPathsIn(textOf(line), line.template) : [];
+            return this.#checks.emptyDefaults.affectsValues(owner, paths);
+          });
     }
   }
 
+  /** @param isIncomplete Finds out whether an empty default of the owner's own chart causes the failure. */
+  #addUnlessIncomplete(
+    chartCase: ChartCase,
+    failure: Diagnostic,
+    isIncomplete: (owner: KubeObject) => Promise<boolean>,
+  ): void {
+    const { owner } = chartCase;
+    this.#checks.addFinding(chartCase, failure, async (result) =>
+      owner !== undefined && (await isIncomplete(owner))
+        ? resultOf([this.#checks.recordIncompleteOwner(chartCase, failure)])
+        : result,
+    );
+  }
+
   /** Chooses the value, or else the template's line, or else the chart as a whole. */
-  #placeFailure(
-    { message, line, at }: Extract<ReturnType<typeof explainHelmFailure>, { type: 'failed' }>,
-    { chart }: HelmRun,
-  ): Diagnostic {
+  #placeFailure({ message, line, at }: FailedRendering, { chart }: HelmRun): Diagnostic {
     const { nameOf } = this.#deps.selected;
     const file = nameOf(join(chart, 'Chart.yaml'));
     const failure: Diagnostic = { file, severity: 'error', code: 'build-failed', message };
@@ -121,9 +146,10 @@ export class ChartFailures {
     if (isIgnoredByGit(file) || hasPlaceholder(file))
       this.#checks.addNotRendered(chartCase.run.chart, new NotRendered(message), chartCase);
     else
-      this.#checks.addFinding(
+      this.#addUnlessIncomplete(
         chartCase,
         this.#atOwner(chartCase, path, { code: 'missing-file', message }),
+        (owner) => this.#checks.emptyDefaults.affectsField(owner, path),
       );
   }
 

@@ -1,4 +1,4 @@
-// Places a mistake in Helm's output: at the value that causes it, or else at the line of the
+// Places an error in Helm's output: at the value that causes it, or else at the line of the
 // template. A value is suspected because it resembles the faulty field, and is blamed only if a
 // rendering with another value changes that field.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -17,8 +17,7 @@ import type { HelmRun } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import type { SourceField } from '../../repository/files/source-files.js';
 import { mayBreakName } from '../deployed/provenance.js';
-import { isUnknown, type CaseValues } from './case-values.js';
-import { type ChartValue } from './case-values.js';
+import { isUnknown, type CaseValues, type ChartValue } from './case-values.js';
 import type { MarkedChart } from './marked-chart.js';
 import {
   findInsertingAction,
@@ -60,9 +59,9 @@ const indirectInput = /\{\{[^}]*(?:\b(?:include|template|tpl)\b|\$\w|[\s(]\.(?![
 const onlyBuiltInMember =
   /^[^{]*\{\{-? *\$?\.(?:Chart|Release)\.(?!AppVersion)\w+(?: *\| *quote)? *-?\}\}[^{]*$/;
 
-/** Each costs a rendering. */
+/** Testing a suspected value costs one rendering. */
 const maxSuspects = 3;
-/** A case with more mistakes than this places the others in its templates. */
+/** After this many trial renderings, the further errors of a case are placed in its templates. */
 const maxTrialsPerCase = 30;
 
 export class ChartPlacement {
@@ -82,6 +81,7 @@ export class ChartPlacement {
     this.#getMarkedChart = getMarkedChart;
   }
 
+  /** Renders the marked copy of the chart. If that fails, it tries again without markers in the helpers. */
   renderMarked(): Promise<{ chart: MarkedChart; documents: MarkedDocument[] }> {
     const render = async (marksHelpers: boolean) => {
       const chart = await this.#getMarkedChart({ marksHelpers });
@@ -113,12 +113,12 @@ export class ChartPlacement {
     const suspected = this.#classifyInput(line, own === undefined, mistake);
     const isRefuted = suspected === 'empty' && (await this.#survivesValues(line, output, mistake));
     const input = isRefuted ? undefined : suspected;
-    const value = this.#findRetyped(line) ?? (await this.#findGuiltyValue(mistake, output, line));
+    const value = this.#findRetyped(line) ?? (await this.#findCausingValue(mistake, output, line));
     if (value !== undefined || own === undefined) return { line, value, input };
-    return { line: findGuiltyHelper(own, built, chart.templates) ?? own, input };
+    return { line: findCausingHelper(own, built, chart.templates) ?? own, input };
   }
 
-  /** The templates of an archive have no markers, so only a value with the same key and content tells. */
+  /** Returns the only value with a field's key and content. It serves if the line is unknown, as in a packed chart. */
   #findCopiedValue(path: FieldPath, built: Json | undefined): ChartValue | undefined {
     const equal = this.values
       .list()
@@ -157,7 +157,10 @@ export class ChartPlacement {
       .find((it) => it !== undefined && it.value !== null);
   }
 
-  /** @param isInserted Whether the action at `line` has written the faulty key. */
+  /**
+   * Decides whether the faulty line reads an empty or an unknown value.
+   * @param isInserted Whether the action at `line` has written the faulty key.
+   */
   #classifyInput(
     line: TemplateLine,
     isInserted: boolean,
@@ -189,7 +192,7 @@ export class ChartPlacement {
     return mayBeWritten ? 'empty' : undefined;
   }
 
-  async #findGuiltyValue(
+  async #findCausingValue(
     mistake: OutputMistake,
     output: OutputLine,
     line: TemplateLine,
@@ -204,6 +207,7 @@ export class ChartPlacement {
     return undefined;
   }
 
+  /** Whether a rendering with a changed value changes the faulty line. */
   async #affects({ path, value }: ChartValue, { document, index }: OutputLine): Promise<boolean> {
     const { chart, documents } = await this.renderMarked();
     const probe = 'zqprobe';
@@ -228,7 +232,8 @@ function sampleLike(empty: Json): Json {
   return isJsonObject(empty) ? { sample: 'sample' } : '1';
 }
 
-function otherThan(value: Json, text: string): Json {
+/** Returns a different value of the same type. */
+export function otherThan(value: Json, text: string): Json {
   if (typeof value === 'boolean') return !value;
   return typeof value === 'number' ? value + 1 : text;
 }
@@ -251,7 +256,7 @@ function listSuspects(
   );
   const path = problem.path.slice(0, depth + 1);
   const built = memberAt(written.value, path);
-  // The template has written the key, and it should have quoted the value.
+  // No value is at fault if the template has misspelled the key, or has left out `quote`.
   const isTemplatesKey =
     problem.code === 'unknown-field' && text.includes(`${String(path.at(-1))}:`);
   if (!isInserted && (isTemplatesKey || needsQuotes(problem))) return [];
@@ -269,6 +274,7 @@ function listSuspects(
   return scored.sort((a, b) => b.score - a.score).map(({ value }) => value);
 }
 
+/** Scores from 0 to 6 how likely it is that a value has become the content of the faulty field. */
 function resemblanceOf(value: Json, built: Json | undefined, { code }: Problem): number {
   if (equalJson(value, built)) return 6;
   // Helm may have merged a map with that of the defaults.
@@ -312,7 +318,7 @@ function isMisindented(
 }
 
 /** For a value that a helper has made, returns the helper's line with the text that breaks it. */
-function findGuiltyHelper(
+function findCausingHelper(
   line: TemplateLine,
   built: Json | undefined,
   templates: readonly TemplateText[],

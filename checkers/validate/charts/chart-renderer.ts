@@ -48,7 +48,7 @@ export interface ChartRendererDeps {
   readonly failures: ChartFailures;
 }
 
-/** The other flags of a HelmRelease concern the cluster, and an older Helm lacks some of them. */
+/** These flags of a HelmRelease affect its rendering. The others concern the cluster, and an older Helm lacks some of them. */
 const renderingFlags = ['--no-hooks', '--skip-schema-validation'];
 
 type Output = Pick<TemplateOutput, 'manifests' | 'directoryCrds' | 'documents'>;
@@ -70,7 +70,7 @@ export class ChartRenderer {
   readonly #declared = new Set<string>();
   /** The charts that a HelmRelease takes from a tag or a commit, with values of its own. */
   readonly #pinned = new Set<string>();
-  /** The charts whose own cases have been rendered. */
+  /** The charts that have been rendered with their own cases: the defaults, and the values files in them. */
   readonly #done = new Set<string>();
 
   /** The cases of each chart that have been rendered, if `allTemplates` is set. */
@@ -121,7 +121,10 @@ export class ChartRenderer {
     return { manifests: output.manifests, errors: [] };
   }
 
-  /** The result has no case if the release is rendered only for the deliveries in it, or not at all. */
+  /**
+   * The result has a case if its output must be checked. A release that no selected file affects is
+   * rendered only if its templates have further deliveries.
+   */
   async #renderRelease(
     release: Release,
     deployer: Deployer,
@@ -197,7 +200,7 @@ export class ChartRenderer {
     await inParallel(selected, renderAll, maxParallelRenderers);
   }
 
-  /** Starts from the defaults if those render, because a command can repeat them. */
+  /** Adds generated values to one case. It prefers the defaults, which the user can most easily reproduce. */
   async #renderAllTemplates(chart: string): Promise<void> {
     const { context, run, results } = this.#deps;
     run.onProgress?.(`rendering all templates of ${portableNameOf(chart)}`);
@@ -247,9 +250,9 @@ export class ChartRenderer {
   async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
     const { context, selected, checks, survey } = this.#deps;
     this.#done.add(chart);
-    // A default password or user name often equals the name of its chart.
+    // A default password or user name often equals the chart's name, which reports must still show.
     context.secrets.addPublicWords([basename(chart)]);
-    const { complete, layers, hasRequested, refusedPatterns } = await findValuesFiles(
+    const { complete, partial, hasRequested, refusedPatterns } = await findValuesFiles(
       chart,
       this.#deps,
     );
@@ -260,8 +263,9 @@ export class ChartRenderer {
       isSelected || (file !== undefined && selected.has(file));
     const isDeclared = this.#declared.has(chart);
     const defaults = hasRequested || isDeclared ? [] : [undefined];
+    // A case is a values file, or undefined for the defaults. These cases have their deliveries followed.
     const clusters: readonly (string | undefined)[] = complete.length > 0 ? complete : defaults;
-    const cases = [...defaults, ...complete, ...layers].filter(
+    const cases = [...defaults, ...complete, ...partial].filter(
       (it) => (isNeeded && clusters.includes(it)) || isAffected(it),
     );
     if (cases.length === 0) return [];
@@ -279,15 +283,15 @@ export class ChartRenderer {
       const render = async (file: string | undefined): Promise<Output[]> => {
         const input = inputOf(chart, prepared, file);
         const missing = findMissingDependency(input, prepared.complete, sources);
-        const isLayer = file !== undefined && layers.includes(file);
-        const isPartial = file === undefined || isLayer;
+        const isPartialFile = file !== undefined && partial.includes(file);
+        const isPartial = file === undefined || isPartialFile;
         const given = {
           name: file && portableNameOf(file),
-          isRequested: isLayer ? selected.isNamed(file) : isRequested,
+          isRequested: isPartialFile ? selected.isNamed(file) : isRequested,
           hasUnknownValues,
           isPartial,
-          otherLayers: isLayer ? layers.filter((it) => it !== file) : [],
-          knownValuesFiles: isPartial ? [...complete, ...layers] : [],
+          otherPartialFiles: isPartialFile ? partial.filter((it) => it !== file) : [],
+          knownValuesFiles: isPartial ? [...complete, ...partial] : [],
           isOptional: file === undefined && (cases.length > 1 || isDependency),
           lacksChart: missing !== undefined || (isDependency && file === undefined),
         };
@@ -322,6 +326,7 @@ export class ChartRenderer {
       capabilities: this.capabilities,
     });
     const chartCase = { ...given, run: result.run };
+    this.#deps.checks.cases.add(chartCase);
     if (result.error !== undefined) {
       if (isChecked) failures.addFailedCase(chartCase, { ...result, error: result.error });
       return { output: noOutput };
@@ -335,7 +340,7 @@ export class ChartRenderer {
       ...findUnknownHooks(result, selected.nameOf),
       ...(input.values.length === 0
         ? []
-        : await findUnreadValues(result, checks.placementOf(chartCase).values, this.#deps)),
+        : await findUnreadValues(result, checks.cases.placementOf(chartCase).values, this.#deps)),
     ];
     for (const warning of warnings) checks.addFinding(chartCase, warning);
     return { chartCase, output: result };

@@ -16,7 +16,7 @@ export interface ValueEdit {
 export const rounds = [1, 2] as const;
 type Round = (typeof rounds)[number];
 
-interface Rule {
+interface Sample {
   readonly round: Round;
   readonly key: RegExp;
   /** It replaces a default of its own type that is false, zero or empty. */
@@ -31,8 +31,8 @@ const name = sampleText;
 const twoEntries = { 'sample-a': 'a', 'sample-b': 'b' };
 const nodeSelectorTerms = [{ matchExpressions: [{ key: name, operator: 'Exists' }] }];
 
-/** The first rule that fits applies. */
-const rules: readonly Rule[] = [
+/** The first sample that fits applies. */
+const samples: readonly Sample[] = [
   { round: 1, key: /^(enabled?|create)$/, value: true },
   { round: 1, key: /(annotations|nodeSelector)$/i, value: twoEntries },
   // The excepted keys are a boolean and two lists of Prometheus.
@@ -63,7 +63,7 @@ const rules: readonly Rule[] = [
   { round: 2, key: /(name|secret)$/i, value: name },
 ];
 
-function replaces({ value }: Rule, written: Json): boolean {
+function replaces({ value }: Sample, written: Json): boolean {
   if (typeof value === 'boolean') return written === false;
   if (typeof value === 'number') return written === 0;
   return written === null || (jsonKind(written) === jsonKind(value) && isEmpty(written));
@@ -101,10 +101,10 @@ export function listValueEdits(
     ({ path, value, isDefault }): ValueEdit[] => {
       if (!isDefault || !path.every(isPlainKey) || foreign.some((it) => isWithin(path, it)))
         return [];
-      const rule = rules.find((it) => replaces(it, value) && it.key.test(path.at(-1) ?? ''));
-      if (rule?.round !== round) return [];
-      if (rule.needsCopy === true && !copied.some((it) => isSamePath(it, path))) return [];
-      return [{ path, value: rule.value }];
+      const sample = samples.find((it) => replaces(it, value) && it.key.test(path.at(-1) ?? ''));
+      if (sample?.round !== round) return [];
+      if (sample.needsCopy === true && !copied.some((it) => isSamePath(it, path))) return [];
+      return [{ path, value: sample.value }];
     },
   );
   return edits.sort((a, b) => Number(b.value === true) - Number(a.value === true));

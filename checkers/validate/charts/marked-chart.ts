@@ -30,9 +30,9 @@ const beforeKey = /^ *(?:- +)*(?=(?:[\w./-]|\0)+:(?:[ \0]|$))/;
 export interface MarkedDocument {
   /** The real path of the template. */
   readonly file: string;
-  /** They have no markers. */
+  /** The lines of the output, with the markers removed. */
   readonly lines: readonly string[];
-  /** A line has no source if an action, such as `toYaml`, has written its key. */
+  /** The template line of each of `lines`. There is none if an action, such as `toYaml`, has written its key. */
   readonly sources: readonly (TemplateLine | undefined)[];
 }
 

@@ -15,15 +15,15 @@ import { CaseValues, type ChartValue } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
 import type { Cause } from './chart-placement.js';
 
-/** Helm replaces a list as a whole, so no other layer can add a field to an item. */
+/** Helm replaces a list as a whole, so no other values file can add a field to an item. */
 const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
   !isDefault &&
   path.some((key) => typeof key === 'number') &&
   isJsonObject(value) &&
   !isEmpty(value);
 
-/** Whether a mistake comes from a value that another layer, or an absent chart, would supply. */
-export function awaitsValue({ input, value }: Cause, chartCase: ChartCase): boolean {
+/** Whether a mistake comes from a value that another values file, or an absent chart, would supply. */
+export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase): boolean {
   const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
   if (value !== undefined && isGivenItem(value)) return false;
   if (input === 'empty') return isPartial || lacksChart;
@@ -34,7 +34,7 @@ export function awaitsValue({ input, value }: Cause, chartCase: ChartCase): bool
 }
 
 /** Whether the faulty line of Helm's output has a value that a pipeline replaces before Helm runs. */
-export function awaitsSubstitution(
+export function needsSubstitution(
   { code }: Diagnostic,
   output: string,
   { isPartial = false }: ChartCase,

@@ -16,7 +16,7 @@ import type { ChartChecksDeps } from './chart-checks.js';
 import { atValue, type Namer } from './chart-diagnostics.js';
 import { listValuePaths, readTemplates } from './template-text.js';
 
-/** Each costs up to two renderings. */
+/** Testing a key costs up to two renderings. */
 const maxSuspects = 5;
 const probe = 'zqprobe-of-an-unusual-length';
 

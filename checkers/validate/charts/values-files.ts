@@ -13,7 +13,7 @@ import { realPathOf } from '../survey.js';
 
 /** The chart-testing tool installs a chart once with each of these files. */
 const ciValues = 'ci/*-values.yaml';
-const layerName = /^values[-.](?!schema\.).+\.ya?ml$/;
+const partialFileName = /^values[-.](?!schema\.).+\.ya?ml$/;
 const exampleName = /[-.](?:example|sample|template|tmpl|tpl|dist)\.ya?ml$/;
 const encrypted = /^\0GITCRYPT|^\$ANSIBLE_VAULT|^sops:/m;
 const unquotedAction = /(?:^|[:-] ) *\{[{%]/m;
@@ -23,7 +23,7 @@ export interface ValuesFiles {
   /** Each has all the values of an installation. */
   readonly complete: readonly string[];
   /** Files such as `values-prod.yaml`, which may need others. */
-  readonly layers: readonly string[];
+  readonly partial: readonly string[];
   /** Whether `eachValues` matches a file. */
   readonly hasRequested: boolean;
   /** The patterns of the settings with a match outside the repository. */
@@ -70,10 +70,10 @@ export async function findValuesFiles(
   }
   const ciFiles = (await match(ciValues)).filter(isInRepository);
   const complete = [...new Set([...ciFiles, ...requested].map(realPathOf))];
-  const layers = (await match('values*'))
-    .filter((file) => layerName.test(basename(file)) && isInRepository(file))
+  const partial = (await match('values*'))
+    .filter((file) => partialFileName.test(basename(file)) && isInRepository(file))
     .filter((file) => !run.matchesExclude(pathNameOf(file), '.') && isUsable(file))
     .map(realPathOf)
     .filter((file) => !complete.includes(file) && !results.usedValues.has(file));
-  return { complete, layers, hasRequested: requested.length > 0, refusedPatterns };
+  return { complete, partial, hasRequested: requested.length > 0, refusedPatterns };
 }

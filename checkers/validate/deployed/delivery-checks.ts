@@ -30,6 +30,7 @@ import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { ChartChecks } from '../charts/chart-checks.js';
 import type { ChartFailures } from '../charts/chart-failures.js';
 import { withFact, type WithFacts } from '../findings/facts.js';
+import { resultOf, type Input } from '../input.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
 import { toBuiltObject } from '../kustomize/built-object.js';
 import { placeAtLine, placeFinding, withPatchesOf } from '../kustomize/placement.js';
@@ -94,11 +95,13 @@ export class DeliveryChecks {
     for (const reason of [...omissions, ...remote]) {
       results.addNotRendered('delivery', key, provenance.fileOf(owner), reason);
       const problem = this.#explainOmission(reason, owner, cluster);
-      if (problem !== undefined)
-        results.addFinding(
-          withClusterFacts(provenance.place(owner, problem.path, problem), cluster),
-          undefined,
-        );
+      if (problem === undefined) continue;
+      const found = withClusterFacts(provenance.place(owner, problem.path, problem), cluster);
+      const place: Input['place'] = async (result) =>
+        (await this.#deps.charts.emptyDefaults.affectsField(owner, problem.path))
+          ? resultOf([withFact(found, 'from-missing-value')])
+          : result;
+      results.addFinding(found, undefined, { place });
     }
   }
 

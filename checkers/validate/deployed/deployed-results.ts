@@ -77,13 +77,14 @@ export class DeployedResults implements Deployed {
   addFinding(
     diagnostic: Diagnostic,
     tree: Tree | undefined,
-    { mayBeExplained = false } = {},
+    { mayBeExplained = false, place }: { mayBeExplained?: boolean; place?: Input['place'] } = {},
   ): void {
     const { nameOf } = this.#selected;
     const root = dirname(tree === undefined ? diagnostic.file : nameOf(tree.top.file));
     const input = {
       ...findingInput(diagnostic, root.split(sep).join('/')),
       deployedAs: tree === undefined ? [] : [tree.top.file],
+      ...(place && { place }),
     };
     const explainedBy = new Set([...(tree?.roles.keys() ?? [])].map(nameOf));
     this.addInput(mayBeExplained ? { ...input, explainedBy } : input, [

@@ -27,7 +27,7 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import type { KnownManifests } from '../../repository/model/known-manifests.js';
-import type { RenderedManifest } from '../../repository/model/rendering.js';
+import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import {
   fieldAt,
   listDescendants,
@@ -63,6 +63,9 @@ const editingField =
 /** Whether a text can make a name or a label invalid, by its characters or by its length. */
 export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
 
+/** Matches the fields in which a HelmRelease or an Application has the values of its chart. */
+export const inlineValuesField = /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/;
+
 export class Provenance {
   readonly #index: KustomizationIndex;
   readonly #selected: SelectedFiles;
@@ -88,6 +91,11 @@ export class Provenance {
       const manifest = manifests[index];
       if (manifest !== undefined) this.#entries.set(object, { ...producer, manifest, cluster });
     }
+  }
+
+  /** Returns the run of Helm that has rendered an object, if it comes from a chart. */
+  helmRunOf(object: KubeObject): HelmRun | undefined {
+    return this.#entries.get(object)?.manifest.helmRun;
   }
 
   /** Returns the real path of the file or the template that has an object. */
@@ -247,7 +255,7 @@ export class Provenance {
   findValue(owner: KubeObject, path: FieldPath): SourceField | undefined {
     // The deepest of these fields, `spec.sources[0].helm.values`, has a path of five keys.
     const inlineMaps = findPaths(owner['spec'], ['spec'], (_, { length }) => length <= 5).filter(
-      (it) => /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/.test(it.join('.')),
+      (it) => inlineValuesField.test(it.join('.')),
     );
     for (const at of inlineMaps) {
       const isText = typeof memberAt(owner, at) === 'string';

@@ -9,6 +9,8 @@ export type Fact =
   | 'unrequested-chart'
   /** The mistake is in a downloaded or pinned chart, which the user cannot edit. */
   | 'in-pulled-chart'
+  /** The finding is a warning about a template's output, and is shown at a value or in a helper. */
+  | 'placed-outside-template'
   /** The mistake disappears without the release name that `helm template` invents. */
   | 'from-release-name'
   /** The mistake comes from a chart value that is empty, or is a dummy such as `CHANGE_ME`. */

@@ -69,3 +69,16 @@ spec:
     - port: {{ .Values.port }}
 `,
 };
+
+/** Returns an Argo CD Application, by default one of `chart`. */
+export const application = (name, source = 'path: web') => `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata:
+  name: ${name}
+spec:
+  project: default
+  destination: {server: https://kubernetes.default.svc, namespace: apps}
+  source:
+    repoURL: https://example.com/acme/platform.git
+    ${source}
+`;

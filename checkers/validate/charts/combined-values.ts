@@ -11,24 +11,24 @@ import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-te
 import { withFact } from '../findings/facts.js';
 import type { ChartCase } from './chart-case.js';
 
-interface LayerMistake {
+interface ValuesMistake {
   readonly diagnostic: Diagnostic;
   /** The document in Helm's output, and its faulty field. */
   readonly written: SourceField;
   readonly path: FieldPath;
 }
 
-/** Each costs a rendering. */
-const maxLayers = 4;
+/** Trying a file costs one rendering. */
+const maxOtherFiles = 4;
 const sharedName = /[-.](?:common|base|shared|global|defaults?)\.ya?ml$/;
 
 /**
- * Adds a fact to an error that another layer fixes. A layer is a base if its name says so, as that of
- * `values-prod.yaml` does for `values-prod-eu.yaml`.
+ * Adds a fact to an error that disappears on top of another values file. That file counts as a base if
+ * its name says so, as that of `values-prod.yaml` does for `values-prod-eu.yaml`.
  */
-export async function tryLowerLayers(
-  { diagnostic, written, path }: LayerMistake,
-  { run, name = '', otherLayers = [] }: ChartCase,
+export async function tryOnOtherValues(
+  { diagnostic, written, path }: ValuesMistake,
+  { run, name = '', otherPartialFiles = [] }: ChartCase,
   catalog: KindCatalog,
   context: HelmContext,
 ): Promise<Diagnostic> {
@@ -42,8 +42,8 @@ export async function tryLowerLayers(
     checkDocument('', document, catalog, { isListed: true }).diagnostics.some(
       ({ field }) => field === diagnostic.field,
     );
-  const layers = otherLayers.toSorted((a, b) => Number(isBase(b)) - Number(isBase(a)));
-  for (const file of layers.slice(0, maxLayers)) {
+  const files = otherPartialFiles.toSorted((a, b) => Number(isBase(b)) - Number(isBase(a)));
+  for (const file of files.slice(0, maxOtherFiles)) {
     const values = [{ file, content: Buffer.from(readText(file)) }, ...run.values];
     const { stdout } = await runHelmTemplate({ ...run, values }, context);
     const objects = parseFields('', stdout).filter(hasSameField);
