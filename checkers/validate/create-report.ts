@@ -1,30 +1,26 @@
 // Passes the findings of a run through the filters, and turns the decisions into the report.
-import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
-import type { FileResult } from '../../client/diagnostics/file-result.js';
-import { groupBy, uniqueBy } from '../../runtime/collections.js';
-import { pluralize } from '../../runtime/pluralize.js';
-import { findProgram } from '../../runtime/programs.js';
+import { uniqueBy } from '../../runtime/collections.js';
 import { causesFailure } from '../report.js';
-import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { isInside } from '../repository/files/root.js';
 import { hideSecrets } from '../repository/secrets/hide-secrets.js';
-import type { Baseline } from './baseline/baseline-file.js';
-import { BaselineMatcher } from './baseline/baseline-matcher.js';
-import { CheckedScope } from './baseline/checked-scope.js';
-import type { Entry } from './baseline/entry.js';
+import type { BaselineUpdate } from './baseline/baseline-file.js';
+import { BaselineRun, listMissingPrograms } from './baseline/baseline-run.js';
 import type { Inputs } from './collect-inputs.js';
-import { applyDecisions, countResults, hasObjects } from './count-results.js';
-import { hasFact } from './findings/facts.js';
-import { listDiagnostics, listFindings, stopsCheck, type Finding } from './findings/finding.js';
+import { applyDecisions, countResults } from './count-results.js';
 import { applyFilters, isExplained, type Decisions } from './findings/filters.js';
+import { listDiagnostics, listFindings, withAdvice, type Finding } from './findings/finding.js';
 import { RunFacts } from './findings/run-facts.js';
 import type { IgnorePattern } from './ignore.js';
-import { findingInput, qualifiedKindOf, resultOf, type Input, type Results } from './input.js';
+import { qualifiedKindOf, type Results } from './input.js';
 import type { LoadProblems } from './load-schemas.js';
 import type { Run } from './prepare-run.js';
-import { realPathOf } from './survey.js';
-import type { Diagnostic, ValidateReport, NotRenderedSource, UncheckedFile } from './types.js';
+import type { Diagnostic, NotRenderedSource, ValidateReport } from './types.js';
+import {
+  describeEmpty,
+  findEmptyPaths,
+  listPartlyCheckedFiles,
+  withNotBuiltFindings,
+} from './unchecked-parts.js';
 
 export interface Checked extends LoadProblems {
   readonly results: Results;
@@ -32,243 +28,145 @@ export interface Checked extends LoadProblems {
 
 export interface RunResult {
   readonly report: ValidateReport;
-  /** With `writeBaseline`, the baseline that accepts the run's findings. */
-  readonly newBaseline: Baseline | undefined;
+  /** The change that `writeBaseline` or `pruneBaseline` asks for. The caller saves it. */
+  readonly baselineUpdate: BaselineUpdate | undefined;
 }
 
 export function createReport(checked: Checked, inputs: Inputs, run: Run): RunResult {
   const { options } = run;
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
-  const found =
-    options.failOnUnchecked === true ? withGaps(checked.results, notRendered) : checked.results;
-  const errors = [
-    ...inputs.errors,
-    ...checked.errors,
-    ...findEmptyGroups(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
-    ...(options.writeBaseline === true ? describeMissingPrograms(inputs) : []),
-  ];
-  const isWriting = options.writeBaseline === true && errors.length === 0;
-  const matcher = run.baseline && new BaselineMatcher(run.baseline, inputs.secrets, { isWriting });
-  const facts = new RunFacts(run, inputs, found, matcher);
-  const decisions = applyFilters(listFindings(found), facts);
-  // A hook names the files of a chart, so the baseline must also have the warnings that it then gets.
-  matcher?.match(listIfRequested(decisions, new RunFacts(run, inputs, found, undefined)));
-  const { outdated, unchecked } = partitionUnusedEntries(matcher, run, inputs, found);
+  const errors = listRunErrors(checked, inputs, run, notRendered);
+  const results =
+    options.failOnUnchecked === true
+      ? withNotBuiltFindings(checked.results, notRendered)
+      : checked.results;
 
-  const results = applyDecisions(found, decisions, inputs, facts);
-  const list = (findings: readonly Finding[]): Diagnostic[] =>
-    mergeSchemaWarnings(listDiagnostics(findings, inputs.selectedNames));
-  const diagnostics = list(decisions.reported.map((it) => advisePreprocessed(it, facts)));
-  // A run without the baseline would not have shown an explained build either.
-  const accepted = list(
-    decisions.endedBy('baseline').filter((it, _, all) => !isExplained(it, all)),
-  );
-  const uncheckedFiles = listUncheckedFiles(decisions);
+  const acceptsAll = options.writeBaseline === true && errors.length === 0;
+  const baseline =
+    run.baseline && new BaselineRun(run.baseline, { run, inputs, results, acceptsAll });
+  const facts = new RunFacts(run, inputs, results, baseline);
+  const decisions = applyFilters(listFindings(results), facts);
+  if (baseline !== undefined) matchUnrequestedWarnings(decisions, facts);
+
+  const advise = (it: Finding): Finding =>
+    advisePreprocessed(baseline?.withAcceptedCount(it) ?? it, facts);
+  const diagnostics = toDiagnostics(decisions.reported.map(advise), inputs);
+  const accepted = listAccepted(decisions.endedBy('baseline'), inputs);
+  const newlyAccepted = acceptsAll ? listAccepted(baseline?.listNew() ?? [], inputs) : [];
   const ignored = decisions.endedBy('ignore');
   const warnings = [
     ...run.warnings,
     ...inputs.warnings,
     ...checked.warnings,
     ...describeUnusedSettings(facts.listUnusedPatterns(ignored), inputs, run),
-    ...(isWriting || errors.length > 0 ? [] : describeOutdated(outdated)),
+    ...(errors.length === 0 ? describeBaseline(baseline, run) : []),
   ];
+  const filtered = applyDecisions(results, decisions, inputs, facts);
   const report = {
     ok:
       errors.length === 0 && !diagnostics.some(({ severity }) => causesFailure(severity, options)),
     kubernetesVersion: run.catalog.release.name,
     diagnostics,
     ...(accepted.length > 0 && { accepted }),
+    ...(newlyAccepted.length > 0 && { newlyAccepted }),
     errors,
     ...(warnings.length > 0 && { warnings }),
-    files: listFiles(results, [...diagnostics, ...accepted]),
+    files: listFiles(filtered, [...diagnostics, ...accepted]),
     counts: {
-      ...countResults(results, inputs),
+      ...countResults(filtered, inputs),
       ignoredDiagnostics: listDiagnostics(ignored, []).length,
       ...(accepted.length > 0 && { acceptedDiagnostics: accepted.length }),
     },
     ...(notRendered.length > 0 && { notRendered }),
-    ...listFilesWithGaps(results, inputs),
-    ...(uncheckedFiles.length > 0 && { uncheckedFiles }),
+    ...listPartlyCheckedFiles(filtered, inputs, decisions),
   };
-  return {
-    report: hideSecrets(report, inputs.secrets),
-    newBaseline: options.writeBaseline === true ? matcher?.toBaseline(unchecked) : undefined,
-  };
+  return { report: hideSecrets(report, inputs.secrets), baselineUpdate: baseline?.planUpdate() };
 }
 
-/** A baseline that accepted these gaps would let every machine without the program pass. */
-function describeMissingPrograms({ trees, repositories }: Inputs): string[] {
-  const hasSelectedChart = repositories.some(({ charts, selectedFiles }) =>
-    charts.some((chart) => selectedFiles.some((file) => isInside(chart, realPathOf(file)))),
-  );
+/** Returns the reasons why the check is incomplete, each of which means exit code 2. */
+function listRunErrors(
+  checked: Checked,
+  inputs: Inputs,
+  { options }: Run,
+  notRendered: readonly NotRenderedSource[],
+): string[] {
+  // A baseline that accepted "helm is not on PATH" would let every machine without Helm pass.
+  const missingPrograms = options.writeBaseline === true ? listMissingPrograms(inputs) : [];
   return [
-    ...(trees.lacksProgram ? ['the baseline needs kubectl or kustomize on PATH'] : []),
-    ...(hasSelectedChart && findProgram('helm') === undefined
-      ? ['the baseline needs helm on PATH']
-      : []),
+    ...inputs.errors,
+    ...checked.errors,
+    ...findEmptyPaths(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
+    ...missingPrograms.map((it) => `the baseline needs ${it} on PATH`),
   ];
 }
 
-/** Returns the further findings that a run reports if it names each chart. */
-function listIfRequested({ endedBy }: Decisions, run: RunFacts): readonly Finding[] {
-  const requested = endedBy('unrequested-chart').map((finding) => ({
+/**
+ * `validate .` leaves out some warnings about a chart that a hook reports, because the hook names the
+ * chart's files. The baseline needs entries for those too, so they pass the filters once more, as if
+ * each chart had been named. Only the baseline keeps the result.
+ */
+function matchUnrequestedWarnings({ endedBy }: Decisions, facts: RunFacts): void {
+  const asRequested = endedBy('unrequested-chart').map((finding) => ({
     ...finding,
     facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
   }));
-  return applyFilters(requested, run).reported;
+  applyFilters(asRequested, facts);
 }
 
-/** Divides the entries that lack findings by whether the run has looked for those. */
-function partitionUnusedEntries(
-  matcher: BaselineMatcher | undefined,
-  run: Run,
-  inputs: Inputs,
-  results: Results,
-): Record<'outdated' | 'unchecked', readonly Entry[]> {
-  // An editor would call an entry outdated at each keystroke.
-  const unused = run.searchedDirectories === undefined ? [] : (matcher?.listUnused() ?? []);
-  if (matcher === undefined || unused.length === 0) return { outdated: [], unchecked: [] };
-  const scope = new CheckedScope(matcher.directory, run, inputs, results);
-  const byScope = groupBy(unused, (it) => scope.has(it));
-  return { outdated: byScope.get(true) ?? [], unchecked: byScope.get(false) ?? [] };
-}
-
-function describeOutdated(entries: readonly Entry[]): string[] {
-  const [first] = entries;
-  if (first === undefined) return [];
-  const count = pluralize(entries.length, 'outdated entry', 'outdated entries');
-  const example = `${first.code} for ${first.file ?? first.object ?? ''}`;
-  return [`the baseline has ${count}, such as ${example}; update it with --write-baseline`];
-}
-
-/** Names the setting in the hint of each finding that it would turn into "not checked". */
-function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
-  const { diagnostic, facts } = finding;
-  const wouldSettingApply =
-    facts.includes('from-placeholder') ||
-    (diagnostic.code === 'syntax' && run.isInTemplate(finding));
-  if (!wouldSettingApply) return finding;
-  const advice = 'if another tool fills in this file, add it to the setting "preprocessed"';
-  const hint = diagnostic.hint ? `${diagnostic.hint.replace(/[^?]$/, '$&;')} ${advice}` : advice;
-  return { ...finding, diagnostic: { ...diagnostic, hint } };
-}
-
-function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
-  const list = (cause: UncheckedFile['cause'], findings: readonly Finding[]): UncheckedFile[] => {
-    // A failed build leaves its whole root unchecked, wherever the mistake is.
-    const files = findings.map(({ diagnostic, input: { explainedBy, root } }) =>
-      explainedBy === undefined ? diagnostic.file : (root ?? diagnostic.file),
-    );
-    return [...new Set(files)].sort().map((file) => ({ file, cause }));
-  };
-  return [
-    ...list('template', endedBy('preprocessed-template', 'preprocessed-build')),
-    ...list('placeholder', endedBy('preprocessed-value')),
-    ...list('accepted', endedBy('baseline').filter(stopsCheck)),
-  ];
-}
-
-const isGap = (diagnostic: Diagnostic): boolean =>
-  diagnostic.code === 'not-built' && !hasFact(diagnostic, 'unrequested-chart');
-
-/** Gives each chart, root and delivery that was not rendered a finding, which counts as an object. */
-function withGaps(results: Results, sources: readonly NotRenderedSource[]): Results {
-  const gaps = new Map<Input, FileResult>();
-  const add = (gap: Diagnostic, root?: string): void => {
-    gaps.set(findingInput(gap, root), { ...resultOf([gap]), objects: 1, invalidObjects: 1 });
-  };
-  const others = new Map<Input, FileResult>();
-  for (const [input, result] of results) {
-    for (const gap of result.diagnostics.filter(isGap)) add(gap, input.root);
-    others.set(input, { ...result, diagnostics: result.diagnostics.filter((it) => !isGap(it)) });
-  }
-  const files = new Set([...gaps.keys()].map(({ name }) => name));
-  for (const source of sources.filter(({ file }) => !files.has(file)))
-    add({
-      file: source.file,
-      code: 'not-built',
-      message: describeGap(source),
-      severity: 'warning',
-    });
-  return new Map([...others, ...gaps]);
-}
-
-const describeGap = ({ type, name, reason }: NotRenderedSource): string =>
-  `${type === 'chart' ? 'the chart ' : ''}${name} was not fully checked, because ${reason}`;
-
-/** Keeps one warning for each kind without a schema. */
-const mergeSchemaWarnings = (diagnostics: readonly Diagnostic[]): Diagnostic[] =>
-  uniqueBy(diagnostics, (it) =>
+/** Lists each mistake once, and each kind without a schema once. */
+const toDiagnostics = (findings: readonly Finding[], { selectedNames }: Inputs): Diagnostic[] =>
+  uniqueBy(listDiagnostics(findings, selectedNames), (it) =>
     it.code === 'missing-schema' && it.object !== undefined ? qualifiedKindOf(it.object) : it,
   );
 
-function describeUnusedSettings(
-  patterns: readonly IgnorePattern[],
-  inputs: Inputs,
-  run: Run,
-): string[] {
-  // A run on a few files, as in a hook, needs only a few of the patterns.
-  const isWholeRun = run.settings.paths.some((it) => isInside(it, run.directories.ignore ?? '.'));
-  return [
-    ...(isWholeRun || run.bounds?.eachValues === undefined ? findUnusedGlobs(inputs, run) : []),
-    ...(isWholeRun ? patterns : []).map(({ text }) => `the ignore pattern ${text} matches nothing`),
-  ];
+/** Like a run without the baseline, this leaves out a failed build if it lists the cause. */
+const listAccepted = (findings: readonly Finding[], inputs: Inputs): Diagnostic[] =>
+  toDiagnostics(
+    findings.filter((it) => !isExplained(it, findings)),
+    inputs,
+  );
+
+/** Suggests the setting `preprocessed` for a finding that it would turn into "not checked". */
+function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
+  const wouldSettingApply =
+    finding.facts.includes('from-placeholder') ||
+    (finding.diagnostic.code === 'syntax' && run.isInTemplate(finding));
+  const advice = 'if another tool fills in this file, add it to the setting "preprocessed"';
+  return wouldSettingApply ? withAdvice(finding, advice) : finding;
 }
 
-const findUnusedGlobs = ({ deployed }: Inputs, { settings }: Run): string[] =>
-  settings.eachValues
+function describeBaseline(baseline: BaselineRun | undefined, run: Run): string[] {
+  const { writeBaseline = false, pruneBaseline = false } = run.options;
+  // In an editor, a finding comes and goes while the user types.
+  const isEditor = run.searchedDirectories === undefined;
+  return writeBaseline || pruneBaseline || isEditor ? [] : (baseline?.describeOutdated() ?? []);
+}
+
+/** Warns about the patterns of `eachValues` and `ignore` that match nothing. */
+function describeUnusedSettings(
+  unusedIgnores: readonly IgnorePattern[],
+  { deployed }: Inputs,
+  { settings, directories, bounds }: Run,
+): string[] {
+  const aboutValues = settings.eachValues
     .filter((glob) => !deployed.some(({ usedPatterns }) => usedPatterns.has(glob)))
     .map(
       (glob) => `the values ${glob} match no file; the glob is relative to each chart's directory`,
     );
-
-/** Returns the lists of the report that name files with a gap in their check. */
-function listFilesWithGaps(results: Results, inputs: Inputs): Partial<ValidateReport> {
-  const { unusedValuesFiles } = inputs;
-  const unrenderedTemplates = inputs.deployed
-    .flatMap((it) => it.listUnrenderedTemplates())
-    .filter((it) => !inputs.isExcluded(it));
-  const excusedFiles = uniqueBy(
-    [...results.keys()].flatMap(({ name: file, completingDelivery: delivery }) =>
-      delivery === undefined ? [] : { file, delivery },
-    ),
-    ({ file }) => file,
+  const aboutIgnores = unusedIgnores.map(
+    ({ text }) => `the ignore pattern ${text} matches nothing`,
   );
-  const unlistedFiles = inputs.unlisted
-    .filter((input) => hasObjects(results.get(input)))
-    .map(({ name }) => name);
-  return {
-    ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
-    ...(excusedFiles.length > 0 && { excusedFiles }),
-    ...(unlistedFiles.length > 0 && { unlistedFiles }),
-    ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
-  };
+  const isWholeRun = settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
+  if (isWholeRun) return [...aboutValues, ...aboutIgnores];
+  // A run on a few files needs only some of the settings, but --each-values was meant for this run.
+  const hasValuesFlag = bounds?.eachValues === undefined;
+  return hasValuesFlag ? aboutValues : [];
 }
 
+/** Returns the files that have objects or diagnostics. */
 function listFiles(results: Results, diagnostics: readonly Diagnostic[]): string[] {
   const withObjects = [...results]
     .filter(([, { objects }]) => objects > 0)
     .map(([{ name }]) => name);
   return [...new Set([...withObjects, ...diagnostics.map(({ file }) => file)])];
-}
-
-/** A wrong directory or a failed `helm template` must not pass. */
-function findEmptyGroups({ groups }: Inputs, results: Results): string[] {
-  // A root that was not built may have all its objects in a remote base or a chart.
-  const hasContent = (result: FileResult | undefined): boolean =>
-    hasObjects(result) || result?.diagnostics.some(isGap) === true;
-  return [...groups]
-    .filter(([, members]) => !members.some((input) => hasContent(results.get(input))))
-    .map(([name]) => name);
-}
-
-export function describeEmpty(path: string, notRendered: readonly NotRenderedSource[]): string {
-  // The path may also be a directory of a chart, or a glob.
-  const literal = existsSync(path) ? path : splitPathPattern(path).literal;
-  const gap = notRendered.find(
-    ({ file }) => literal !== '' && (isInside(literal, file) || isInside(dirname(file), literal)),
-  );
-  return gap === undefined
-    ? `no Kubernetes objects in ${path}`
-    : `nothing in ${path} was checked: ${gap.name} was not rendered, because ${gap.reason}`;
 }

@@ -58,6 +58,9 @@ export const validateOptionTable = {
     parseEach: (text: string) => text.split(',').map((it) => parseIgnorePattern(it.trim())),
   },
   writeBaseline: onOrOff('Accept the present findings in .frontdesk-baseline.yaml.'),
+  pruneBaseline: onOrOff(
+    'Drop outdated entries of the baseline, and record moves. Accept nothing new.',
+  ),
   noBaseline: onOrOff('Do not read the baseline.'),
   kubernetesVersion: {
     type: aString,

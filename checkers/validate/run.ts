@@ -15,6 +15,8 @@ import { isInside, resolveLinks } from '../repository/files/root.js';
 import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import {
+  applyUpdates,
+  createBaseline,
   findNearestBaseline,
   locateBaseline,
   readBaseline,
@@ -63,6 +65,9 @@ export async function runValidate(
   const { paths, kustomize } = parseOptions(validateOptionTable, given, nameOf);
   if (paths.length + kustomize.length === 0)
     throw new UsageError('name the files or directories to check, or - for standard input');
+  for (const other of ['writeBaseline', 'noBaseline'] as const)
+    if (given.pruneBaseline === true && given[other] === true)
+      throw new UsageError(`${nameOf('pruneBaseline')} cannot be combined with ${nameOf(other)}`);
   const named = [...(await Promise.all(paths.map(expandPathPattern))).flat(), ...kustomize];
   const run = prepareRun(await applySettings(given), nameOf, named);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
@@ -70,7 +75,7 @@ export async function runValidate(
   const plan = planBySettings(searches, { paths, kustomize });
   if (plan.type === 'whole') {
     const result = await checkPaths(withBaseline(run, searches), observer, { searches });
-    return saveBaselines(withExcluded(result.report, excludedFiles), [result]);
+    return saveBaselines(withExcluded(result.report, excludedFiles), [result], given);
   }
   const results: RunResult[] = [];
   for (const part of plan.parts) {
@@ -82,7 +87,11 @@ export async function runValidate(
     );
   }
   const reports = results.map(({ report }) => report);
-  return saveBaselines(withExcluded(mergeReports(reports, searches), excludedFiles), results);
+  return saveBaselines(
+    withExcluded(mergeReports(reports, searches), excludedFiles),
+    results,
+    given,
+  );
 }
 
 const withExcluded = (report: ValidateReport, excludedFiles: number): ValidateReport =>
@@ -97,7 +106,7 @@ function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
   );
   const file = options.writeBaseline === true ? own : findNearestBaseline(own);
   const isRead = options.noBaseline !== true && existsSync(file);
-  const empty = options.writeBaseline === true ? { file, entries: new Map() } : undefined;
+  const empty = options.writeBaseline === true ? createBaseline(file) : undefined;
   return {
     ...run,
     baseline: isRead ? readBaseline(file) : empty,
@@ -106,11 +115,18 @@ function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
 }
 
 /** Writes nothing unless each part of the run has finished. */
-function saveBaselines(report: ValidateReport, results: readonly RunResult[]): ValidateReport {
-  const baselines = results.flatMap(({ newBaseline }) => newBaseline ?? []);
+function saveBaselines(
+  report: ValidateReport,
+  results: readonly RunResult[],
+  { pruneBaseline = false }: ValidateOptions,
+): ValidateReport {
+  const baselines = applyUpdates(results.flatMap(({ baselineUpdate }) => baselineUpdate ?? []));
+  if (baselines.length === 0 && pruneBaseline)
+    return { ...report, warnings: [...(report.warnings ?? []), 'there is no baseline to prune'] };
   if (baselines.length === 0) return report;
+  const { newlyAccepted: _, ...unsaved } = report;
   const fail = (error: string): ValidateReport => ({
-    ...report,
+    ...unsaved,
     ok: false,
     errors: [...report.errors, error],
   });

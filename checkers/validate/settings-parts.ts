@@ -8,11 +8,11 @@ import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/files/root.js';
 import { settingsFileName } from '../repository/files/settings-file.js';
 import { readText } from '../repository/files/source-files.js';
-import { describeEmpty } from './create-report.js';
 import { describeOutsideLinks, type PathSearch } from './search-paths.js';
 import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
 import { realPathOf } from './survey.js';
 import type { ValidateCounts, ValidateReport, Diagnostic } from './types.js';
+import { describeEmpty } from './unchecked-parts.js';
 
 export interface SettingsPart {
   readonly settingsFile: string | undefined;
@@ -100,6 +100,7 @@ export function mergeReports(
     ...all.flatMap((it) => it.warnings ?? []),
   ];
   const accepted = withoutRepeats(all.flatMap((it) => it.accepted ?? []));
+  const newlyAccepted = withoutRepeats(all.flatMap((it) => it.newlyAccepted ?? []));
   const unusedValuesFiles = all.flatMap((it) => it.unusedValuesFiles ?? []);
   const unrenderedTemplates = all.flatMap((it) => it.unrenderedTemplates ?? []);
   const excusedFiles = all.flatMap((it) => it.excusedFiles ?? []);
@@ -109,6 +110,7 @@ export function mergeReports(
     kubernetesVersion: [...new Set(all.map((it) => it.kubernetesVersion))].join(', '),
     diagnostics: withoutRepeats(all.flatMap((it) => it.diagnostics)),
     ...(accepted.length > 0 && { accepted }),
+    ...(newlyAccepted.length > 0 && { newlyAccepted }),
     errors,
     ...(warnings.length > 0 && { warnings: [...new Set(warnings)] }),
     files: [...files],

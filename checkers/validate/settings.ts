@@ -12,7 +12,7 @@ import { pathNameOf, workingDirectory } from '../repository/files/working-direct
 import { validateOptionTable } from './option-table.js';
 import type { ValidateOptions } from './types.js';
 
-const baselineOptions = ['writeBaseline', 'noBaseline'] as const;
+const baselineOptions = ['writeBaseline', 'pruneBaseline', 'noBaseline'] as const;
 
 /**
  * The options that the file may set. A pull request can change the file, so it cannot choose the

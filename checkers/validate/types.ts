@@ -47,6 +47,8 @@ export interface ValidateOptions {
   readonly preprocessed?: Strings;
   /** Whether to accept the run's errors and warnings in `.frontdesk-baseline.yaml`. Default: false. */
   readonly writeBaseline?: boolean | undefined;
+  /** Whether to drop the baseline's outdated entries and record moves. It accepts nothing new. Default: false. */
+  readonly pruneBaseline?: boolean | undefined;
   /** Whether to leave the baseline unread. With `writeBaseline`, no old entry is kept. Default: false. */
   readonly noBaseline?: boolean | undefined;
   /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
@@ -71,7 +73,9 @@ export interface ValidateReport {
   readonly diagnostics: readonly Diagnostic[];
   /** The diagnostics that the baseline accepts. Absent if none. */
   readonly accepted?: readonly Diagnostic[];
-  /** The files that `writeBaseline` has written. Absent if none. */
+  /** The diagnostics that `writeBaseline` has added to the baseline. Absent if none. */
+  readonly newlyAccepted?: readonly Diagnostic[];
+  /** The files that `writeBaseline` or `pruneBaseline` has written. Absent if none. */
   readonly writtenBaselines?: readonly string[];
   /** Why an input could not be checked, such as a missing file or a failed download. */
   readonly errors: readonly string[];

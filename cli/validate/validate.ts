@@ -5,6 +5,7 @@ import { validateOptionTable } from '../../checkers/validate/option-table.js';
 import { runValidate } from '../../checkers/validate/run.js';
 import { applySettings } from '../../checkers/validate/settings.js';
 import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
+import { renderShort } from '../../client/diagnostics/render.js';
 import { parseArguments, UsageError, type FlagTable } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { defuseCommands } from '../output/github.js';
@@ -68,8 +69,11 @@ export async function validate(argv: readonly string[]): Promise<number> {
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);
   // Editors parse each line of the short format as a mistake.
   const notes = output === 'short' ? listNotes(report, withSettings) : [];
+  const added = (report.newlyAccepted ?? []).map(
+    (it) => `newly accepted: ${renderShort(it).trimEnd()}`,
+  );
   const written = (report.writtenBaselines ?? []).map((it) => `wrote ${it}`);
-  for (const line of [...notes, ...written, ...warnings, ...report.errors])
+  for (const line of [...notes, ...added, ...written, ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));
   if (report.errors.length > 0) return 2;
   return report.ok ? 0 : 1;

@@ -3,21 +3,42 @@ import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
+import { groupBy } from '../../../runtime/collections.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { didYouMean } from '../../../runtime/suggest.js';
 import { syncPath } from '../../../runtime/sync-path.js';
 import { baselineFileName } from '../../repository/files/find-files.js';
-import { findRepositoryRoot, isInside, withParents } from '../../repository/files/root.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  resolveLinks,
+  withParents,
+} from '../../repository/files/root.js';
 import { SettingsError, SettingsFile } from '../../repository/files/settings-file.js';
 import { readText } from '../../repository/files/source-files.js';
 import { pathNameOf, workingDirectory } from '../../repository/files/working-directory.js';
-import { indexEntries, type Entry } from './entry.js';
+import { indexEntries, keyOf, type Entry } from './entry.js';
 
 export interface Baseline {
   readonly file: string;
-  /** By their `keyOf`. */
+  /** The real path of the file's directory, to which the entries' files are relative. */
+  readonly directory: string;
+  /** Each entry is stored under its `keyOf`. */
   readonly entries: ReadonlyMap<string, Entry>;
 }
+
+/** A change to a baseline. An entry that is both removed and added stays, with the added counts. */
+export interface BaselineUpdate {
+  readonly baseline: Baseline;
+  readonly removed: readonly Entry[];
+  readonly added: readonly Entry[];
+}
+
+export const createBaseline = (file: string, entries: readonly Entry[] = []): Baseline => ({
+  file,
+  directory: resolveLinks(dirname(file)),
+  entries: indexEntries(entries),
+});
 
 /**
  * Returns the place of the baseline, which need not exist.
@@ -84,7 +105,7 @@ const fieldNames: readonly string[] = [...entryFields.keys()];
  * @throws UsageError with the line of the first mistake.
  */
 export function readBaseline(file: string): Baseline {
-  if (!existsSync(file)) return { file, entries: new Map() };
+  if (!existsSync(file)) return createBaseline(file);
   const source = openBaseline(file);
   const value = source.readValue();
   const { keys } = source;
@@ -95,7 +116,10 @@ export function readBaseline(file: string): Baseline {
     );
   const items = value['accepted'] ?? [];
   if (!Array.isArray(items)) throw source.errorAt(['accepted'], '"accepted" must be a list');
-  return { file, entries: indexEntries(items.map((it, index) => toEntry(it, index, source))) };
+  return createBaseline(
+    file,
+    items.map((it, index) => toEntry(it, index, source)),
+  );
 }
 
 function openBaseline(file: string): SettingsFile {
@@ -108,7 +132,8 @@ function openBaseline(file: string): SettingsFile {
         .split('\n')
         .findIndex((it) => it.startsWith('<<<<<<<')) + 1;
     if (line === 0) throw error;
-    const remedy = 'remove the markers and keep the entries of both sides';
+    const remedy =
+      'remove the markers, keep the entries of both sides, and run validate with --prune-baseline';
     throw new SettingsError(`${file}, line ${line}: unresolved merge conflict; ${remedy}`, line);
   }
 }
@@ -131,7 +156,7 @@ function toEntry(item: Json, index: number, source: SettingsFile): Entry {
   return item as unknown as Entry;
 }
 
-const header = `# The findings that frontdesk validate accepts. Update them with --write-baseline.
+const header = `# The findings that frontdesk validate accepts. Drop outdated ones with --prune-baseline.
 accepted:
 `;
 
@@ -153,7 +178,21 @@ function formatEntry(entry: Entry): string {
   return `  - {${fields.join(', ')}}\n`;
 }
 
-/** Replaces each file in one step, and none before all texts are on the disk. @throws Error */
+/** Directories with different settings are checked separately, so one file may get several updates. */
+export function applyUpdates(all: readonly BaselineUpdate[]): Baseline[] {
+  return Array.from(
+    groupBy(all, ({ baseline }) => baseline.file),
+    ([file, updates]) => {
+      const removedKeys = new Set(updates.flatMap(({ removed }) => removed.map(keyOf)));
+      const kept = updates
+        .flatMap(({ baseline }) => [...baseline.entries.values()])
+        .filter((it) => !removedKeys.has(keyOf(it)));
+      return createBaseline(file, [...kept, ...updates.flatMap(({ added }) => added)]);
+    },
+  );
+}
+
+/** Writes temporary files and then renames them, so that a failed write changes no baseline. @throws Error */
 export function writeBaselines(baselines: readonly Baseline[]): void {
   const temporaryOf = (file: string): string => `${file}.${process.pid}.tmp`;
   try {

@@ -1,107 +1,128 @@
-// Compares the findings of a run with the entries of the baseline.
-import { dirname } from 'node:path';
-import { hiddenValue } from '../../../client/diagnostics/locator.js';
+// Decides which findings the baseline accepts. A finding belongs to the entry with its own name, or
+// else to an entry whose object has moved to the finding's file. An entry accepts its findings
+// unless they exceed its count.
 import { getOrCompute } from '../../../runtime/collections.js';
-import { matchesParts } from '../../repository/clusters/gitops-files.js';
-import { resolveLinks } from '../../repository/files/root.js';
-import type { KnownSecrets } from '../../repository/secrets/known-secrets.js';
-import type { Finding } from '../findings/finding.js';
+import type { Inputs } from '../collect-inputs.js';
+import { asInTemplate, type Finding } from '../findings/finding.js';
 import type { Baseline } from './baseline-file.js';
+import { EntryNamer } from './entry-namer.js';
 import {
-  addEntry,
   countFindings,
-  EntryNamer,
   exceeds,
-  indexEntries,
   keyOf,
+  type Counts,
   type Entry,
   type EntryName,
+  type FindingGroup,
 } from './entry.js';
+import { MoveFinder } from './move-finder.js';
 
-/** The findings of one entry. */
-interface Group {
-  readonly name: EntryName;
-  readonly findings: Finding[];
+/** The findings that belong to one entry. */
+export interface Match {
+  readonly findings: readonly Finding[];
+  readonly counts: Counts;
+  /** Whether one of the findings is in another file than the entry names. */
+  readonly hasMoved: boolean;
 }
 
-/** An instance serves one run. */
+/** The result of comparing a list of findings with the baseline. */
+export interface Comparison {
+  readonly findings: readonly Finding[];
+  readonly accepted: ReadonlySet<Finding>;
+  /** An entry without any finding is absent. */
+  readonly matches: ReadonlyMap<Entry, Match>;
+}
+
+/** How findings are named and counted. */
+interface EntryFormat {
+  readonly nameOf: (finding: Finding) => EntryName;
+  readonly count: typeof countFindings;
+}
+
 export class BaselineMatcher {
-  /** The real directory of the baseline. */
-  readonly directory: string;
-  readonly #namer: EntryNamer;
   readonly #baseline: Baseline;
-  readonly #secrets: KnownSecrets;
-  readonly #isWriting: boolean;
-  /** The entries in whose object or field the value of a Secret is hidden. */
-  readonly #redacted: readonly Entry[];
-  /** The findings so far, as entries by their key. */
-  readonly #found = new Map<string, Entry>();
+  readonly #inputs: Inputs;
+  readonly #namer: EntryNamer;
+  readonly #currentFormat: EntryFormat;
+  /** Earlier releases recorded a chart's warning at its template, even if a value caused it. */
+  readonly #legacyFormat: EntryFormat;
 
-  constructor(baseline: Baseline, secrets: KnownSecrets, { isWriting }: { isWriting: boolean }) {
-    this.directory = resolveLinks(dirname(baseline.file));
-    this.#namer = new EntryNamer(this.directory);
+  constructor(baseline: Baseline, inputs: Inputs) {
+    const namer = new EntryNamer(baseline, inputs);
     this.#baseline = baseline;
-    this.#secrets = secrets;
-    this.#isWriting = isWriting;
-    this.#redacted = [...baseline.entries.values()].filter(
-      ({ object = '', field = '' }) => object.includes(hiddenValue) || field.includes(hiddenValue),
-    );
-  }
-
-  /**
-   * Records findings, and returns those that the baseline accepts. If an entry has more findings
-   * than its count, it accepts none, because any of them may be the new one.
-   */
-  match(findings: readonly Finding[]): Set<Finding> {
-    const groups = new Map<string, Group>();
-    for (const finding of findings) {
-      const [key, name] = this.#findEntry(this.#namer.nameOf(finding));
-      getOrCompute(groups, key, () => ({ name, findings: [] })).findings.push(finding);
-    }
-    const accepted = new Set<Finding>();
-    for (const [key, { name, findings: same }] of groups) {
-      const counts = countFindings(name, same);
-      addEntry(this.#found, key, { ...name, ...counts });
-      if (this.#isWriting || !exceeds(counts, this.#baseline.entries.get(key)))
-        for (const finding of same) accepted.add(finding);
-    }
-    return accepted;
-  }
-
-  /** Returns the entry to which a finding belongs, or else the one that it would get. */
-  #findEntry(name: EntryName): [key: string, name: EntryName] {
-    const key = keyOf(name);
-    const { entries } = this.#baseline;
-    if (!this.#isWriting && entries.has(key)) return [key, name];
-    const { redact } = this.#secrets;
-    const own = {
-      ...name,
-      object: name.object && redact(name.object),
-      field: name.field && redact(name.field),
+    this.#inputs = inputs;
+    this.#namer = namer;
+    this.#currentFormat = { nameOf: (it) => namer.nameOf(it), count: countFindings };
+    this.#legacyFormat = {
+      nameOf: (it) => namer.legacyNameOf(asInTemplate(it)),
+      count: (name, findings) => countFindings(name, findings.map(asInTemplate)),
     };
-    const other =
-      entries.get(keyOf(own)) ??
-      // A run on a few files may not know the Secret whose value an entry hides.
-      this.#redacted.find((it) => it.file === name.file && matchesRedacted(keyOf(it), key)) ??
-      // An error that has turned into a warning, as when its file is retired, is not new.
-      (this.#isWriting ? undefined : entries.get(keyOf({ ...own, severity: 'error' }))) ??
-      own;
-    return [keyOf(other), other];
   }
 
-  /** Returns the entries that have had fewer findings than their count. */
-  listUnused(): Entry[] {
-    const unused: Entry[] = [];
-    for (const [key, entry] of this.#baseline.entries)
-      if (exceeds(entry, this.#found.get(key))) unused.push(entry);
-    return unused;
+  compare(findings: readonly Finding[]): Comparison {
+    const matches = new Map<Entry, Match>();
+    const unmatched = this.#match(findings, this.#currentFormat, matches);
+    this.#match(unmatched, this.#legacyFormat, matches);
+    const accepted = new Set<Finding>();
+    // If an entry has too many findings, it accepts none, because any of them may be the new one.
+    for (const [entry, match] of matches)
+      if (!exceeds(match.counts, entry))
+        for (const finding of match.findings) accepted.add(finding);
+    return { findings, accepted, matches };
   }
 
-  /** Returns a baseline with the recorded findings, and with those old entries that must stay. */
-  toBaseline(kept: readonly Entry[]): Baseline {
-    return { file: this.#baseline.file, entries: indexEntries([...this.#found.values(), ...kept]) };
+  /** Returns the entries that would accept exactly these findings. */
+  toEntries(findings: readonly Finding[]): Entry[] {
+    const nameOf = (it: Finding): EntryName => this.#namer.redact(this.#namer.nameOf(it));
+    const groups = groupByName(findings, { nameOf, count: countFindings });
+    return groups.map(({ name, counts }) => ({ ...name, ...counts }));
+  }
+
+  /** Adds each finding to the match of its entry, and returns the findings that have no entry. */
+  #match(findings: readonly Finding[], format: EntryFormat, matches: Map<Entry, Match>): Finding[] {
+    const add = (group: FindingGroup, entry: Entry): void => {
+      const earlier = matches.get(entry);
+      const all = earlier?.findings.concat(group.findings) ?? group.findings;
+      matches.set(entry, {
+        findings: all,
+        counts: earlier === undefined ? group.counts : format.count(entry, all),
+        hasMoved: earlier?.hasMoved === true || group.name.file !== entry.file,
+      });
+    };
+    const withoutEntry: FindingGroup[] = [];
+    for (const group of groupByName(findings, format)) {
+      const entry = this.#findOwnEntry(group);
+      if (entry !== undefined) add(group, entry);
+      else withoutEntry.push({ ...group, name: this.#namer.redact(group.name) });
+    }
+    if (withoutEntry.length === 0) return [];
+
+    const unused = [...this.#baseline.entries.values()].filter((it) => !matches.has(it));
+    const moves = new MoveFinder(this.#baseline, this.#inputs).pair(withoutEntry, unused);
+    for (const [group, entry] of moves) add(group, entry);
+    return withoutEntry.filter((it) => !moves.has(it)).flatMap((it) => it.findings);
+  }
+
+  #findOwnEntry({ key, name }: FindingGroup): Entry | undefined {
+    const { entries } = this.#baseline;
+    const exact = entries.get(key);
+    if (exact !== undefined) return exact;
+    const redacted = this.#namer.redact(name);
+    // An error turns into a warning when no cluster deploys its file any more. That is nothing new.
+    return entries.get(keyOf(redacted)) ?? entries.get(keyOf({ ...redacted, severity: 'error' }));
   }
 }
 
-const matchesRedacted = (redacted: string, text: string): boolean =>
-  matchesParts(text, redacted.split(hiddenValue));
+function groupByName(all: readonly Finding[], format: EntryFormat): FindingGroup[] {
+  const byKey = new Map<string, { name: EntryName; findings: Finding[] }>();
+  for (const finding of all) {
+    const name = format.nameOf(finding);
+    getOrCompute(byKey, keyOf(name), () => ({ name, findings: [] })).findings.push(finding);
+  }
+  return Array.from(byKey, ([key, { name, findings }]) => ({
+    key,
+    name,
+    findings,
+    counts: format.count(name, findings),
+  }));
+}

@@ -1,7 +1,6 @@
-// Knows whether a run would have found the mistake of an entry. Only then does the lack of a finding
-// show that the entry is outdated.
-import { existsSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+// An entry without a finding is not always outdated: the run may have skipped its file, or failed to
+// render its chart. This file decides whether the run would have found the entry's mistake.
+import { basename, dirname, join, resolve } from 'node:path';
 import { isYamlOrJson } from '../../repository/files/find-files.js';
 import { isInside, withParents } from '../../repository/files/root.js';
 import { pathNameOf } from '../../repository/files/working-directory.js';
@@ -11,118 +10,146 @@ import { listFindings, stopsCheck } from '../findings/finding.js';
 import { stdinName, type Results } from '../input.js';
 import type { Run } from '../prepare-run.js';
 import { realPathOf } from '../survey.js';
-import type { DiagnosticCode, NotRenderedSource } from '../types.js';
-import type { Entry } from './entry.js';
+import type { DiagnosticCode } from '../types.js';
+import { hasObjectName, isGone, kindOf, type Entry } from './entry.js';
 
-/** The check of a file finds these even if nothing renders the file. */
-const codesOfText: readonly DiagnosticCode[] = ['syntax', 'repeated-key', 'unknown-kind'];
+/** The parts of its input that a run could not check in full. All paths are real paths. */
+interface IncompleteChecks {
+  /** Files and chart directories in which any mistake may be hidden, as behind broken YAML. */
+  readonly uncheckedPaths: ReadonlySet<string>;
+  /** Files whose text was checked, but not the result of rendering them. */
+  readonly unrenderedFiles: ReadonlySet<string>;
+  readonly kindsWithoutSchema: ReadonlySet<string>;
+  /** Whether any chart or delivery was not rendered. */
+  readonly hasUnrenderedSource: boolean;
+}
 
-/** All its paths are real ones. */
+/** These mistakes show in a file's text, so finding them needs neither a rendering nor a schema. */
+const textCodes: readonly DiagnosticCode[] = ['syntax', 'repeated-key', 'unknown-kind'];
+
 export class CheckedScope {
-  readonly #directory: string;
+  readonly #baselineDirectory: string;
   readonly #run: Run;
   readonly #inputs: Inputs;
-  readonly #selected: ReadonlySet<string>;
-  readonly #notRendered: readonly NotRenderedSource[];
-  /** The files and the charts of which some text was not checked at all. */
-  readonly #unread = new Set<string>();
-  /** The files that were checked only as they are written. */
-  readonly #unrendered = new Set<string>();
-  /** The kinds of which an object was checked without its schema. */
-  readonly #unknownKinds = new Set<string>();
+  readonly #selectedFiles: ReadonlySet<string>;
+  readonly #incomplete: IncompleteChecks;
 
-  /** @param directory The directory of the baseline. */
-  constructor(directory: string, run: Run, inputs: Inputs, results: Results) {
-    this.#directory = directory;
+  constructor(baselineDirectory: string, run: Run, inputs: Inputs, results: Results) {
+    this.#baselineDirectory = baselineDirectory;
     this.#run = run;
     this.#inputs = inputs;
-    this.#selected = new Set(inputs.repositories.flatMap((it) => it.selectedFiles).map(realPathOf));
-    this.#notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
-    const templates = inputs.deployed.flatMap((it) => it.listUnrenderedTemplates());
-    for (const file of [...templates, ...inputs.unusedValuesFiles])
-      this.#unread.add(realPathOf(file));
-    for (const { file, cause } of this.#notRendered) {
-      if (basename(file) === 'Chart.yaml' && cause !== 'missing-dependency')
-        this.#unread.add(dirname(realPathOf(file)));
-      else this.#unrendered.add(realPathOf(file));
-    }
-    this.#addGapsOf(results);
+    this.#selectedFiles = new Set(
+      inputs.repositories.flatMap((it) => it.selectedFiles).map(realPathOf),
+    );
+    this.#incomplete = findIncompleteChecks(inputs, results);
   }
 
-  #addGapsOf(results: Results): void {
-    for (const [{ name, role, completingDelivery }, { unknownKinds }] of results) {
-      if (role === 'chart-template') this.#unread.add(realPathOf(name));
-      if (completingDelivery !== undefined) this.#unrendered.add(realPathOf(name));
-      for (const { kind } of unknownKinds) this.#unknownKinds.add(kind);
-    }
-    for (const {
-      diagnostic: { file, code },
-    } of listFindings(results).filter(stopsCheck)) {
-      if (code === 'unknown-kind' || code === 'not-built') continue;
-      const path = realPathOf(file);
-      this.#unread.add(listChartsAround(dirname(path)).at(-1) ?? path);
-    }
-  }
-
-  has(entry: Entry): boolean {
-    if (entry.file === undefined) return this.#hasSchema(entry) || this.#hasSeenAllKinds();
-    // The next stream may come from another program.
+  /** Whether the run would have reported the entry's mistake, if that still existed. */
+  wouldFind(entry: Entry): boolean {
+    if (entry.file === undefined) return this.#wouldFindMissingSchema(entry);
+    // The next run may get other objects on its standard input.
     if (entry.file === stdinName) return false;
-    const file = resolve(this.#directory, entry.file);
-    if (!existsSync(file)) return this.#isSearched(file);
-    // A search selects no helper of a chart, and no env file.
-    const isSelected =
-      this.#selected.has(file) || (!isYamlOrJson(basename(file)) && this.#isSearched(file));
-    return isSelected && this.#hasAppliedRules(entry) && this.#hasRead(file, entry);
+    if (this.#isDisabledByOptions(entry)) return false;
+    const file = resolve(this.#baselineDirectory, entry.file);
+    if (isGone(file)) return this.#isInSearchedDirectory(file);
+    return this.#isSelected(file) && this.#isCheckedFor(entry, file);
   }
 
-  #isSearched(path: string): boolean {
-    const { searchedDirectories = [] } = this.#run;
+  /** Such an entry has no file. It lasts until its kind has a schema, or until no object has that kind. */
+  #wouldFindMissingSchema({ object: qualifiedKind = '' }: Entry): boolean {
+    if (!this.#isInSearchedDirectory(this.#baselineDirectory)) return false;
+    const { catalog, options } = this.#run;
+    const [apiVersion, kind] = [dirname(qualifiedKind), basename(qualifiedKind)];
+    if (catalog.find(apiVersion, kind) !== undefined) return true;
+    return options.ignoreMissingSchemas !== true && !this.#mayHaveMissedObjects();
+  }
+
+  #mayHaveMissedObjects(): boolean {
+    const { settings, directories } = this.#run;
+    const { uncheckedPaths, hasUnrenderedSource } = this.#incomplete;
+    // Unlike the setting, the flag excludes files that the next run may check.
+    const hasExcludeFlag = settings.exclude.length > 0 && directories.exclude === undefined;
     return (
-      searchedDirectories.some((it) => isInside(it, path)) &&
-      (path === this.#directory || !this.#inputs.isExcluded(pathNameOf(path)))
+      hasExcludeFlag || settings.skip.length > 0 || uncheckedPaths.size > 0 || hasUnrenderedSource
     );
   }
 
-  #hasSchema({ object = '' }: Entry): boolean {
-    const resource = this.#run.catalog.find(dirname(object), basename(object));
-    return resource !== undefined && this.#isSearched(this.#directory);
-  }
-
-  #hasSeenAllKinds(): boolean {
-    const { options, settings, directories } = this.#run;
-    const excludesOnlyNow = settings.exclude.length > 0 && directories.exclude === undefined;
-    return (
-      this.#isSearched(this.#directory) &&
-      options.ignoreMissingSchemas !== true &&
-      settings.skip.length === 0 &&
-      !excludesOnlyNow &&
-      this.#unread.size + this.#notRendered.length === 0
-    );
-  }
-
-  #hasAppliedRules({ code, object = '', allTemplates = false }: Entry): boolean {
+  #isDisabledByOptions(entry: Entry): boolean {
     const { options, settings } = this.#run;
-    const [kind = ''] = object.split('/');
-    if (allTemplates && options.allTemplates !== true) return false;
-    if (settings.skip.some((it) => it.split('/').at(-1) === kind.toLowerCase())) return false;
-    return code === 'unknown-kind' || !this.#unknownKinds.has(kind);
+    if (entry.allTemplates === true && options.allTemplates !== true) return true;
+    // An item of `skip` is in lower case, such as `deployment` or `apps/v1/deployment`.
+    return settings.skip.some((it) => basename(it) === kindOf(entry).toLowerCase());
   }
 
-  #hasRead(file: string, { code, object }: Entry): boolean {
-    if (withParents(file).some((it) => this.#unread.has(it))) return false;
-    // Only the object of a chart has no name. Its values may be in any file.
-    const isChartValue =
-      object?.includes('/') === false && this.#inputs.host.roles.of(file) !== 'chart-template';
-    if (isChartValue) return this.#hasRenderedUsersOf(file);
-    const isRendered = !this.#unrendered.has(file) && !this.#inputs.trees.isInUnbuiltTree(file);
-    return isRendered || codesOfText.includes(code);
+  #isSelected(file: string): boolean {
+    if (this.#selectedFiles.has(file)) return true;
+    // A search lists only YAML and JSON, but renderings also read files such as `_helpers.tpl`.
+    return !isYamlOrJson(basename(file)) && this.#isInSearchedDirectory(file);
   }
 
-  /** Whether each chart that may take values from the file was rendered. */
-  #hasRenderedUsersOf(file: string): boolean {
+  #isInSearchedDirectory(path: string): boolean {
+    const { searchedDirectories = [] } = this.#run;
+    const isExcluded =
+      path !== this.#baselineDirectory && this.#inputs.isExcluded(pathNameOf(path));
+    return !isExcluded && searchedDirectories.some((it) => isInside(it, path));
+  }
+
+  /** Whether the check of a selected file got far enough to find the entry's mistake. */
+  #isCheckedFor(entry: Entry, file: string): boolean {
+    const { uncheckedPaths, unrenderedFiles, kindsWithoutSchema } = this.#incomplete;
+    const { host, trees } = this.#inputs;
+    const showsInText = textCodes.includes(entry.code);
+    if (withParents(file).some((it) => uncheckedPaths.has(it))) return false;
+    if (!showsInText && kindsWithoutSchema.has(kindOf(entry))) return false;
+    const isAboutChart = entry.object !== undefined && !hasObjectName(entry);
+    if (isAboutChart && host.roles.of(file) !== 'chart-template')
+      return this.#areValuesRendered(file);
+    return showsInText || !(unrenderedFiles.has(file) || trees.isInUnbuiltTree(file));
+  }
+
+  /** Whether each chart that may take values from a file was rendered. */
+  #areValuesRendered(file: string): boolean {
+    const { unrenderedFiles, hasUnrenderedSource } = this.#incomplete;
     const charts = listChartsAround(dirname(file));
-    if (charts.length === 0) return this.#notRendered.length === 0;
-    return !charts.some((it) => this.#unrendered.has(resolve(it, 'Chart.yaml')));
+    // A file outside any chart, such as a HelmRelease, may have the values of any of them.
+    if (charts.length === 0) return !hasUnrenderedSource;
+    return !charts.some((it) => unrenderedFiles.has(join(it, 'Chart.yaml')));
   }
+}
+
+function findIncompleteChecks(
+  { deployed, unusedValuesFiles }: Inputs,
+  results: Results,
+): IncompleteChecks {
+  const templatesWithoutOutput = deployed.flatMap((it) => it.listUnrenderedTemplates());
+  const uncheckedPaths = new Set([...templatesWithoutOutput, ...unusedValuesFiles].map(realPathOf));
+  const unrenderedFiles = new Set<string>();
+  const kindsWithoutSchema = new Set<string>();
+
+  const notRendered = deployed.flatMap((it) => it.listNotRendered());
+  for (const { file, cause } of notRendered) {
+    // If a chart only lacks a dependency, its own templates are still rendered.
+    const isWholeChart = basename(file) === 'Chart.yaml' && cause !== 'missing-dependency';
+    if (isWholeChart) uncheckedPaths.add(dirname(realPathOf(file)));
+    else unrenderedFiles.add(realPathOf(file));
+  }
+  for (const [{ name, role, completingDelivery }, { unknownKinds }] of results) {
+    // An input has this role only if Helm has not rendered it.
+    if (role === 'chart-template') uncheckedPaths.add(realPathOf(name));
+    if (completingDelivery !== undefined) unrenderedFiles.add(realPathOf(name));
+    for (const { kind } of unknownKinds) kindsWithoutSchema.add(kind);
+  }
+  for (const { diagnostic } of listFindings(results).filter(stopsCheck)) {
+    // These two leave the rest of their file checked.
+    if (diagnostic.code === 'unknown-kind' || diagnostic.code === 'not-built') continue;
+    // One broken file keeps Helm from rendering any part of the outermost chart.
+    const file = realPathOf(diagnostic.file);
+    uncheckedPaths.add(listChartsAround(dirname(file)).at(-1) ?? file);
+  }
+  return {
+    uncheckedPaths,
+    unrenderedFiles,
+    kindsWithoutSchema,
+    hasUnrenderedSource: notRendered.length > 0,
+  };
 }

@@ -1,8 +1,6 @@
 // An entry of the baseline names a mistake in terms that do not change when its file is edited.
-import { getOrCompute } from '../../../runtime/collections.js';
-import { portablePath } from '../../repository/files/root.js';
+import { existsSync } from 'node:fs';
 import { groupByMistake, type Finding } from '../findings/finding.js';
-import { qualifiedKindOf, stdinName } from '../input.js';
 import { realPathOf } from '../survey.js';
 import type { Diagnostic, DiagnosticCode } from '../types.js';
 
@@ -24,75 +22,58 @@ export interface Entry {
   readonly builds?: number | undefined;
 }
 
-type Counts = Pick<Entry, 'count' | 'builds'>;
+export type Counts = Pick<Entry, 'count' | 'builds'>;
 export type EntryName = Omit<Entry, keyof Counts>;
 
-export const exceeds = (counts: Counts, limit: Counts | undefined): boolean =>
-  limit === undefined || counts.count > limit.count || (counts.builds ?? 1) > (limit.builds ?? 1);
+/** The findings that have the same name, and therefore belong to one entry. */
+export interface FindingGroup {
+  readonly name: EntryName;
+  /** The `keyOf` the name. */
+  readonly key: string;
+  readonly findings: readonly Finding[];
+  readonly counts: Counts;
+}
+
+export const exceeds = (counts: Counts, limit: Counts): boolean =>
+  counts.count > limit.count || (counts.builds ?? 1) > (limit.builds ?? 1);
+
+/** Returns `Service` for the object `Service/web`. */
+export const kindOf = ({ object = '' }: EntryName): string => object.replace(/\/.*/s, '');
+
+/** An entry for a chart's output has only a kind, and one for a failed build has no object at all. */
+export const hasObjectName = ({ object = '' }: Pick<Entry, 'object'>): boolean =>
+  object.includes('/');
+
+/** Whether an entry's file was deleted or moved. A symbolic link may have been left in its place. */
+export const isGone = (path: string): boolean => !existsSync(path) || realPathOf(path) !== path;
 
 const toCounts = (count: number, builds: number): Counts => ({
   count,
   builds: builds > 1 ? builds : undefined,
 });
 
-/** If the map already has the key, the higher counts apply. */
-export function addEntry(entries: Map<string, Entry>, key: string, entry: Entry): void {
-  const old = entries.get(key);
-  const counts =
-    old && toCounts(Math.max(old.count, entry.count), Math.max(old.builds ?? 1, entry.builds ?? 1));
-  entries.set(key, counts === undefined ? entry : { ...entry, ...counts });
-}
-
 /** The keys sort by file. */
 export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 
+/** If two entries have the same name, as after a merge, the higher counts apply. */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {
   const byKey = new Map<string, Entry>();
-  for (const entry of entries) addEntry(byKey, keyOf(entry), entry);
+  for (const entry of entries) {
+    const key = keyOf(entry);
+    const other = byKey.get(key);
+    byKey.set(key, other === undefined ? entry : { ...entry, ...maxCounts(entry, other) });
+  }
   return byKey;
 }
 
-export class EntryNamer {
-  readonly #directory: string;
-  /** The name of each file in an entry, by its name in the report. */
-  readonly #files = new Map([[stdinName, stdinName]]);
+const maxCounts = (a: Counts, b: Counts): Counts =>
+  toCounts(Math.max(a.count, b.count), Math.max(a.builds ?? 1, b.builds ?? 1));
 
-  /** @param directory The real directory of the baseline. */
-  constructor(directory: string) {
-    this.#directory = directory;
-  }
-
-  nameOf(finding: Finding): EntryName {
-    const { file, code, severity, object, field } = finding.diagnostic;
-    // A report has one such warning for each kind, in whichever file comes first.
-    if (code === 'missing-schema' && object !== undefined)
-      return { code, severity, object: qualifiedKindOf(object) };
-    return {
-      file: getOrCompute(
-        this.#files,
-        file,
-        () => portablePath(this.#directory, realPathOf(file)) || '.',
-      ),
-      code,
-      severity,
-      object: objectOf(finding),
-      field: field?.replaceAll(/\[\d+\]/g, '[]'),
-      allTemplates: finding.facts.includes('from-generated-values') || undefined,
-    };
-  }
-}
-
-/** A rendered name may have a hash, a version or a random part, so only the written one is used. */
-function objectOf({ diagnostic: { object }, input }: Finding): string | undefined {
-  if (object === undefined) return undefined;
-  if (input.isChartOutput === true) return object.kind;
-  return `${object.kind}/${input.writtenName ?? object.name}`;
-}
-
-/** Counts the findings of one entry. */
+/** Counts the findings of one entry. A kind without a schema counts once, however many objects have it. */
 export function countFindings({ file, severity }: EntryName, findings: readonly Finding[]): Counts {
   if (file === undefined || findings.length === 1) return toCounts(1, 1);
+  // An error that reaches a further root or case breaks one more deployment. A warning does not.
   const builds = new Set(findings.map(({ input }) => input.root ?? input.chartCase));
   return toCounts(groupByMistake(findings).length, severity === 'error' ? builds.size : 1);
 }

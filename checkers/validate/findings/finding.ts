@@ -22,6 +22,25 @@ export const listFindings = (results: Results): Finding[] =>
     })),
   );
 
+/** Appends advice to a finding's hint. */
+export function withAdvice(finding: Finding, advice: string): Finding {
+  const { hint } = finding.diagnostic;
+  const joined = hint ? `${hint}${hint.endsWith('?') ? '' : ';'} ${advice}` : advice;
+  return { ...finding, diagnostic: { ...finding.diagnostic, hint: joined } };
+}
+
+/**
+ * A chart's warning may be shown at a value or in a helper. This returns it with the file of the
+ * template that renders its object, and the line that prints the field. Other findings stay the same.
+ */
+export function asInTemplate(finding: Finding): Finding {
+  const { diagnostic, input, facts } = finding;
+  if (!facts.includes('placed-outside-template')) return finding;
+  const line = diagnostic.through?.line ?? diagnostic.range?.line ?? 1;
+  const range = { line, column: 1, endColumn: 2 };
+  return { ...finding, diagnostic: { ...diagnostic, file: input.name, range } };
+}
+
 const stoppingCodes: readonly DiagnosticCode[] = [
   'not-an-object',
   'unknown-kind',

@@ -4,14 +4,14 @@ import type { ParsedDocument } from '../../../apiserver/apimachinery/document-st
 import { isError } from '../../../client/diagnostics/problem.js';
 import { getOrCompute } from '../../../runtime/collections.js';
 import { listAliases } from '../../ignore-pattern.js';
-import type { BaselineMatcher } from '../baseline/baseline-matcher.js';
+import type { BaselineRun } from '../baseline/baseline-run.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { IgnoreContext, IgnorePattern } from '../ignore.js';
 import type { Results } from '../input.js';
 import type { Run } from '../prepare-run.js';
 import { realPathOf } from '../survey.js';
 import type { Diagnostic, ValidateOptions } from '../types.js';
-import type { Finding } from './finding.js';
+import { asInTemplate, type Finding } from './finding.js';
 import { isBrokenByTemplate } from './placeholders.js';
 
 export class RunFacts {
@@ -21,12 +21,12 @@ export class RunFacts {
   readonly #results: Results;
   readonly #selectedNames: ReadonlySet<string>;
   readonly #ignoreContext: IgnoreContext;
-  readonly #baseline: BaselineMatcher | undefined;
+  readonly #baseline: BaselineRun | undefined;
   readonly #accepted = new Map<readonly Finding[], ReadonlySet<Finding>>();
   readonly #filesWithSyntaxErrors: ReadonlySet<string>;
   readonly #templates = new Map<string, readonly ParsedDocument[]>();
 
-  constructor(run: Run, inputs: Inputs, results: Results, baseline: BaselineMatcher | undefined) {
+  constructor(run: Run, inputs: Inputs, results: Results, baseline: BaselineRun | undefined) {
     this.#baseline = baseline;
     this.options = run.options;
     this.#run = run;
@@ -40,12 +40,12 @@ export class RunFacts {
     this.#ignoreContext = createIgnoreContext(run);
   }
 
-  isSelected({ diagnostic }: Finding): boolean {
-    return this.#selectedNames.has(diagnostic.file);
+  isSelected(finding: Finding): boolean {
+    return inEitherPlace(finding, ({ diagnostic }) => this.#selectedNames.has(diagnostic.file));
   }
 
-  isExcluded({ diagnostic }: Finding): boolean {
-    return this.#inputs.isExcluded(diagnostic.file);
+  isExcluded(finding: Finding): boolean {
+    return inEitherPlace(finding, ({ diagnostic }) => this.#inputs.isExcluded(diagnostic.file));
   }
 
   /** Whether a built object has an error that it does not have in its own file. */
@@ -111,7 +111,7 @@ export class RunFacts {
   isInBaseline(finding: Finding, open: readonly Finding[]): boolean {
     const baseline = this.#baseline;
     if (baseline === undefined) return false;
-    return getOrCompute(this.#accepted, open, () => baseline.match(open)).has(finding);
+    return getOrCompute(this.#accepted, open, () => baseline.accept(open)).has(finding);
   }
 
   isIgnored(finding: Finding): boolean {
@@ -122,7 +122,7 @@ export class RunFacts {
       patterns.some((pattern) =>
         pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext),
       );
-    if (isMatched(diagnostic)) return true;
+    if (inEitherPlace(finding, (it) => isMatched(it.diagnostic))) return true;
     // A pattern has the name after the build, such as `prod-web`. While an editor has postponed the
     // build, the finding has the written name `web`, so the estimated built names are tried too.
     const names = (diagnostic.object && input.listBuiltNames?.(diagnostic.object)) ?? [];
@@ -131,9 +131,18 @@ export class RunFacts {
 
   listUnusedPatterns(ignored: readonly Finding[]): IgnorePattern[] {
     return this.#run.settings.ignore.filter(
-      (pattern) => !ignored.some((it) => pattern.matches(it, this.#ignoreContext)),
+      (pattern) =>
+        !ignored.some((finding) =>
+          inEitherPlace(finding, (it) => pattern.matches(it, this.#ignoreContext)),
+        ),
     );
   }
+}
+
+/** A chart's warning that is shown at a value also belongs to its template, so a path may name either. */
+function inEitherPlace(finding: Finding, matches: (finding: Finding) => boolean): boolean {
+  const inTemplate = asInTemplate(finding);
+  return matches(finding) || (inTemplate !== finding && matches(inTemplate));
 }
 
 function createIgnoreContext({ catalog, directories }: Run): IgnoreContext {

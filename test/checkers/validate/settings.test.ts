@@ -26,6 +26,7 @@ describe('.frontdesk.yaml', () => {
         'kustomize',
         'signal',
         'writeBaseline',
+        'pruneBaseline',
         'noBaseline',
       ].sort(),
     ).toEqual(Object.keys(validateOptionTable).sort());

@@ -1,11 +1,20 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  renameSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../../cli/in-process.js';
 import { crd, widget as customResource } from '../../../cli/lsp/manifests.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { chart, check, edit, validate } from '../check.js';
+import { application, chart, check, edit, validate } from '../check.js';
 
 putProgramsOnPath();
 
@@ -343,4 +352,141 @@ it('writeBaseline accepts nothing without the programs that the repository needs
   expect(report.errors.join()).toMatch(/kustomize on PATH.*helm on PATH.*no baseline was written/);
   expect(report).not.toHaveProperty('accepted');
   expect(existsSync(baseline)).toBe(false);
+});
+
+const prune = (options = {}) => validate({ pruneBaseline: true, ...options });
+const twoMistakes = service('{name: a, port: 80, scheme: a}, {name: b, port: 81, scheme: a}');
+const brokenYaml = (name) =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata: {a: b\n`;
+const listFiles = () => readEntries().map((it) => /file: "(.*?)"/.exec(it)[1]);
+
+describe('an entry whose object moves', () => {
+  it.each([
+    ['manifests', { 'web/a.yaml': service() }, 'a.yaml'],
+    ['a failed build', { 'web/kustomization.yaml': 'resources: [b.yaml]' }, 'kustomization.yaml'],
+    ['a chart', edit(chart, 'web/values.yaml', 'port: 80', 'port: 80000'), 'values.yaml'],
+  ])('follows a directory with %s, but not its copy', async (_case, files, file) => {
+    await adopt(files);
+    renameSync('web', 'shop');
+    expect(await check({ paths: `shop/${file}` })).toEqual([]);
+    expect((await validate()).warnings).toEqual([
+      expect.stringContaining(`now in shop/${file}; update it with --prune-baseline`),
+    ]);
+    cpSync('shop', 'spare', { recursive: true });
+    expect((await prune()).diagnostics).toHaveLength(1);
+    expect(readEntries()).toHaveLength(1);
+  });
+
+  it.each([
+    ['an invalid object', service()],
+    ['broken YAML', brokenYaml('a')],
+    ['a repeated key', `${valid}spec: {ports: [{port: 81}]}\n`],
+  ])('follows %s out of a file that is split', async (_case, text) => {
+    const other = service('{port: 80}', 'api');
+    await adopt({ 'a.yaml': `${other}---\n${text}` });
+    writeFileSync('b.yaml', text);
+    expect(await check({ paths: 'b.yaml' })).toHaveLength(1);
+    writeFileSync('a.yaml', other);
+    expect(await check({ paths: 'b.yaml' })).toEqual([]);
+    await prune();
+    expect(listFiles()).toEqual(['b.yaml']);
+  });
+
+  it('follows a kind out of a template that is split', async () => {
+    const [old, added] = ['web/templates/pod.yaml', 'web/templates/api.yaml'];
+    await adopt({ ...chart, [old]: `${chart[old]}---\n${service(undefined, 'api')}` });
+    writeFileSync(old, chart[old]);
+    writeFileSync(added, service(undefined, 'api'));
+    expect(await check()).toEqual([]);
+  });
+
+  it('goes to the most similar path', async () => {
+    await adopt({ 'k8s/prod/a.yaml': service(), 'k8s/dev/a.yaml': valid });
+    renameSync('k8s', 'deploy');
+    writeFileSync('deploy/dev/a.yaml', service());
+    expect(await check()).toEqual(['deploy/dev/a.yaml:4 unknown-field']);
+  });
+
+  it('is not available to a later copy that is checked alone', async () => {
+    await adopt({ 'a.yaml': service() });
+    renameSync('a.yaml', 'b.yaml');
+    cpSync('b.yaml', 'c.yaml');
+    expect(await check({ paths: 'c.yaml' })).toEqual(['c.yaml:4 unknown-field']);
+  });
+
+  it.each([
+    ['the object was corrected', service(), valid, service()],
+    ['another object has broken YAML', brokenYaml('a'), valid, brokenYaml('b')],
+  ])('stays behind if %s', async (_case, before, after, added) => {
+    await adopt({ 'a.yaml': before });
+    writeFileSync('a.yaml', after);
+    writeFileSync('b.yaml', added);
+    expect(await check()).toEqual([expect.stringMatching(/^b.yaml/)]);
+  });
+});
+
+describe('pruneBaseline', () => {
+  it('drops and lowers entries, and fails for a new mistake that writeBaseline then lists', async () => {
+    await adopt({ 'a.yaml': service(), 'b.yaml': twoMistakes });
+    writeFileSync('a.yaml', service('{port: 80800}'));
+    writeFileSync('b.yaml', service());
+    expect(await runCli(['validate', '.', '--prune-baseline'])).toMatchObject({ code: 1 });
+    expect(readEntries()).toEqual([expect.stringMatching(/"b.yaml".*count: 1/)]);
+    const { stderr } = await runCli(['validate', '.', '--write-baseline']);
+    expect(stderr.match(/newly accepted: \S+?:/g)).toEqual(['newly accepted: a.yaml:']);
+  });
+
+  it.each([
+    ['its count is exceeded', twoMistakes, 'the baseline accepts 1 of these 2 findings'],
+    ['its file does not parse', 'apiVersion: v1\nkind: Service\n<<<<<<< a\n', 'markers'],
+  ])('keeps the entry of a moved object while %s', async (_case, text, hint) => {
+    await adopt({ 'a.yaml': service() });
+    rmSync('a.yaml');
+    writeFileSync('b.yaml', text);
+    await prune();
+    expect((await validate()).diagnostics[0].hint).toContain(hint);
+    writeFileSync('b.yaml', service());
+    expect(await check()).toEqual([]);
+  });
+
+  it('updates one baseline for directories with different settings', async () => {
+    await adopt({ 'a.yaml': service(), 'shop/b.yaml': service(), 'shop/c.yaml': service() });
+    writeFileSync('shop/.frontdesk.yaml', 'validate: {}');
+    for (const file of ['a.yaml', 'shop/b.yaml']) writeFileSync(file, valid);
+    await prune();
+    expect(listFiles()).toEqual(['shop/c.yaml']);
+  });
+
+  it('creates no baseline, and rejects the other flags of the baseline', async () => {
+    useFiles({ 'a.yaml': valid });
+    expect((await prune()).warnings).toEqual(['there is no baseline to prune']);
+    for (const other of ['writeBaseline', 'noBaseline'])
+      await expect(prune({ [other]: true })).rejects.toThrow(`cannot be combined with ${other}`);
+    expect(existsSync(baseline)).toBe(false);
+  });
+
+  it('converts the entries of earlier releases, which accept their findings until then', async () => {
+    useFiles({
+      ...edit(chart, 'web/values.yaml', 'limits:\n    memory: 1Gi', 'requests:\n    memory: 1.2Gi'),
+      'web/ci/a-values.yaml': 'resources: {requests: {memory: 1.2Gi}}',
+      'a.yaml': brokenYaml('a'),
+      [baseline]: `accepted:
+- {file: a.yaml, code: syntax, severity: error, count: 1}
+- {file: web/templates/pod.yaml, code: server-warning, severity: warning, object: Pod, field: "spec.containers[].resources.requests.memory", count: 1}`,
+    });
+    expect((await prune()).diagnostics).toEqual([]);
+    expect(listFiles()).toEqual(['a.yaml', 'web/ci/a-values.yaml', 'web/values.yaml']);
+    expect(await check()).toEqual([]);
+  });
+});
+
+it("a template's accepted warning stays accepted in a further case", async () => {
+  const twice = '        - name: PORT\n          value: a\n        - name: PORT\n';
+  const files = edit(chart, 'web/templates/pod.yaml', '        - name: PORT\n', twice);
+  await adopt({ ...files, 'cart.yaml': application('cart') });
+  writeFileSync('search.yaml', application('search'));
+  expect(await validate()).toMatchObject({
+    diagnostics: [],
+    accepted: [{ range: { line: 14 }, cases: { length: 2 } }],
+  });
 });

@@ -1,0 +1,169 @@
+// The baseline's part in one run: it accepts findings, advises the user, and works out what
+// --write-baseline or --prune-baseline changes in the file.
+import { resolve } from 'node:path';
+import { isError } from '../../../client/diagnostics/problem.js';
+import { pluralize } from '../../../runtime/pluralize.js';
+import { findProgram } from '../../../runtime/programs.js';
+import { isInside } from '../../repository/files/root.js';
+import type { Inputs } from '../collect-inputs.js';
+import { stopsCheck, withAdvice, type Finding } from '../findings/finding.js';
+import type { Results } from '../input.js';
+import type { Run } from '../prepare-run.js';
+import { realPathOf } from '../survey.js';
+import type { Baseline, BaselineUpdate } from './baseline-file.js';
+import { BaselineMatcher, type Comparison, type Match } from './baseline-matcher.js';
+import { CheckedScope } from './checked-scope.js';
+import { exceeds, isGone, kindOf, type Counts, type Entry } from './entry.js';
+
+type EntryState =
+  /** It has as many findings as its count. */
+  | 'current'
+  /** It has as many findings as its count, but in another file. */
+  | 'moved'
+  /** It has more findings than its count. */
+  | 'exceeded'
+  /** It has fewer findings than its count, because a mistake was fixed or deleted. */
+  | 'outdated'
+  /** It has fewer findings than its count, but this run could not have found them all. */
+  | 'unchecked';
+
+interface BaselineContext {
+  readonly run: Run;
+  readonly inputs: Inputs;
+  readonly results: Results;
+  /** Whether new findings are accepted too, because the baseline is about to be written. */
+  readonly acceptsAll: boolean;
+}
+
+/** Call `accept` with the run's findings before any other method. */
+export class BaselineRun {
+  readonly #baseline: Baseline;
+  readonly #context: BaselineContext;
+  readonly #matcher: BaselineMatcher;
+  readonly #comparisons: Comparison[] = [];
+  /** Explains for each finding of an exceeded entry why it is reported again. */
+  readonly #advice = new Map<Finding, string>();
+  #scope: CheckedScope | undefined;
+  #newErrors: readonly Finding[] | undefined;
+  #hasStoppedCheck: boolean | undefined;
+
+  constructor(baseline: Baseline, context: BaselineContext) {
+    this.#baseline = baseline;
+    this.#context = context;
+    this.#matcher = new BaselineMatcher(baseline, context.inputs);
+  }
+
+  /** Returns the findings that are accepted. Each call has the full counts of the entries. */
+  accept(findings: readonly Finding[]): ReadonlySet<Finding> {
+    const comparison = this.#matcher.compare(findings);
+    this.#comparisons.push(comparison);
+    for (const [entry, { counts, findings: matched }] of comparison.matches)
+      if (exceeds(counts, entry))
+        for (const it of matched) this.#advice.set(it, describeExcess(counts, entry));
+    return this.#context.acceptsAll ? new Set(findings) : comparison.accepted;
+  }
+
+  /** Returns the findings that the baseline did not accept before this run. */
+  listNew(): Finding[] {
+    return this.#comparisons.flatMap(({ findings, accepted }) =>
+      findings.filter((it) => !accepted.has(it)),
+    );
+  }
+
+  /** If a finding is reported because its entry's count was exceeded, adds that count to its hint. */
+  withAcceptedCount(finding: Finding): Finding {
+    const advice = this.#advice.get(finding);
+    return advice === undefined ? finding : withAdvice(finding, advice);
+  }
+
+  /** Returns a warning if there are entries to prune. */
+  describeOutdated(): string[] {
+    const entries = this.#listEntries('moved', 'outdated');
+    const [first] = entries;
+    if (first === undefined) return [];
+    const count = pluralize(entries.length, 'outdated entry', 'outdated entries');
+    const example = `${first.code} for ${first.file ?? first.object ?? ''}`;
+    const match = this.#findMatch(first);
+    const move =
+      match?.hasMoved === true
+        ? `, which is now in ${match.findings[0]?.diagnostic.file ?? ''}`
+        : '';
+    return [
+      `the baseline has ${count}, such as ${example}${move}; update it with --prune-baseline`,
+    ];
+  }
+
+  /** Returns the change to the file that the run's options ask for. */
+  planUpdate(): BaselineUpdate | undefined {
+    const { writeBaseline = false, pruneBaseline = false } = this.#context.run.options;
+    if (writeBaseline) return this.#planWrite();
+    return pruneBaseline ? this.#planPrune() : undefined;
+  }
+
+  /** Returns the update that accepts each finding of the run. */
+  #planWrite(): BaselineUpdate {
+    return {
+      baseline: this.#baseline,
+      removed: this.#listEntries('current', 'moved', 'exceeded', 'outdated'),
+      added: this.#comparisons.flatMap(({ findings }) => this.#matcher.toEntries(findings)),
+    };
+  }
+
+  /** Returns the update that rewrites entries to fit the findings which they already accept. */
+  #planPrune(): BaselineUpdate {
+    const removed = this.#listEntries('current', 'moved', 'outdated');
+    const findings = removed.flatMap((it) => this.#findMatch(it)?.findings ?? []);
+    return { baseline: this.#baseline, removed, added: this.#matcher.toEntries(findings) };
+  }
+
+  #listEntries(...states: EntryState[]): Entry[] {
+    return [...this.#baseline.entries.values()].filter((it) => states.includes(this.#stateOf(it)));
+  }
+
+  #findMatch(entry: Entry): Match | undefined {
+    return this.#comparisons.find(({ matches }) => matches.has(entry))?.matches.get(entry);
+  }
+
+  #stateOf(entry: Entry): EntryState {
+    const match = this.#findMatch(entry);
+    if (match !== undefined) {
+      if (exceeds(match.counts, entry)) return 'exceeded';
+      if (!exceeds(entry, match.counts)) return match.hasMoved ? 'moved' : 'current';
+    }
+    const { run, inputs, results } = this.#context;
+    this.#scope ??= new CheckedScope(this.#baseline.directory, run, inputs, results);
+    return this.#scope.wouldFind(entry) && !this.#mayReturn(entry) ? 'outdated' : 'unchecked';
+  }
+
+  /** Whether an entry's finding may come back once this run's new errors are fixed. */
+  #mayReturn(entry: Entry): boolean {
+    if (this.#context.acceptsAll || entry.file === undefined) return false;
+    this.#newErrors ??= this.listNew().filter(({ diagnostic }) => isError(diagnostic));
+    // The API server gives no warnings for an object that it rejects.
+    const isRejected = ({ diagnostic }: Finding): boolean =>
+      diagnostic.object?.kind === kindOf(entry);
+    if (entry.code === 'server-warning' && this.#newErrors.some(isRejected)) return true;
+    // A file that is gone may have moved into a chart or a root that cannot be rendered now.
+    this.#hasStoppedCheck ??=
+      this.#newErrors.some(stopsCheck) || listMissingPrograms(this.#context.inputs).length > 0;
+    return this.#hasStoppedCheck && isGone(resolve(this.#baseline.directory, entry.file));
+  }
+}
+
+function describeExcess(found: Counts, entry: Entry): string {
+  return found.count > entry.count
+    ? `the baseline accepts ${entry.count} of these ${found.count} findings`
+    : `the baseline accepts this in ${entry.builds ?? 1} of ${found.builds ?? 1} builds`;
+}
+
+/** Returns the programs that the selected files need, and that are not on PATH. */
+export function listMissingPrograms({ trees, repositories }: Inputs): string[] {
+  const hasSelectedChart = (): boolean =>
+    repositories.some(({ charts, selectedFiles }) =>
+      charts.some((chart) => selectedFiles.some((file) => isInside(chart, realPathOf(file)))),
+    );
+  return [
+    ...(trees.lacksProgram ? ['kubectl or kustomize'] : []),
+    ...(findProgram('helm') === undefined && hasSelectedChart() ? ['helm'] : []),
+  ];
+}
