@@ -53,7 +53,8 @@ function recount(
   // An error such as a failed build has no object. `resultOf` counts one anyway, so that no report
   // says "1 error in 0 objects". If a filter has removed the error, that object is removed too.
   const hasLostFindings = diagnostics.length < result.diagnostics.length;
-  if (input.role === 'kustomize' && hasLostFindings) return { ...updated, objects: invalidObjects };
+  if (input.role === 'findings-only' && hasLostFindings)
+    return { ...updated, objects: invalidObjects };
   return { ...updated, objects: Math.max(result.objects - templateCount, invalidObjects) };
 }
 
@@ -81,7 +82,7 @@ function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): 
 const isOtherFile: Counter = (result, { role, objectId }) =>
   objectId === undefined &&
   role !== 'chart-template' &&
-  role !== 'kustomize' &&
+  role !== 'findings-only' &&
   !hasObjects(result);
 
 export function countResults(

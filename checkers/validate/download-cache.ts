@@ -34,7 +34,7 @@ export const isOutage = (error: unknown): boolean =>
 
 type Parser<T> = (text: string) => T;
 
-interface Entry<T> {
+interface CacheEntry<T> {
   /** The parsed body, or undefined for a cached 404. */
   readonly value: T | undefined;
   readonly isExpired: boolean;
@@ -125,7 +125,7 @@ const isNotFound = (error: unknown): boolean =>
 const fileOf = (url: string): string =>
   join(userCacheDir(), 'frontdesk', 'schemas', createHash('sha256').update(url).digest('hex'));
 
-async function readEntry<T>(url: string, parse: Parser<T>): Promise<Entry<T> | undefined> {
+async function readEntry<T>(url: string, parse: Parser<T>): Promise<CacheEntry<T> | undefined> {
   try {
     const ageMs = systemClock.now() - (await stat(fileOf(url))).mtimeMs;
     const text = await readFile(fileOf(url), 'utf8');

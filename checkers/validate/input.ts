@@ -31,10 +31,10 @@ export interface Input extends WithFacts {
    * How the report counts the input.
    * - `complete`: its objects must have all required fields.
    * - `incomplete`: its objects may lack fields, as those of a patch do.
-   * - `kustomize`: it has no objects, only findings such as a failed build or a repeated key.
+   * - `findings-only`: it has no objects, only findings such as a failed build.
    * - `chart-template` and `other`: it is not checked.
    */
-  readonly role: 'complete' | 'incomplete' | 'kustomize' | 'chart-template' | 'other';
+  readonly role: 'complete' | 'incomplete' | 'findings-only' | 'chart-template' | 'other';
   /** The kustomization in whose build the input was found. */
   readonly root?: string;
   /** The values file or the object with which a chart was rendered. */
@@ -164,7 +164,7 @@ export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
 /** Returns an input for a mistake that has been found already. */
 export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
   name: diagnostic.file,
-  role: 'kustomize',
+  role: 'findings-only',
   ...(root !== undefined && { root }),
   objectId: 'kustomization',
   check: () => resultOf([diagnostic]),

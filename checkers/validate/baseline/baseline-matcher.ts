@@ -108,7 +108,8 @@ export class BaselineMatcher {
     const exact = entries.get(key);
     if (exact !== undefined) return exact;
     const redacted = this.#namer.redact(name);
-    // An error turns into a warning when no cluster deploys its file any more. That is nothing new.
+    // An error's entry also accepts a warning, which the error becomes if no cluster deploys its
+    // file.
     return entries.get(keyOf(redacted)) ?? entries.get(keyOf({ ...redacted, severity: 'error' }));
   }
 }

@@ -55,7 +55,10 @@ export class CheckedScope {
     return this.#isSelected(file) && this.#isCheckedFor(entry, file);
   }
 
-  /** Such an entry has no file. It lasts until its kind has a schema, or until no object has that kind. */
+  /**
+   * A `missing-schema` entry has no file. It stays until its kind has a schema, or no object has
+   * that kind.
+   */
   #wouldFindMissingSchema({ object: qualifiedKind = '' }: Entry): boolean {
     if (!this.#isInSearchedDirectory(this.#baselineDirectory)) return false;
     const { catalog, options } = this.#run;

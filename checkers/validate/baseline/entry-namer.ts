@@ -30,7 +30,7 @@ export class EntryNamer {
   /** The result may contain the value of a Secret, so it must pass `redact` before it is written. */
   nameOf(finding: Finding): EntryName {
     const { file, code, severity, object, field } = finding.diagnostic;
-    // A report has one such warning for each kind, in whichever file comes first.
+    // A `missing-schema` entry has no file, because the warning is in whichever file comes first.
     if (code === 'missing-schema' && object !== undefined)
       return { code, severity, object: qualifiedKindOf(object) };
     return {
@@ -55,7 +55,8 @@ export class EntryNamer {
 
   /** Hides the values of Secrets, which a substitution may have put into the object's name or a key. */
   redact(name: EntryName): EntryName {
-    // A run on a few files may not have read the Secret, so an entry that fits shows what to hide.
+    // A run on a few files may not have read the Secret, and so cannot recognize its value. An
+    // existing entry that matches apart from its `<hidden>` shows which part to hide.
     const known = this.#redactedEntries.find(
       (it) => it.file === name.file && matchesParts(keyOf(name), keyOf(it).split(hiddenValue)),
     );

@@ -12,7 +12,9 @@ export interface Entry {
   readonly severity: Diagnostic['severity'];
   /** `KIND/NAME`, or `KIND` in a chart, or `APIVERSION/KIND` for a kind without a schema. */
   readonly object?: string | undefined;
-  /** It has no indices, as in `spec.containers[].image`, because a new item would shift them. */
+  /**
+   * The field without list indexes, as in `spec.containers[].image`, so that items may be inserted.
+   */
   readonly field?: string | undefined;
   /** Whether only a run with `allTemplates` finds the mistake. */
   readonly allTemplates?: boolean | undefined;
@@ -52,7 +54,9 @@ const toCounts = (count: number, builds: number): Counts => ({
   builds: builds > 1 ? builds : undefined,
 });
 
-/** The keys sort by file. */
+/**
+ * Returns a string that identifies an entry. It starts with the file, by which entries are sorted.
+ */
 export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 

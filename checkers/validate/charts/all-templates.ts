@@ -1,4 +1,6 @@
-// Renders one chart with generated values. It looks only for mistakes that a sample value cannot cause.
+// Implements --all-templates for one chart: it renders the chart with generated values that enable
+// more templates, and checks the new output. The values are only samples, so it reports only
+// mistakes that no value can cause, such as an unknown field.
 import { join } from 'node:path';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -49,7 +51,9 @@ type Edits = readonly ValueEdit[];
 const maxRenderingsPerRound = 20;
 const reportedCodes = ['unknown-field', 'wrong-type', 'unknown-kind', 'not-an-object'];
 
-/** An invalid value with a correction, such as `tcp` for `TCP`, is wrong whatever the other fields are. */
+/**
+ * Whether no sample can have caused a mistake. An invalid value counts if it has a fix, like `tcp`.
+ */
 const isReportable = ({ code, fixes }: Diagnostic): boolean =>
   reportedCodes.includes(code) || (code === 'invalid-value' && fixes !== undefined);
 
@@ -74,7 +78,8 @@ export class AllTemplates {
 
   constructor(start: RenderedCase, capabilities: Capabilities, deps: Deps) {
     this.#start = start;
-    // A template such as a ServiceMonitor also needs the API that it asks for.
+    // All CRDs are claimed to exist, because a template such as a ServiceMonitor tests
+    // `.Capabilities`.
     this.#capabilities = { ...capabilities, hasCrd: () => true };
     this.#deps = deps;
     this.#templates = readTemplates(start.input.chart);
@@ -105,7 +110,10 @@ export class AllTemplates {
     return rendering;
   }
 
-  /** Resolves to `kept` and those of `edits` with which the chart still renders. */
+  /**
+   * Returns `kept` plus those `edits` with which the chart still renders. If Helm fails, the edits
+   * are split in two, and each part is tried in turn.
+   */
   async #keepRenderable(kept: Edits, edits: Edits, maxRenderings: number): Promise<Edits> {
     if (edits.length === 0 || this.#renderings.size >= maxRenderings) return kept;
     const all = [...kept, ...edits];
@@ -116,7 +124,8 @@ export class AllTemplates {
       await this.#addFailure(error, kept, edits);
       return kept;
     }
-    // The edits that the failing template does not read can usually be kept in one step.
+    // The split separates the edits that the failing template reads, because the others usually all
+    // work.
     const suspects =
       this.#listNarrowings(edits, this.#locate(error)).find(
         (it) => it.length > 0 && it.length < edits.length,
@@ -140,7 +149,7 @@ export class AllTemplates {
       const paths = listValuePaths(part);
       return edits.filter(({ path }) => paths.some((it) => isWithin(path, it)));
     };
-    // The first condition switches on the whole template, and the nearest ones the line.
+    // The first `if` usually enables the whole template, and the lines nearby enable this line.
     const line = at?.line ?? 0;
     const near = [
       lines.find((it) => /\{\{-?\s*if\b/.test(it)),
@@ -162,7 +171,10 @@ export class AllTemplates {
     };
   }
 
-  /** @param culprit The edit that has turned a rendering with `kept` into the error. */
+  /**
+   * Reports a failure of Helm, unless the sample value may be its cause.
+   * @param culprit The one edit that makes Helm fail when it is added to `kept`.
+   */
   async #addFailure(error: string, kept: Edits, culprit: Edits): Promise<void> {
     const { checks, context, selected } = this.#deps;
     const all = [...kept, ...culprit];
@@ -184,7 +196,7 @@ export class AllTemplates {
       return;
     const at = this.#locate(error);
     const guesses = this.#listNarrowings(kept, at).map((it) => [...it, ...culprit]);
-    // The line in Helm's output depends on the other values.
+    // Errors are compared without their line numbers, which change with the other values.
     const withoutNumbers = (text = ''): string => text.replaceAll(/\d+/g, '');
     const command = await this.#findCommand(
       guesses,
@@ -243,7 +255,7 @@ export class AllTemplates {
     );
   }
 
-  /** Returns true once for each mistake that is worth reporting, and that no case has. */
+  /** Whether a mistake is to be reported. It is also recorded, so that it is reported only once. */
   #claim(found: Diagnostic): boolean {
     const { foundMistakes } = this.#deps.checks;
     // A generated map has the keys `sample-a` and `sample-b`, which show one mistake twice.
@@ -253,7 +265,10 @@ export class AllTemplates {
     return true;
   }
 
-  /** Returns the command for the first guess with which Helm confirms the mistake, or else for all edits. */
+  /**
+   * Returns a short `helm template` command that reproduces a mistake. It has the first of
+   * `guesses` that still shows the mistake, or else all edits.
+   */
   async #findCommand(
     guesses: readonly Edits[],
     all: Edits,
@@ -268,7 +283,8 @@ export class AllTemplates {
   #formatCommand(edits: Edits): string {
     const { chart, values, prepared } = this.#start.input;
     const { names } = prepared.askedApis;
-    // Helm has got a copy, to which the dependencies were added.
+    // The run has rendered a copy with the dependencies added, so the user's command must add them
+    // too.
     const lacksDependencies = prepared.path !== chart && dependenciesOf(chart).length > 0;
     const args = [
       portableNameOf(chart) || '.',

@@ -31,7 +31,10 @@ import { listValuePaths } from './template-text.js';
 /** A values file, or the inline values of an object. */
 interface ValuesSource {
   readonly content: SourceField;
-  /** The key of a subchart, under which its defaults stand. */
+  /**
+   * For a subchart's defaults, its key in the parent's values, such as `['redis']`. Otherwise
+   * empty.
+   */
   readonly prefix: FieldPath;
   readonly isDefault: boolean;
   readonly isInline: boolean;
@@ -47,7 +50,7 @@ export interface ChartValue {
   readonly locate: () => SourceField | undefined;
 }
 
-/** In a chart's defaults, `${NAME}` is part of a shell script, because nothing substitutes there. */
+/** Whether a value has an unresolved `${NAME}`. In a chart's defaults, such a text is literal. */
 export const isUnknown = (it: ChartValue | undefined): boolean =>
   it?.isDefault === false && hasPlaceholder(it.value);
 
@@ -56,7 +59,7 @@ export class CaseValues {
   readonly #findInline: (path: FieldPath) => SourceField | undefined;
   readonly #isGivenElsewhere: (path: FieldPath) => boolean;
   readonly #scopes: readonly Scope[];
-  /** The first one takes precedence. */
+  /** The sources in order of precedence, the highest first. */
   readonly #sources: readonly ValuesSource[];
   #all: readonly ChartValue[] | undefined;
 
@@ -92,7 +95,10 @@ export class CaseValues {
     this.#sources = [...given.toReversed(), ...defaults];
   }
 
-  /** Returns the paths that a text of a template reads. A subchart has its values under its key. */
+  /**
+   * Returns the values that a piece of a template reads. In the subchart `redis`, `.Values.port`
+   * gives `redis.port`.
+   */
   listPathsIn(text: string, template: TemplateText): FieldPath[] {
     const { prefix = [] } =
       this.#scopes.findLast(({ directory }) =>
@@ -141,7 +147,10 @@ export class CaseValues {
     return { path, value: field.value ?? null, isDefault, locate };
   }
 
-  /** Whether the `condition` of a dependency is false. Its first path with a boolean decides. */
+  /**
+   * Whether a dependency's `condition` is false. As in Helm, its first path that has a boolean
+   * decides.
+   */
   disables(condition: string): boolean {
     const values = condition.split(',').map((path) => this.find(path.trim().split('.'))?.value);
     return values.find((it) => typeof it === 'boolean') === false;
@@ -178,7 +187,10 @@ export class CaseValues {
     return siblings.find((it) => it.path.at(-1) === intended);
   }
 
-  /** Returns the value on a path that the case gives another type than the defaults do. */
+  /**
+   * Returns the first value along a path whose type differs from the default's, as `image: nginx`
+   * does if the default is a map with `image.tag`.
+   */
   findRetyped(path: FieldPath): ChartValue | undefined {
     for (const end of path.keys()) {
       const value = this.find(path.slice(0, end + 1));
@@ -202,7 +214,8 @@ export function listScopes(chart: string, prefix: FieldPath): Scope[] {
   const dependencies = dependenciesOf(chart);
   const subcharts = [
     ...listSubcharts(chart).filter(({ path }) => !isArchive(path)),
-    // The rendering has confined these directories, and has found no cycle.
+    // The rendering has already checked that these directories are in the repository, and form no
+    // cycle.
     ...dependencies.flatMap(({ name, directory: path }) =>
       path === undefined ? [] : { name, path },
     ),

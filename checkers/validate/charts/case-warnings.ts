@@ -1,4 +1,5 @@
-// Finds the mistakes of a case that no single object shows.
+// Finds the mistakes of a chart that the check of a single object cannot see: duplicate objects,
+// unknown hooks, and dependencies that Helm refuses.
 import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
@@ -16,7 +17,7 @@ export function findRepeatedObjects(
   { run, manifests }: ChartRendering,
   nameOf: Namer,
 ): Diagnostic[] {
-  // Helm creates a hook at another time than the release's object of the same name.
+  // Hooks are left out, because a hook may have the same name as an object of the release.
   const installed = manifests.filter(
     ({ object }) =>
       getString(object, 'metadata', 'name') !== '' &&

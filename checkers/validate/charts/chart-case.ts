@@ -10,7 +10,10 @@ export interface ChartCase {
   readonly name: string | undefined;
   /** The HelmRelease or the Application. */
   readonly owner?: KubeObject | undefined;
-  /** Whether the chart has been pulled, so that no report may name its files. */
+  /**
+   * Whether the chart was downloaded. Its files are not the user's, so no finding is placed in
+   * them.
+   */
   readonly isPulled?: boolean;
   /** The kustomization, if the case is an entry of its `helmCharts`. */
   readonly tree?: Tree | undefined;
@@ -22,7 +25,7 @@ export interface ChartCase {
   readonly isPartial?: boolean;
   /** For a file such as `values-prod.yaml`: the chart's other such files, on which it may build. */
   readonly otherPartialFiles?: readonly string[];
-  /** If the case is partial: the values files of all cases, which show what else may be given. */
+  /** For a partial case, the values files of all cases. A key that one of them sets is no typo. */
   readonly knownValuesFiles?: readonly string[] | undefined;
   /** Whether the case is skipped silently if it needs values, because other cases check the chart. */
   readonly isOptional?: boolean;
@@ -30,7 +33,7 @@ export interface ChartCase {
   readonly lacksChart?: boolean;
 }
 
-/** The defaults of a chart are incomplete on purpose. */
+/** The reason for skipping a case that lacks a value which the chart's user is meant to supply. */
 export class NeedsValues extends NotRendered {
   constructor() {
     super('it needs values');

@@ -1,5 +1,6 @@
-// Turns the output of Helm into inputs. Their check finds the mistakes in the output,
-// and only then are those placed in the user's files, because that takes further renderings.
+// Turns each object in Helm's output into an input. The input's `check` finds its mistakes, and its
+// `place` then moves them to the user's templates or values. The steps are separate because placing
+// may need further renderings.
 import { dirname, join, relative } from 'node:path';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -87,7 +88,9 @@ export class ChartChecks {
   readonly #warnings: WarningPlacement;
   /** The `mistakeKeyOf` each mistake so far, so that --all-templates does not report one again. */
   readonly foundMistakes = new Set<string>();
-  /** The results of the built-in objects without a mistake, by their text. Cases share most objects. */
+  /**
+   * Caches the results of valid built-in objects by their text, because cases share most objects.
+   */
   readonly #validObjects = new Map<string, FileResult>();
   #helmVersion: Promise<number> | undefined;
 
@@ -102,7 +105,10 @@ export class ChartChecks {
     return this.#deps.context.repository.kustomizations.sources;
   }
 
-  /** @param adapt Lets the caller change each input. */
+  /**
+   * Adds an input for each document.
+   * @param adapt Changes an input, or drops it by returning undefined.
+   */
   addDocuments(
     chartCase: ChartCase,
     documents: readonly SourceField[],
@@ -222,8 +228,9 @@ export class ChartChecks {
   }
 
   /**
-   * Helm 4 installs with a server-side apply, which rejects a repeated variable or port. A create
-   * warns about those, so only an object with such a warning needs Helm's version.
+   * Whether to check an object again as a server-side apply. Helm 4 installs that way, which turns
+   * the warning for a repeated variable or port into an error. To save time, Helm is asked for its
+   * version only if the object has a warning.
    */
   async #needsServerSideCheck({ owner, tree }: ChartCase, { diagnostics }: FileResult) {
     if ((owner ?? tree) !== undefined) return false;
@@ -394,7 +401,8 @@ export class ChartChecks {
       this.#deps.results.addInput(findingInput(error, undefined), [chart]);
       return;
     }
-    // The warning belongs to no path, so a directory with nothing else still counts as empty.
+    // The warning is added without a path, so a named directory with only this chart still fails as
+    // empty.
     for (const warning of this.#recordNotRendered(chart, reason, request))
       this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
   }

@@ -19,7 +19,7 @@ function withoutPlace({ severity, code, message, hint, object, field, facts }: F
   return { severity, code, message, hint, object, field, facts };
 }
 
-/** Without a line, the diagnostic names only the template. */
+/** Moves a diagnostic to a line of a template, or to the whole `file` if the line is unknown. */
 export function atTemplate(
   diagnostic: Diagnostic,
   file: string,
@@ -45,7 +45,10 @@ export function atTemplate(
   return { file: nameOf(template.file), range, ...withoutPlace(diagnostic), excerpt };
 }
 
-/** @param output The object that has the mistake. If it is a Secret, no value is shown. */
+/**
+ * Moves a diagnostic to the value `at`.
+ * @param output The rendered object. If it is a Secret, no value is shown.
+ */
 export function atValue(
   diagnostic: Diagnostic,
   problem: Problem | undefined,
@@ -55,7 +58,7 @@ export function atValue(
 ): Diagnostic {
   const { code, message } = diagnostic;
   const file = nameOf(at.file);
-  // A fix for the output also fits the value if the template has copied that as it is.
+  // A fix for the output also fits the value if the template has copied the value unchanged.
   const isCopied =
     problem !== undefined && equalJson(memberAt(output?.value, problem.path), at.value);
   const changes = isCopied ? problem.changes?.filter(({ type }) => type !== 'move') : undefined;
@@ -75,7 +78,7 @@ export function atValue(
   const working = fixes
     .filter(({ title }) => diagnostic.fixes?.some((it) => it.title === title))
     .map((fix) => withLineBreaksOf(readText(at.file), fix));
-  // A values file has credentials between its other values, so only a bare key is shown as context.
+  // Neighboring lines may have credentials, so the only context shown is a key without a value.
   const shown = excerpt.filter(({ mark, text }) =>
     mark === undefined ? text.trimEnd().endsWith(':') : !/[{[].*,/.test(text),
   );

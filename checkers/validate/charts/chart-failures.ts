@@ -83,7 +83,7 @@ export class ChartFailures {
           code: 'build-failed',
           message,
         };
-        // Helm names only the template whose output it cannot read, so that output is checked.
+        // Helm gives no line in the template, so the template's output is checked to find one.
         add(failure, async (result, catalog) => {
           const found = isArchive(file)
             ? undefined
@@ -120,7 +120,10 @@ export class ChartFailures {
     );
   }
 
-  /** Chooses the value, or else the template's line, or else the chart as a whole. */
+  /**
+   * Places a failure at its value if that is known, or else at the template's line or at
+   * Chart.yaml.
+   */
   #placeFailure({ message, line, at }: FailedRendering, { chart }: HelmRun): Diagnostic {
     const { nameOf } = this.#deps.selected;
     const file = nameOf(join(chart, 'Chart.yaml'));

@@ -40,22 +40,25 @@ export interface OutputMistake {
   /** The document. Its `file` is the template. */
   readonly written: SourceField;
   readonly line: number;
-  /** It is undefined for a mistake in the text, such as a syntax error. */
+  /** The faulty field, or undefined for a mistake in the text, such as a syntax error. */
   readonly problem: Problem | undefined;
 }
 
 export interface Cause {
-  /** It is undefined if the line is not known. */
+  /** The line of the template, if it is known. */
   readonly line: TemplateLine | undefined;
   readonly value?: ChartValue | undefined;
-  /** Whether the mistake comes from a value that is empty, or from the substitute of an unknown one. */
+  /** Set if the mistake comes from a value that is `empty`, or that has an `unknown` variable. */
   readonly input?: 'empty' | 'unknown' | undefined;
 }
 
 /** Matches an action that reads a helper, a variable, or a member of `with` or `range`. */
 const indirectInput = /\{\{[^}]*(?:\b(?:include|template|tpl)\b|\$\w|[\s(]\.(?![A-Z]))/;
 
-/** No value can fill a line such as `name: {{ .Chart.name }}`, which Helm 4 leaves empty. */
+/**
+ * Matches a line that reads only `.Chart` or `.Release`. If its output is empty, as for the typo
+ * `.Chart.name`, no missing value is the cause.
+ */
 const onlyBuiltInMember =
   /^[^{]*\{\{-? *\$?\.(?:Chart|Release)\.(?!AppVersion)\w+(?: *\| *quote)? *-?\}\}[^{]*$/;
 
@@ -126,13 +129,17 @@ export class ChartPlacement {
     return equal.length === 1 ? equal[0] : undefined;
   }
 
-  /** Whether the faulty line stays as it is after each empty value that it reads has been supplied. */
+  /**
+   * Whether the faulty line stays the same when the empty values that it reads are filled with
+   * samples. If so, those values are not the cause.
+   */
   async #survivesValues(
     line: TemplateLine,
     { document, index }: OutputLine,
     { written, problem }: OutputMistake,
   ): Promise<boolean> {
-    // The content of an empty field may come from the lines below it.
+    // An empty field cannot be tested this way, because its content may appear on the lines below
+    // it.
     if (problem !== undefined && looksEmpty(memberAt(written.value, problem.path))) return false;
     if (++this.#trialCount > maxTrialsPerCase) return false;
     const supplied = this.values
@@ -149,7 +156,7 @@ export class ChartPlacement {
     );
   }
 
-  /** Finds a value of the line that the case gives another type than the defaults do. */
+  /** Returns a value that the line reads, and whose type differs from that of its default. */
   #findRetyped(line: TemplateLine): ChartValue | undefined {
     return this.values
       .listPathsIn(textOf(line), line.template)
@@ -180,7 +187,8 @@ export class ChartPlacement {
     if (readsEmpty && !/\bdefault\b/.test(textOf(line))) return 'empty';
     if (problem === undefined || !looksEmpty(built) || !text.includes('{{')) return undefined;
     if (onlyBuiltInMember.test(textOf(line))) return undefined;
-    // A text such as `web-` is no sign of an empty value if all that the line reads is known.
+    // `web-` looks like the result of an empty value, but is not if each value that the line reads
+    // is set.
     if (!isEmpty(built ?? null) && !readsEmpty && !indirectInput.test(text)) return undefined;
     // A key that the template never writes is missing whatever the values are.
     const key = String(problem.path.at(-1));
@@ -228,7 +236,7 @@ export class ChartPlacement {
 
 function sampleLike(empty: Json): Json {
   if (Array.isArray(empty)) return ['sample'];
-  // The function `int` would turn a word into 0, as it does an empty value.
+  // The sample is a digit, because Helm's `int` turns a word into 0, just like an empty value.
   return isJsonObject(empty) ? { sample: 'sample' } : '1';
 }
 
@@ -250,7 +258,7 @@ function listSuspects(
   { text, isInserted }: { text: string; isInserted: boolean },
 ): ChartValue[] {
   if (problem === undefined) return [];
-  // A missing field is the mistake of the map that lacks it.
+  // For a missing field, the values are compared with the map that lacks it.
   const depth = problem.path.findLastIndex(
     (_, end) => memberAt(written.value, problem.path.slice(0, end + 1)) !== undefined,
   );
@@ -283,7 +291,7 @@ function resemblanceOf(value: Json, built: Json | undefined, { code }: Problem):
   if (typeof value === 'object' || typeof built === 'object')
     return value === '' && built === null ? 6 : 0;
   const text = String(value);
-  // If the value has the right type, the template has changed it.
+  // If a number or a boolean has become a string of the wrong type, the template has quoted it.
   if (text === String(built)) return code === 'wrong-type' && typeof value !== 'string' ? 0 : 6;
   return text !== '' && String(built).includes(text) && mayBreakName(text) ? 3 : 0;
 }
@@ -317,7 +325,10 @@ function isMisindented(
   return problem === undefined || (width < column && problem.changes?.[0]?.type === 'move');
 }
 
-/** For a value that a helper has made, returns the helper's line with the text that breaks it. */
+/**
+ * If a helper has produced an invalid name, returns the helper's line that has the invalid
+ * characters.
+ */
 function findCausingHelper(
   line: TemplateLine,
   built: Json | undefined,

@@ -66,14 +66,20 @@ const inputOf = (chart: string, prepared: PreparedChart, file: string | undefine
 export class ChartRenderer {
   readonly capabilities: Capabilities;
   readonly #deps: ChartRendererDeps;
-  /** The charts for which the repository declares a case, so that their defaults are not rendered. */
+  /**
+   * The charts that a delivery or `helmCharts` gives values. They are not rendered with only
+   * defaults.
+   */
   readonly #declared = new Set<string>();
   /** The charts that a HelmRelease takes from a tag or a commit, with values of its own. */
   readonly #pinned = new Set<string>();
   /** The charts that have been rendered with their own cases: the defaults, and the values files in them. */
   readonly #done = new Set<string>();
 
-  /** The cases of each chart that have been rendered, if `allTemplates` is set. */
+  /**
+   * With `allTemplates`, the rendered cases of each chart. The generated values are added to one of
+   * them.
+   */
   readonly #starts = new Map<string, RenderedCase[]>();
   #localDependencies: ReadonlySet<string> | undefined;
 
@@ -132,7 +138,8 @@ export class ChartRenderer {
   ): Promise<{ chartCase?: ChartCase; output: Output }> {
     const { selected, provenance, survey } = this.#deps;
     const { name, namespace, owner, values, workspace } = release;
-    // Only the unpacked files of a pulled chart can show which value causes a mistake.
+    // A downloaded chart is used unpacked, because finding the cause of a mistake needs its
+    // templates.
     const pulled = release.downloads.chart;
     const chart =
       pulled === undefined ? resolve(release.displayPath) : realPathOf(pulled.directory);
@@ -246,7 +253,10 @@ export class ChartRenderer {
     }
   }
 
-  /** @param isNeeded Whether the cases are rendered even if no selected file affects them. */
+  /**
+   * Renders a chart with its defaults and with each of its values files.
+   * @param isNeeded Whether to render even if no selected file affects it, as for an entrypoint.
+   */
   async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
     const { context, selected, checks, survey } = this.#deps;
     this.#done.add(chart);

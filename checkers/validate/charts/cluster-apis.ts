@@ -5,7 +5,7 @@ import { capabilitiesOf, matchApi } from '../../repository/helm/api-versions.js'
 import type { Capabilities } from '../../repository/model/chart.js';
 import { readText } from '../../repository/files/source-files.js';
 
-/** @param files Those in which CRDs are searched for. */
+/** @param files The files to search for CRDs. */
 export function findCapabilities(catalog: KindCatalog, files: readonly string[]): Capabilities {
   const served = catalog.resources.filter(({ isCustom }) => isCustom !== true);
   let crdTexts: readonly string[] | undefined;

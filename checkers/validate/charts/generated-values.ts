@@ -1,4 +1,5 @@
-// The values with which `--all-templates` switches on what the cases of a chart leave off.
+// Generates the values with which --all-templates enables more of a chart, such as
+// `ingress.enabled=true`. Round 1 sets well-known keys, and round 2 most other switches and names.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -19,15 +20,18 @@ type Round = (typeof rounds)[number];
 interface Sample {
   readonly round: Round;
   readonly key: RegExp;
-  /** It replaces a default of its own type that is false, zero or empty. */
+  /** The sample. It replaces only a default of the same type that is false, zero or empty. */
   readonly value: Json;
-  /** Charts give such a key forms of their own, so it is set only if a template copies it with `toYaml`. */
+  /**
+   * Whether to set the key only if a template copies it with `toYaml`. Otherwise its format is
+   * unknown.
+   */
   readonly needsCopy?: boolean;
 }
 
 export const sampleText = 'sample';
 const name = sampleText;
-/** A wrong indentation often shows only in the second line. */
+/** A map gets two entries, because a wrong indentation often shows only in the second line. */
 const twoEntries = { 'sample-a': 'a', 'sample-b': 'b' };
 const nodeSelectorTerms = [{ matchExpressions: [{ key: name, operator: 'Exists' }] }];
 
@@ -35,7 +39,7 @@ const nodeSelectorTerms = [{ matchExpressions: [{ key: name, operator: 'Exists' 
 const samples: readonly Sample[] = [
   { round: 1, key: /^(enabled?|create)$/, value: true },
   { round: 1, key: /(annotations|nodeSelector)$/i, value: twoEntries },
-  // The excepted keys are a boolean and two lists of Prometheus.
+  // Prometheus's `honorLabels`, `targetLabels` and `sourceLabels` are not maps of labels.
   { round: 1, key: /^labels$|(?<![hH]onor|[tT]arget|[sS]ource)Labels$/, value: twoEntries },
   { round: 1, key: /^resources$/, value: { limits: { cpu: '1' }, requests: { cpu: '1' } } },
   { round: 1, key: /securityContext$/i, value: { runAsNonRoot: true, runAsUser: 1000 } },
@@ -57,7 +61,7 @@ const samples: readonly Sample[] = [
   { round: 1, key: /^(extra)?volumes$/i, value: [{ name, emptyDir: {} }], needsCopy: true },
   { round: 1, key: /^(extra)?volumeMounts$/i, value: [{ name, mountPath: '/a' }], needsCopy: true },
   { round: 1, key: /(extra|init)Containers$/i, value: [{ name, image: name }], needsCopy: true },
-  // In `existingSecret: false`, the boolean stands for an absent name.
+  // Keys such as `existingSecret: false` are left alone, because they expect a name and not `true`.
   { round: 2, key: /^(?!existing|.*(name|class)$)/i, value: true },
   { round: 2, key: /./, value: 1 },
   { round: 2, key: /(name|secret)$/i, value: name },
@@ -73,7 +77,10 @@ function replaces({ value }: Sample, written: Json): boolean {
 const copiedValue =
   /toYaml \$?\.Values\.[\w.]+|with \$?\.Values\.[\w.]+(?= *-?\}\}[^{]*\{\{[^}]*toYaml \.[ )])/g;
 
-/** Returns the switches first. It leaves out what the case sets, and all that concerns a dependency. */
+/**
+ * Returns the edits of one round, booleans first. It changes only defaults, and none of a
+ * dependency.
+ */
 export function listValueEdits(
   round: Round,
   chart: string,

@@ -1,5 +1,5 @@
-// Explains why `helm template` has failed. Helm's errors have no codes, so this searches their text.
-// Each pattern stands beside a message of Helm 3 or 4 that it matches.
+// Explains why `helm template` has failed. Helm's errors have no codes, so this searches their
+// text. The comment of each pattern shows a message of Helm 3 or 4 that it matches.
 import { basename, join } from 'node:path';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -23,7 +23,7 @@ import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
 export type Explanation =
   | { readonly type: 'not-rendered'; readonly reason: NotRendered }
-  /** The output of a template is not valid, and a check of that output says more. */
+  /** A template's output is not valid YAML. The caller checks that output for a better message. */
   | { readonly type: 'bad-output'; readonly file: string; readonly message: string }
   /** A file of values does not parse. */
   | { readonly type: 'bad-values'; readonly content: SourceField }
@@ -178,11 +178,12 @@ export function missesBuiltInObject(error: string, values?: CaseValues): boolean
   if (keys.slice(0, nilIndex).includes('Values')) return false;
   if (builtInObjects.includes(name)) return true;
   if (nilIndex !== 0 || findMisspelled(name, builtInObjects) === undefined) return false;
-  // A key such as `values` or `release` may also be a member of the value of a `with`.
+  // Inside a `with`, `.values` or `.release` may be an ordinary key, so it needs a further sign of
+  // a typo.
   return /^[A-Z]/.test(name) || /^[A-Z]/.test(ofNil) || values?.find([ofNil]) !== undefined;
 }
 
-/** Whether the helpers or the defaults of another chart could fix an error. */
+/** Whether an error may come from the absence of another chart, with its helpers and defaults. */
 export function mayNeedOtherChart(error: string, chart: string): boolean {
   // By convention, the name of a helper starts with that of its chart.
   if (unknownHelper.test(error)) return !error.includes(`template "${basename(chart)}.`);
@@ -199,7 +200,8 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   const failure = { type: 'failed', message: toMessage(reason), line } as const;
   if (text.includes('parse error at')) return failure;
   if (missesBuiltInObject(text, values)) {
-    // The helper is usually right, and its caller has passed `.` in place of `$`.
+    // The message names the caller, because the usual mistake is to pass `.` to a helper instead of
+    // `$`.
     const [caller, helper] = Array.from(text.matchAll(templatePosition), ([it]) => basename(it));
     if (caller === undefined || helper === undefined) return failure;
     return { ...failure, message: `${failure.message}, in a call from ${caller}` };
@@ -229,7 +231,7 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   }
   const intended = paths.map((path) => values.findIntended(path)).find((it) => it !== undefined);
   if (intended !== undefined && !isDeliberate) {
-    // Either the template or the values have the wrong spelling, and other lines tell which.
+    // The typo is in the values if the template repeats its own spelling, and never uses theirs.
     const uses = line.template.lines.flatMap((it) => values.listPathsIn(it, line.template));
     const isValueUsed = uses.some((path) => isWithin(path, intended.path));
     const isRepeated =

@@ -1,6 +1,7 @@
-// Finds the line of a template that has written a line of Helm's output. Helm does not tell, so a
-// copy of the chart is rendered in which each key starts with its position, as `zq3x12qzimage:` does.
-// Unlike a comment, such a marker keeps the effect of `{{-` and `-}}`, and survives `fromYaml`.
+// Finds the line of a template that has written a line of Helm's output. Helm does not say, so a
+// copy of the chart is rendered in which each key has a marker: `image:` in line 12 of template 3
+// becomes `zq3x12qzimage:`. A YAML comment would not work, because it would change the effect of
+// `{{-`, and be lost in `fromYaml`.
 import { rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
@@ -54,7 +55,11 @@ export class MarkedChart {
     this.#context = context;
   }
 
-  /** @param marksHelpers A template that reads the keys of a helper's output fails if they are marked. */
+  /**
+   * Creates the marked copy.
+   * @param marksHelpers Whether to mark `_*.tpl` too, which breaks a chart that looks up keys in a
+   *   helper's output.
+   */
   static async create(
     run: HelmRun,
     context: RenderContext,
@@ -63,12 +68,12 @@ export class MarkedChart {
     const files = new TemplateFiles(run.chart);
     const copy = await mkdtemp(join(context.directory, 'chart-'));
     await copyChart(run.path, copy);
-    // A schema would reject the values that are changed to find a cause.
+    // The schemas are removed, because they would reject the test values of chart-placement.ts.
     for (const name of listChartFiles(copy))
       if (basename(name) === 'values.schema.json') rmSync(join(copy, name));
     const templates: TemplateText[] = [];
     for (const name of listTemplates(copy)) {
-      // The directory of an added dependency has a suffix.
+      // A dependency that the renderer has added is in a directory with the suffix `-added-N`.
       const position = files.locate(
         `chart/${name
           .split(sep)
@@ -117,7 +122,8 @@ function addMarkers({ lines, literals }: TemplateText, fileIndex: number): strin
     const start = beforeKey.exec(literals[index] ?? '')?.[0];
     if (start === undefined) return text;
     const rest = text.slice(start.length);
-    // An action at the start may be the end of one above, may trim the indentation, or may write nothing.
+    // A key that starts with an action is marked only if that prints a value, as `{{ $key }}:`
+    // does. A marker before any other action, such as `{{- if`, would change the output.
     const startsWithAction = literals[index]?.[start.length] === '\0';
     if (startsWithAction && !/^\{\{\s*[$.(]/.test(rest)) return text;
     return `${start}zq${fileIndex}x${index + 1}qz${rest}`;
@@ -146,7 +152,7 @@ export function findOutputLine(
     scoreOf,
   );
   if (document === undefined) return undefined;
-  // The real output starts with the name of its template.
+  // The real output starts with `---` and `# Source:`, which the marked lines do not have.
   const expected = line - firstLine - lines.findIndex((it) => !/^(?:---|# Source: )/.test(it));
   const wanted = lines[line - firstLine] ?? '';
   const keyOf = (it: string): string => it.replace(/:.*/s, '');
@@ -161,8 +167,9 @@ export function findOutputLine(
 const writingAction = /\{\{.*\b(?:toYaml|toJson|include|template|tpl|n?indent)\b|^\s*- .*\{\{/;
 
 /**
- * Returns the action that has inserted a line: a `toYaml`, or the `include` of the helper that has
- * the line. It is between the last key above that another template has written, and the next one.
+ * Returns the action that has inserted a line, such as a `toYaml` or an `include`. It goes up to
+ * the nearest key that another template or helper has written, and searches that template from
+ * there to its next key.
  */
 export function findInsertingAction({ document, index }: OutputLine): TemplateLine | undefined {
   const { sources, lines } = document;

@@ -15,7 +15,10 @@ import { CaseValues, type ChartValue } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
 import type { Cause } from './chart-placement.js';
 
-/** Helm replaces a list as a whole, so no other values file can add a field to an item. */
+/**
+ * Whether a value is a list item that the case sets. Helm replaces a list as a whole, so no other
+ * values file can add a missing field to it.
+ */
 const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
   !isDefault &&
   path.some((key) => typeof key === 'number') &&
@@ -33,7 +36,10 @@ export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase
   return (hasUnknownValues && value.isDefault) || dummyValue.test(stringOrEmpty(value.value));
 }
 
-/** Whether the faulty line of Helm's output has a value that a pipeline replaces before Helm runs. */
+/**
+ * Whether the faulty line has a placeholder such as `$HOST`, which a pipeline replaces before Helm
+ * runs.
+ */
 export function needsSubstitution(
   { code }: Diagnostic,
   output: string,

@@ -1,5 +1,5 @@
-// The user cannot edit a pulled chart, so a mistake that no value of the repository explains is
-// placed where the chart is named.
+// The user cannot edit a downloaded chart. So a mistake in its files is reported at the
+// HelmRelease, Application or kustomization that names the chart.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { findPaths } from '../../../client/diagnostics/problem.js';
 import { isInside } from '../../repository/files/root.js';

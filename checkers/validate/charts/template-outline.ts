@@ -14,7 +14,10 @@ import {
 
 /** A document, a list item, a key with its value, or an action that prints whole lines. */
 interface OutlineNode<Line> {
-  /** A document has `---`, and an item `-`. In a template, `\0` stands for each action. */
+  /**
+   * The text of the line: `---` for a document, and `-` for a list item. In a template, `\0` stands
+   * for each action.
+   */
   readonly text: string;
   readonly indent: number;
   readonly line: Line;
@@ -31,7 +34,7 @@ export interface PrintingLine {
   readonly isInserted: boolean;
 }
 
-/** Helpers may include each other without end. */
+/** Limits how deeply `include` is followed, because helpers may be recursive. */
 const maxIncludes = 200;
 /** Deeper levels rarely help to choose between two lines, and comparing them takes time. */
 const maxComparedDepth = 6;

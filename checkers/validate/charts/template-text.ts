@@ -1,5 +1,5 @@
-// Reads the text of a Go template as far as placing a mistake needs it. No verdict that an object is
-// valid depends on this file.
+// A rough, line-based reader of Go templates. It serves to find the line of a mistake, and never
+// decides that an object is valid.
 import { join } from 'node:path';
 import type { FieldPath } from '../../../client/diagnostics/problem.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -9,13 +9,16 @@ import { listChartFiles } from '../../repository/helm/chart-files.js';
 export const listTemplates = (chart: string): string[] =>
   listChartFiles(chart).filter((file) => /^(?:charts[\\/][^\\/]+[\\/])*templates[\\/]/.test(file));
 
-/** Go calls each `{{ … }}` an action. A comment may have any text. */
+/**
+ * Matches an action, which is Go's term for `{{ … }}`. A comment comes first, as it may contain
+ * `}}`.
+ */
 const action = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}|\{\{[^]*?\}\}/g;
 
 /** A line of a template. */
 export interface TemplateLine {
   readonly template: TemplateText;
-  /** From 1. */
+  /** The line number, counted from 1. */
   readonly line: number;
 }
 
@@ -27,7 +30,9 @@ export class TemplateText {
   readonly file: string;
   readonly text: string;
   readonly lines: readonly string[];
-  /** The lines with each action replaced by as many `\0`, so that only their literal text is left. */
+  /**
+   * The lines with each character of an action replaced by `\0`, which leaves their literal text.
+   */
   readonly literals: readonly string[];
 
   constructor(file: string, content: string) {

@@ -1,6 +1,6 @@
-// Finds a key of a case's values that the chart cannot read, and that resembles one that it can.
-// A key is a suspect if the defaults lack it and no template mentions it. Helm then confirms that
-// changing its value leaves the output as it is.
+// Finds misspelled keys in a values file, such as `replicaCont`. A key is a suspect if it resembles
+// one of the defaults, but neither the defaults nor a template has it. It is reported if a
+// rendering with another value gives the same output.
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { isWithin, parentOf, type FieldPath } from '../../../client/diagnostics/problem.js';
@@ -30,7 +30,7 @@ export async function findUnreadValues(
     return intended === undefined ? [] : { value, intended };
   });
   if (suspects.length === 0 || isArchive(run.path)) return [];
-  // A value can read another one, through `tpl`.
+  // The values files are searched too, because a value can read another one through `tpl`.
   const text = [...readTemplates(run.path), ...values.files.map((it) => it.document)]
     .map((it) => it.text)
     .join('\n');
@@ -39,14 +39,14 @@ export async function findUnreadValues(
     (it) => isArchive(it) || it.startsWith('files'),
   );
   const dependencies = dependenciesOf(run.chart).map(({ name, alias }) => alias || name);
-  // A template that is switched off may copy the whole map without naming the key.
+  // A disabled template may use the key without naming it, by copying its parent with `toYaml`.
   const mayBeCopied = (path: FieldPath): boolean =>
     hasUnreadText ||
     ['global', ...dependencies].includes(String(path[0])) ||
     listValuePaths(text).some((it) => isWithin(path, it));
   const changesOutput = async (path: FieldPath): Promise<boolean> => {
     const changed = await runHelmTemplate(values.withValue(path, probe), context);
-    // Random values differ in each rendering, but keep their length.
+    // Only the lengths are compared, because random values differ in each rendering.
     return changed.stdout.length !== stdout.length || changed.stdout.includes(probe);
   };
   const warnings: Diagnostic[] = [];
@@ -57,7 +57,7 @@ export async function findUnreadValues(
   } of unread.slice(0, maxSuspects)) {
     const at = locate();
     if (at === undefined || (await changesOutput(path))) continue;
-    // If the intended key has an effect, the template that reads the map is switched on.
+    // If the intended key has no effect either, the template that reads both may just be disabled.
     if (mayBeCopied(path) && !(await changesOutput([...parentOf(path), intended]))) continue;
     warnings.push(toWarning(path, intended, at, selected.nameOf));
   }
@@ -77,7 +77,8 @@ function toWarning(path: FieldPath, intended: string, at: SourceField, nameOf: N
     undefined,
     nameOf,
   );
-  // A misspelled key, such as `pasword`, does not show that its value is a credential.
+  // There is no excerpt, because a misspelled key such as `pasword` is not recognized as a
+  // credential.
   return { ...warning, excerpt: undefined };
 }
 

@@ -1,4 +1,4 @@
-// Lists what a rendered chart has that no case has turned into an object.
+// Lists the templates of a chart that have produced no object in any case, and so were not checked.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readText } from '../../repository/files/source-files.js';
@@ -9,7 +9,10 @@ import { isArchive } from '../../repository/model/project-format.js';
 import { realPathOf } from '../survey.js';
 import { listScopes } from './case-values.js';
 
-/** Returns templates and packed subcharts. @param used The real paths that have yielded an object. */
+/**
+ * Returns the unused templates and packed subcharts of the chart `top`.
+ * @param used The real paths that have yielded an object.
+ */
 export function listUnrenderedTemplates(top: string, used: ReadonlySet<string>): string[] {
   return listScopes(top, []).flatMap(({ directory: chart }) => {
     const isIgnored = readHelmIgnore(chart);
@@ -22,7 +25,8 @@ export function listUnrenderedTemplates(top: string, used: ReadonlySet<string>):
         (path) =>
           isUnused(path) && roleInChart({ path, chart, text: readText(path) }) === 'template',
       );
-    // An archive that is always enabled and yields nothing is a library.
+    // Only a subchart with a `condition` counts. One that is always enabled and yields nothing is a
+    // library.
     const optional = dependenciesOf(chart).filter(
       (it) => it.condition !== '' && it.directory === undefined,
     );

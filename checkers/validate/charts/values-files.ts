@@ -1,4 +1,4 @@
-// Finds the values files that are cases of a chart without any delivery.
+// Finds the values files with which a chart is rendered, apart from those that a delivery names.
 import { basename, isAbsolute, join } from 'node:path';
 import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import { expandPathPattern } from '../../repository/files/path-pattern.js';
@@ -20,13 +20,13 @@ const unquotedAction = /(?:^|[:-] ) *\{[{%]/m;
 const blockScalar = /^( *).*[:-] +[|>][-+\d]*\r?\n(?:\1 .*|\r?\n)*/gm;
 
 export interface ValuesFiles {
-  /** Each has all the values of an installation. */
+  /** The files of `ci/` and `eachValues`. Each must have all the values that the chart requires. */
   readonly complete: readonly string[];
   /** Files such as `values-prod.yaml`, which may need others. */
   readonly partial: readonly string[];
   /** Whether `eachValues` matches a file. */
   readonly hasRequested: boolean;
-  /** The patterns of the settings with a match outside the repository. */
+  /** The `eachValues` patterns from the settings that match a file outside the repository. */
   readonly refusedPatterns: readonly string[];
 }
 
@@ -46,7 +46,10 @@ function isManifest(file: string): boolean {
   return [/^apiVersion:/m, /^kind:/m, /^metadata:/m].every((key) => key.test(text));
 }
 
-/** A file that Git ignores has the settings and credentials of one developer. */
+/**
+ * Whether a file can be a case. One that Git ignores is left out, as it has a developer's own
+ * settings.
+ */
 const isUsable = (file: string): boolean =>
   !exampleName.test(file) && !needsOtherTool(file) && !isManifest(file) && !isIgnoredByGit(file);
 
@@ -57,7 +60,8 @@ export async function findValuesFiles(
   const match = async (pattern: string): Promise<string[]> =>
     (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(isFile);
   const isInRepository = (file: string): boolean => !leadsOut(survey.repository.root, file);
-  // A pull request can change the settings, but not a flag.
+  // Only a flag may name a file outside the repository, because a pull request can change the
+  // settings.
   const isFromFlag = run.bounds?.eachValues === undefined;
   const requested: string[] = [];
   const refusedPatterns: string[] = [];

@@ -33,7 +33,7 @@ import { withFact, type WithFacts } from '../findings/facts.js';
 import { resultOf, type Input } from '../input.js';
 import { explainBuildFailure } from '../kustomize/build-failure.js';
 import { toBuiltObject } from '../kustomize/built-object.js';
-import { placeAtLine, placeFinding, withPatchesOf } from '../kustomize/placement.js';
+import { placeAtLine, placeProblem, withPatchesOf } from '../kustomize/placement.js';
 import type { SelectedTree, TreeDelivery } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
 import { usesRemoteCharts, type Run } from '../prepare-run.js';
@@ -232,7 +232,7 @@ export class DeliveryChecks {
     if (written === undefined) return;
     const { results, selected } = this.#deps;
     const at = findUse(written, `\${${name}`);
-    const placed = placeFinding({ ...mistake, at }, selected.nameOf);
+    const placed = placeProblem({ ...mistake, at }, selected.nameOf);
     const edits = [...(tree?.roles ?? [])].flatMap(([file, role]) =>
       role === 'resource' ? [] : file,
     );
@@ -333,7 +333,7 @@ export class DeliveryChecks {
   }
 
   #add(problem: KustomizeProblem, tree: Tree | undefined, mayBeExplained = false): void {
-    const diagnostic = placeFinding(problem, this.#deps.selected.nameOf);
+    const diagnostic = placeProblem(problem, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained });
   }
 }

@@ -36,7 +36,7 @@ import {
 } from '../../repository/files/source-files.js';
 import { withFact, type FoundDiagnostic, type WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
-import { placeFinding, Placement } from '../kustomize/placement.js';
+import { placeProblem, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
@@ -50,7 +50,7 @@ export interface Producer {
   readonly owner: KubeObject | undefined;
 }
 
-interface Entry extends Producer {
+interface ObjectRecord extends Producer {
   readonly manifest: RenderedManifest;
   /** The objects of the same cluster. */
   readonly cluster: KnownManifests;
@@ -70,7 +70,7 @@ export class Provenance {
   readonly #index: KustomizationIndex;
   readonly #selected: SelectedFiles;
   readonly #realPaths = new Map<string, string>();
-  readonly #entries = new WeakMap<KubeObject, Entry>();
+  readonly #entries = new WeakMap<KubeObject, ObjectRecord>();
 
   constructor(index: KustomizationIndex, selected: SelectedFiles) {
     this.#index = index;
@@ -190,7 +190,7 @@ export class Provenance {
     const { apiVersion, kind, metadata } = owner;
     // With the object, a pattern of `ignore` can accept the mistake for one delivery.
     const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
-    if (at !== undefined) return { ...placeFinding({ ...mistake, at }, nameOf), object };
+    if (at !== undefined) return { ...placeProblem({ ...mistake, at }, nameOf), object };
     // A chart has rendered the object, so its template and its values are searched for the text.
     const file = this.fileOf(owner);
     const text = stringOrEmpty(memberAt(owner, path));
@@ -198,7 +198,7 @@ export class Provenance {
     const value = range === undefined ? this.#findInValuesFiles(owner, text) : undefined;
     // There is no excerpt, because a neighboring line of a values file may have a credential.
     if (value !== undefined)
-      return { ...placeFinding({ ...mistake, at: value }, nameOf), excerpt: undefined, object };
+      return { ...placeProblem({ ...mistake, at: value }, nameOf), excerpt: undefined, object };
     return { file: nameOf(file), ...(range && { range }), severity, code, message, hint, object };
   }
 

@@ -30,7 +30,7 @@ export const listMergePatches = (layer: Layer, sources: SourceFiles): SourceFiel
 /** @param name The patch's file, as the report names it. */
 export const patchFieldsInput = ({ document }: SourceField, name: string): Input => ({
   name,
-  role: 'kustomize',
+  role: 'findings-only',
   check: (catalog, options) => {
     const { diagnostics } = checkDocument(name, document, catalog, {
       ...options,

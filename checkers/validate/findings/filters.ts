@@ -174,7 +174,7 @@ export const filters = [
  * Whether a finding is about a whole build, so that it matters whichever of its files is selected.
  */
 const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
-  diagnostic.code === 'not-built' || (input.role === 'kustomize' && input.root !== undefined);
+  diagnostic.code === 'not-built' || (input.role === 'findings-only' && input.root !== undefined);
 
 /** An error with one of these codes also fails the build, whose own message is less clear. */
 const buildStoppers = ['syntax', 'encoding', 'repeated-key', 'not-an-object', 'wrong-type'];

@@ -55,7 +55,7 @@ export function stopsCheck({ diagnostic, input }: Finding): boolean {
   if (stoppingCodes.includes(diagnostic.code)) return true;
   if (diagnostic.code === 'syntax') return isError(diagnostic) || input.isChartOutput === true;
   // Any error in a kustomization itself, such as an unknown field, stops its build.
-  return isError(diagnostic) && input.role === 'kustomize' && diagnostic.object === undefined;
+  return isError(diagnostic) && input.role === 'findings-only' && diagnostic.object === undefined;
 }
 
 /**

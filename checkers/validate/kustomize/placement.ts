@@ -40,7 +40,7 @@ import { ambiguousScalar } from './tree-outcome.js';
 /**
  * Turns a problem that already has its source field, such as a missing resource, into a diagnostic.
  */
-export function placeFinding(
+export function placeProblem(
   { at, ...problem }: KustomizeProblem,
   nameOf: (file: string) => string,
 ): Diagnostic {

@@ -36,7 +36,7 @@ import {
 } from '../input.js';
 import { displayNameOf } from '../survey.js';
 import { writtenNameOf, type BuiltObject } from './built-object.js';
-import { placeFinding, Placement } from './placement.js';
+import { placeProblem, Placement } from './placement.js';
 import { applyingOf, listTops, type SelectedTree } from './select-trees.js';
 import { toCandidate } from './target.js';
 import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
@@ -144,12 +144,12 @@ export class TreeInputs {
       this.errors.push(`cannot build ${requestedAs}, because ${blocker.reason}`);
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
     for (const problem of problems) {
-      const diagnostic = placeFinding(problem, nameOf);
+      const diagnostic = placeProblem(problem, nameOf);
       const input = findingInput(diagnostic, name);
       this.#add(outcome.type === 'failed' ? { ...input, explainedBy } : input, [checked]);
     }
     for (const problem of listRestrictions(checked))
-      this.#add(findingInput(placeFinding(problem, nameOf), name), [checked]);
+      this.#add(findingInput(placeProblem(problem, nameOf), name), [checked]);
   }
 
   #addBuild(objects: readonly BuiltObject[], checked: CheckedTree): void {
@@ -191,7 +191,7 @@ export class TreeInputs {
     const trees = (this.#usesByFile.get(problem.at.file) ?? []).map(({ checked }) => checked);
     const [first] = trees;
     if (first === undefined) return;
-    const diagnostic = placeFinding(problem, (file) => this.#nameOf(file, first));
+    const diagnostic = placeProblem(problem, (file) => this.#nameOf(file, first));
     this.#add(findingInput(diagnostic, undefined), trees);
   }
 
@@ -429,7 +429,7 @@ function textInput(name: string, file: string, { role, checked }: Use, isUnbuilt
   const keptValue = role === 'patch' ? 'one' : 'the last';
   return {
     name,
-    role: 'kustomize',
+    role: 'findings-only',
     check: () => {
       const documents = checked.index.sources.documentsOf(file).map(({ document }) => document);
       const diagnostics = checkText(name, documents, keptValue).flatMap(
