@@ -1,10 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { expect, it } from '@jest/globals';
-import { ApiClient } from '../../client/api-client.js';
+import { ApiClient, ServerError } from '../../client/api-client.js';
 import { RestMapper } from '../../client/rest-mapper.js';
-import { HttpTransport } from '../../client/transport/http-transport.js';
+import { HttpTransport, openClient } from '../../client/transport/http-transport.js';
+import { startCluster } from '../../cluster/index.js';
 import { onTestFinished } from '../support/cleanup.js';
+import { widgets } from '../support/servers/cluster-in-process.js';
 
 it('findKind does not join a discovery request that another caller has given up', async () => {
   const server = createServer().listen(0, '127.0.0.1');
@@ -28,4 +30,40 @@ it('findKind does not join a discovery request that another caller has given up'
   const resources = [{ name: 'pods', singularName: 'pod', kind: 'Pod', namespaced: true }];
   server.on('request', (_request, response) => response.end(JSON.stringify({ resources })));
   expect(await findPod(undefined)).toMatchObject({ plural: 'pods' });
+});
+
+it('listPreferred gets from two requests what a server without aggregated discovery lists', async () => {
+  const cluster = await startCluster({ objects: [widgets] });
+  onTestFinished(() => cluster.stop());
+  const client = await openClient(cluster.kubeconfigPath);
+  onTestFinished(() => client.close());
+  const paths: string[] = [];
+  const aggregated = new RestMapper({
+    json(request) {
+      paths.push(request.path);
+      return client.json(request);
+    },
+  });
+  const plain = new RestMapper({ json: ({ path }) => client.json({ path }) });
+  expect(await aggregated.listPreferred()).toEqual(await plain.listPreferred());
+  expect(paths).toEqual(['/api/v1', '/apis']);
+});
+
+it('listPreferred reports a stale version, and omits a resource that has only subresources', async () => {
+  const group = (name: string, version: object) => ({
+    metadata: { name },
+    versions: [{ version: 'v1', ...version }],
+  });
+  const items = [
+    group('metrics.test', { freshness: 'Stale' }),
+    group('consoles.test', { resources: [{ resource: 'machines', responseKind: { kind: '' } }] }),
+  ];
+  const documents = { '/api/v1': { resources: [] }, '/apis': { items } };
+  const mapper = new RestMapper({
+    json: async ({ path }) => documents[path] ?? Promise.reject(new ServerError(503, 'down')),
+  });
+  expect(await mapper.listPreferred()).toEqual({
+    resources: [],
+    failures: ['metrics.test/v1 (down)'],
+  });
 });
