@@ -62,12 +62,14 @@ export function buildCommonJs() {
   const libraries = { index, store, testing };
   const programs = { program: 'cli/program.ts', worker: 'checkers/try/cases/case-worker.ts' };
   // cli/process/choose-bundle.ts says which commands run from each file.
+  const fullBundle = writeCachedBundle(
+    'all.js',
+    { ...libraries, ...programs },
+    { external: [...(nodeOptions.external ?? []), omittedModule] },
+  );
   const metafiles = [
-    writeCachedBundle(
-      'all.js',
-      { ...libraries, ...programs },
-      { external: [...(nodeOptions.external ?? []), omittedModule] },
-    ),
+    fullBundle,
+    writeOverview(fullBundle),
     writeCachedBundle('validate.js', { program: 'cli/validate-program.ts' }, shortCommandOptions),
     ...writeClientCommands(),
     writeCachedBundle('lsp.js', { program: 'cli/lsp-program.ts' }),
@@ -89,6 +91,25 @@ export function buildCommonJs() {
 }
 
 /**
+ * Writes the program without the modules that the command tables load on demand. It can only list
+ * the commands and print the version.
+ *
+ * @param {import('esbuild').Metafile} fullBundle
+ */
+function writeOverview({ inputs }) {
+  const omitted = ['cli/command-table.ts', 'cli/client-commands.ts', 'cli/help-of.ts']
+    .flatMap((table) => inputs[table]?.imports ?? [])
+    .filter(({ kind, path }) => kind === 'dynamic-import' && path !== 'cli/commands/version.ts')
+    .map(({ path }) => `./${path}`);
+  const external = [...(nodeOptions.external ?? []), omittedModule, ...omitted];
+  return writeCachedBundle(
+    'overview.js',
+    { program: 'cli/program.ts' },
+    { ...shortCommandOptions, external },
+  );
+}
+
+/**
  * The client commands import these modules only for an invalid manifest or a rare flag. They include
  * the server's rules, which would be two thirds of the bundle.
  */
@@ -103,6 +124,8 @@ const deferredModules = [
 /**
  * Writes the client commands as two files, which esbuild's own splitting does only for ES modules.
  * Each module is in one of them, so a class has one identity. The other file requires it by its path.
+ * The main file runs from the code cache, where require() cannot find it, so it passes its exports to
+ * the deferred file as `mainFile`.
  */
 function writeClientCommands() {
   const program = 'cli/client-program.ts';

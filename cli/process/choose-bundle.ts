@@ -10,9 +10,10 @@ const commandsByBundle = {
     explain expose get inspect label log logs patch replace rollout run scale set wait watch`),
   validate: ['validate'],
   lsp: ['lsp'],
+  overview: ['version'],
   all: words(`
     apiserver completion envtest-assets etcd kube-apiserver kubeconfig learn member open serve
-    snapshot test-controller try version`),
+    snapshot test-controller try`),
 };
 
 export interface BundleChoice {
@@ -22,6 +23,8 @@ export interface BundleChoice {
 }
 
 export function chooseBundle(argv: readonly string[]): BundleChoice {
+  if (argv.length === 1 && (argv[0] === 'help' || asksForHelp(argv)))
+    return { bundle: 'overview', use: 'overview' };
   const [name, args] = splitCommand(argv[0] === '--version' ? ['version'] : argv);
   const [bundle] = Object.entries(commandsByBundle).find(([, names]) => names.includes(name)) ?? [];
   if (bundle === undefined || asksForHelp(args)) return { bundle: 'all', use: 'help' };

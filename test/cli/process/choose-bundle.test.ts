@@ -13,7 +13,11 @@ it('gives each command its own cache, and exactly the client commands their bund
 
 it.each([
   [[], 'all', 'serve'],
-  [['--version'], 'all', 'version'],
+  [['--version'], 'overview', 'version'],
+  [['help'], 'overview', 'overview'],
+  [['-h'], 'overview', 'overview'],
+  [['--help', 'get'], 'all', 'help'],
+  [['version', '-h'], 'all', 'help'],
   [['../unknown'], 'all', 'help'],
   [['get', '-h'], 'all', 'help'],
   [['-n', 'shop', 'run', 'web', '--', '--help'], 'client-commands', 'run'],

@@ -45,3 +45,14 @@ it("the deferred part of the client's bundle recognizes the errors of the main p
     stderr: expect.stringContaining('unknown field "dta"; did you mean "data"?'),
   });
 });
+
+it.each([
+  ['help', /^ {2}validate +Check manifests/m],
+  ['version', /^Kubernetes API v1\.\d+\.0$/m],
+])('%s runs from the bundle that omits the other commands', async (command, line) => {
+  const directory = dirname(await cli.write('file', ''));
+  expect(await run([command], directory)).toEqual({
+    stdout: expect.stringMatching(line),
+    stderr: '',
+  });
+});
