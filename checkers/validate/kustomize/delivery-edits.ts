@@ -2,7 +2,7 @@
 // example, a Deployment may lack its image if a patch in its Flux Kustomization targets it. The
 // estimate is needed for an unsaved file in an editor, and for a delivery that cannot be rendered.
 // If it is unclear whether a patch applies, it counts as applied.
-import { join, posix, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -11,24 +11,30 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
 import { closureOf, getOrCompute } from '../../../runtime/collections.js';
-import { variable } from '../../repository/clusters/gitops-files.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import { hasKustomization } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import { isInside } from '../../repository/files/root.js';
 import {
-  membersOf,
   selectFields,
   type SourceField,
   type SourceFiles,
 } from '../../repository/files/source-files.js';
-import { Checkout, hasNamedSegment } from '../../repository/model/checkout.js';
 import type { ClusterCoverage } from '../deployed/cluster-coverage.js';
 import type { Survey } from '../host.js';
 import type { ObjectName } from '../input.js';
 import { realPathOf } from '../survey.js';
+import {
+  findSettings,
+  hasTemplatedEdits,
+  isOperationOn,
+  listMaps,
+  listPaths,
+  namespaceOf,
+  namespaceSettings,
+} from './delivery-settings.js';
 import { hasOpaquePlugin, listEdits, listPatchEdits, setsSelectors, type Edit } from './edits.js';
+import { OwnerFinder } from './owner-finder.js';
 import { mayBeSelected, toCandidate, withVariablesAsWildcards, type Candidate } from './target.js';
 import { mayOverride } from './trace-field.js';
 
@@ -89,13 +95,13 @@ export function createCompletingDeliveryFinder(
     const kind = getString(candidate.object, 'kind');
     // `isCompletedByFlux` in tree-inputs.ts handles this case more exactly: it knows which subjects
     // of a binding get Flux's `targetNamespace`.
-    const isJudgedByRoot = ({ value }: SourceField): boolean =>
+    const isBindingInFluxRoot = ({ value }: SourceField): boolean =>
       kind === 'ClusterRoleBinding' &&
       hasKustomization(path) &&
       getString(value, 'spec', 'targetNamespace') !== '';
-    const mayComplete = ({ owner, edits, hasUnknownEdits, setsNamespace }: OwnEdits): boolean =>
+    const mayComplete = ({ owner, edits, hasUnknownEdits, setsNamespace }: OwnerEdits): boolean =>
       hasUnknownEdits ||
-      (setsNamespace && kind in namespacedReferences && !isJudgedByRoot(owner)) ||
+      (setsNamespace && kind in namespacedReferences && !isBindingInFluxRoot(owner)) ||
       edits.some(({ target }) => mayBeSelected(candidate, target));
     const found = finderOf(survey, sources)
       .find(path)
@@ -133,7 +139,7 @@ export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): O
 }
 
 /** The edits of one delivery. `owner` is its Flux or Argo CD object. */
-interface OwnEdits extends DeliveryEdits {
+interface OwnerEdits extends DeliveryEdits {
   readonly owner: SourceField;
 }
 
@@ -148,43 +154,24 @@ interface Settings {
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
-  readonly #ownersByPath = new Map<string, SourceField[]>();
-  readonly #editsByOwner = new WeakMap<SourceField, OwnEdits>();
-  readonly #pathsByOwner = new WeakMap<SourceField, string[]>();
+  readonly #owners: OwnerFinder;
+  readonly #editsByOwner = new WeakMap<SourceField, OwnerEdits>();
   readonly #settingsByHolder = new WeakMap<SourceField, Settings>();
   readonly #patchesByTree = new Map<Tree, Edit[]>();
-  #checkout: Checkout | undefined;
 
   constructor(survey: Survey, sources: SourceFiles) {
     this.#survey = survey;
     this.#sources = sources;
+    this.#owners = new OwnerFinder(survey, sources);
   }
 
-  find(path: string): OwnEdits[] {
-    return this.#listOwners(path).map((it) =>
-      getOrCompute(this.#editsByOwner, it, () => this.#readEdits(it)),
-    );
+  find(path: string): OwnerEdits[] {
+    return this.#owners
+      .find(path)
+      .map((it) => getOrCompute(this.#editsByOwner, it, () => this.#readEdits(it)));
   }
 
-  /** Returns the Flux and Argo CD objects that may deliver a path. */
-  #listOwners(path: string): SourceField[] {
-    return getOrCompute(this.#ownersByPath, path, () => {
-      const { gitOps } = this.#survey;
-      const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
-      // The answers are cached, because the deliveries of different clusters mostly have the same
-      // paths.
-      const answers = new Map<string, boolean>();
-      const isBelow = (name: string): boolean =>
-        getOrCompute(answers, name, () =>
-          gitOps.sourceRoots.some((root) => isInside(join(root, posix.join('/', name)), path)),
-        );
-      return [...gitOps.deliveries]
-        .flatMap((it) => this.#sources.objectsOf(it))
-        .filter((object) => this.#mayDeliver(object, isBelow, namingFiles));
-    });
-  }
-
-  #readEdits(owner: SourceField): OwnEdits {
+  #readEdits(owner: SourceField): OwnerEdits {
     const components = this.#readComponents(owner);
     const patches = this.#listPatchesOf(owner).map((it) => this.#settingsOf(it));
     const holders = [this.#settingsOf(owner), ...patches];
@@ -205,60 +192,6 @@ class EditFinder {
   }
 
   /**
-   * Whether an object may deliver the path that `#listOwners` is looking for.
-   * @param isBelow Whether that path is in a directory such as `./apps`.
-   * @param namingFiles The files whose text mentions that path.
-   */
-  #mayDeliver(
-    object: SourceField,
-    isBelow: (name: string) => boolean,
-    namingFiles: readonly string[],
-  ): boolean {
-    if (hasTemplatedEdits(object)) return namingFiles.includes(object.file);
-    if (!isDeliveryKind(object)) return false;
-    const names = getOrCompute(this.#pathsByOwner, object, () => listPaths(object));
-    // Without a path, the object may deliver anything: the default is the repository root, and a
-    // patch may set another path.
-    if (names.length === 0) return this.#mayHaveLocalSource(object, '*');
-    return names.some((name) => {
-      if (name.includes('{')) return namingFiles.includes(object.file);
-      // A path such as `./` exists in every repository, so only the source tells whether it is this
-      // one.
-      if (!hasNamedSegment(name)) return this.#mayHaveLocalSource(object, name);
-      return isBelow(name);
-    });
-  }
-
-  /**
-   * Whether the object's source may be this repository. If it has none, a patch may add any source.
-   */
-  #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
-    const checkout = (this.#checkout ??= new Checkout(this.#survey.repository.root));
-    const mayBeLocalUrl = (url: string): boolean =>
-      variable.test(url) || checkout.confidenceIn({ url }, relativePath) !== 'none';
-    const mayBeLocalReference = ({ value }: SourceField): boolean => {
-      const [kind, name] = [getString(value, 'kind'), getString(value, 'name')];
-      if (kind === 'OCIRepository' || kind === 'Bucket') return false;
-      if (kind !== 'GitRepository' || name === 'flux-system' || variable.test(name)) return true;
-      return this.#listGitUrls(name).some(mayBeLocalUrl);
-    };
-    const answers = [
-      ...findSettings(object, 'sourceRef').map(mayBeLocalReference),
-      ...findSettings(object, 'repoURL').map(({ value }) => mayBeLocalUrl(stringOrEmpty(value))),
-    ];
-    return answers.length === 0 || answers.includes(true);
-  }
-
-  #listGitUrls(name: string): string[] {
-    const { sources, deliveries } = this.#survey.gitOps;
-    return [...sources, ...deliveries]
-      .flatMap((file) => this.#sources.objectsOf(file))
-      .filter(({ value }) => getString(value, 'kind') === 'GitRepository')
-      .filter(({ value }) => getString(value, 'metadata', 'name') === name)
-      .map(({ value }) => getString(value, 'spec', 'url'));
-  }
-
-  /**
    * Returns the patches that may change the delivery itself: those of the deliveries above it, and
    * of the kustomizations that include any of them. All count, whatever their targets.
    */
@@ -267,17 +200,18 @@ class EditFinder {
       this.#survey.index?.treesByFile.get(file) ?? [];
     const parentsOf = (child: SourceField): SourceField[] =>
       [child.file, ...treesOf(child).map(({ top }) => top.directory)].flatMap((it) =>
-        this.#listOwners(it),
+        this.#owners.find(it),
       );
-    const objects = [...closureOf(parentsOf(owner), parentsOf)];
-    const ofOverlays = [...new Set([owner, ...objects].flatMap(treesOf))].flatMap((tree) =>
+    const ancestors = [...closureOf(parentsOf(owner), parentsOf)];
+    const ofOverlays = [...new Set([owner, ...ancestors].flatMap(treesOf))].flatMap((tree) =>
       getOrCompute(this.#patchesByTree, tree, () => listEdits(tree, this.#sources)),
     );
+    // A patch of a delivery may itself add `patches` to it.
     const withNested = ({ at }: Edit): SourceField[] => [
       at,
       ...this.#settingsOf(at).patches.flatMap(withNested),
     ];
-    return [...objects.flatMap((it) => this.#settingsOf(it).patches), ...ofOverlays].flatMap(
+    return [...ancestors.flatMap((it) => this.#settingsOf(it).patches), ...ofOverlays].flatMap(
       withNested,
     );
   }
@@ -312,58 +246,6 @@ class EditFinder {
     );
   }
 }
-
-const isDeliveryKind = ({ value }: SourceField): boolean =>
-  /^(?:Kustomization|ResourceSet|Application|ApplicationSet)$/.test(getString(value, 'kind'));
-
-/** A delivery with none of these fields adds no field to an object, apart from a namespace. */
-const completingField = /\b(?:patches|components)["']?\s*:/;
-
-/**
- * Whether a template may produce a delivery with patches, which cannot be read before it is
- * rendered. The template is a document of a chart, or a string in an ApplicationSet or a
- * ResourceSet.
- */
-function hasTemplatedEdits({ document, value }: SourceField): boolean {
-  const templates =
-    document.error === undefined
-      ? ['templatePatch', 'resourcesTemplate'].map((name) => getString(value, 'spec', name))
-      : [document.text];
-  return templates.some((text) => completingField.test(text));
-}
-
-const listPaths = (object: SourceField): string[] =>
-  findSettings(object, 'spec.path', 'source.path', 'sources.path').map(({ value }) =>
-    stringOrEmpty(value),
-  );
-
-const namespaceSettings = ['targetNamespace', 'kustomize.namespace'];
-
-const namespaceOf = (owner: SourceField): string =>
-  stringOrEmpty(findSettings(owner, ...namespaceSettings)[0]?.value);
-
-/** The settings below these keys apply only to a chart. */
-const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
-
-/**
- * Returns the maps at every depth of a field. Settings are searched in all of them, because
- * `patches`, for example, is below `spec` in Flux and below `spec.source.kustomize` in Argo CD.
- */
-function listMaps(field: SourceField): SourceField[] {
-  const { value, path } = field;
-  if (typeof value !== 'object' || path.some((key) => helmKeys.has(key))) return [];
-  const nested = membersOf(field).flatMap(listMaps);
-  return isJsonObject(value) ? [field, ...nested] : nested;
-}
-
-function findSettings(holder: SourceField, ...names: string[]): SourceField[] {
-  const maps = listMaps(holder);
-  return names.flatMap((name) => maps.flatMap((field) => selectFields(field, name)));
-}
-
-/** Whether a JSON patch sets the setting, as with `path: /spec/components`. */
-const isOperationOn = ({ document }: SourceField, name: string): boolean =>
-  document.text.includes(`/spec/${name}`);
 
 const hasUnknownEffects = ({ buildBlockers, layers }: Tree): boolean =>
   buildBlockers.length > 0 || layers.some((it) => hasOpaquePlugin(it) || setsSelectors(it));
