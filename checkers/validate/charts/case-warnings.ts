@@ -10,8 +10,8 @@ import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import type { OutdatedDependency } from '../../repository/model/chart.js';
 import { realPathOf } from '../survey.js';
 import { atTemplate, type Namer } from './chart-diagnostics.js';
+import { ChartOutlines } from './chart-outlines.js';
 import { readTemplates } from './template-text.js';
-import { ChartOutlines } from './warning-placement.js';
 
 export function findRepeatedObjects(
   { run, manifests }: ChartRendering,

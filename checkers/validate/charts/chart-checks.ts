@@ -44,18 +44,22 @@ import { NeedsValues, type ChartCase } from './chart-case.js';
 import {
   atTemplate,
   atValue,
-  findMisplacedIndent,
   mistakeKeyOf,
   toRepeatedKeyWarning,
   withoutRepeatedWarnings,
 } from './chart-diagnostics.js';
 import type { OutputMistake } from './chart-placement.js';
 import { EmptyDefaults } from './empty-defaults.js';
-import { needsSubstitution, needsFurtherValues, dependsOnReleaseName } from './missing-values.js';
 import { tryOnOtherValues } from './combined-values.js';
+import {
+  needsSubstitution,
+  needsFurtherValues,
+  dependsOnReleaseName,
+  listCausingPaths,
+} from './missing-values.js';
 import { declaringFileOf, placeInRepository } from './pulled-chart.js';
 import { RenderedCases } from './rendered-cases.js';
-import { textOf } from './template-text.js';
+import { findMisplacedIndent } from './template-mistakes.js';
 import { WarningPlacement } from './warning-placement.js';
 
 export interface ChartChecksDeps {
@@ -321,12 +325,7 @@ export class ChartChecks {
         withFact(found, 'from-missing-value'),
         ...this.#recordNotRendered(chartCase.run.chart, new NeedsValues(), chartCase),
       ];
-    const emptyPaths =
-      cause.input === 'empty' && cause.line
-        ? placement.values.listPathsIn(textOf(cause.line), cause.line.template)
-        : [];
-    const causingPaths =
-      cause.value && found.code !== 'unknown-field' ? [cause.value.path] : emptyPaths;
+    const causingPaths = listCausingPaths(cause, mistake, placement.values);
     if (await this.emptyDefaults.affectsValues(chartCase.owner, causingPaths))
       return [this.recordIncompleteOwner(chartCase, found)];
     const indent = cause.line && findMisplacedIndent(cause.line);

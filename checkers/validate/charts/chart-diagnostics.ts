@@ -1,4 +1,5 @@
-// Moves a diagnostic from Helm's output to a line of a template, or to a value.
+// Moves a diagnostic from Helm's output to a line of a template, or to a value, and recognizes
+// the diagnostics that repeat one mistake.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -12,7 +13,11 @@ import { fieldNameOf, readText, type SourceField } from '../../repository/files/
 import type { FoundDiagnostic } from '../findings/facts.js';
 import { textOf, type TemplateLine } from './template-text.js';
 
+/** Returns the name that a file has in the report. */
 export type Namer = (file: string) => string;
+
+/** Each document is judged by its own text, and not by a Secret elsewhere in its file. */
+const isInSecretFile = (): boolean => false;
 
 /** Returns the parts of a diagnostic that do not depend on its place. */
 function withoutPlace({ severity, code, message, hint, object, field, facts }: FoundDiagnostic) {
@@ -29,11 +34,8 @@ export function atTemplate(
   if (line === undefined) return { file: nameOf(file), ...withoutPlace(diagnostic) };
   const { template } = line;
   const text = textOf(line);
-  const range = {
-    line: line.line,
-    column: text.search(/\S|$/) + 1,
-    endColumn: Math.max(text.trimEnd().length, text.search(/\S|$/) + 1) + 1,
-  };
+  const column = text.search(/\S|$/) + 1;
+  const range = { line: line.line, column, endColumn: Math.max(text.trimEnd().length, column) + 1 };
   const source = {
     text: template.lines.join('\n'),
     format: 'yaml',
@@ -41,7 +43,7 @@ export function atTemplate(
     firstColumn: 1,
   } as const;
   const { code, message } = diagnostic;
-  const { excerpt } = new Locator(file, source, () => false).atRange(range, { code, message });
+  const { excerpt } = new Locator(file, source, isInSecretFile).atRange(range, { code, message });
   return { file: nameOf(template.file), range, ...withoutPlace(diagnostic), excerpt };
 }
 
@@ -64,29 +66,37 @@ export function atValue(
   const changes = isCopied ? problem.changes?.filter(({ type }) => type !== 'move') : undefined;
   const {
     range,
-    excerpt = [],
+    excerpt,
     fixes = [],
-  } = new Locator(file, at.document, () => false).atFieldWithFixes(
+  } = new Locator(file, at.document, isInSecretFile).atFieldWithFixes(
     { code, message, path: at.path, isAtKey: problem?.isAtKey === true, changes },
     { object: {}, path: [] },
   );
   const placed = { file, range, ...withoutPlace(diagnostic) };
   const isSecret =
     isCredentialKey(fieldNameOf(at)) ||
-    (output !== undefined && holdsSecret(output.text, () => false));
+    (output !== undefined && holdsSecret(output.text, isInSecretFile));
   if (isSecret) return placed;
-  const working = fixes
+  // A fix is offered only if the check of the output has offered it too.
+  const confirmedFixes = fixes
     .filter(({ title }) => diagnostic.fixes?.some((it) => it.title === title))
     .map((fix) => withLineBreaksOf(readText(at.file), fix));
-  // Neighboring lines may have credentials, so the only context shown is a key without a value.
-  const shown = excerpt.filter(({ mark, text }) =>
-    mark === undefined ? text.trimEnd().endsWith(':') : !/[{[].*,/.test(text),
-  );
   return {
     ...placed,
-    excerpt: shown.some(({ mark }) => mark) ? shown : undefined,
-    ...(working.length > 0 && { fixes: working }),
+    excerpt: withoutOtherValues(excerpt),
+    ...(confirmedFixes.length > 0 && { fixes: confirmedFixes }),
   };
+}
+
+/** Matches a line with several values, such as `{user: a, password: b}`. */
+const flowCollection = /[{[].*,/;
+
+/** Neighboring values may be credentials, so the only context shown is a key without a value. */
+function withoutOtherValues(excerpt: Diagnostic['excerpt'] = []): Diagnostic['excerpt'] {
+  const shown = excerpt.filter(({ mark, text }) =>
+    mark === undefined ? text.trimEnd().endsWith(':') : !flowCollection.test(text),
+  );
+  return shown.some(({ mark }) => mark) ? shown : undefined;
 }
 
 /**
@@ -99,29 +109,14 @@ export const toRepeatedKeyWarning = (found: Diagnostic): Diagnostic => ({
   message: `repeated key: the template prints ${found.field ?? 'it'} twice`,
 });
 
+const withoutIndexes = (text: string): string => text.replaceAll(/\[\d+\]/g, '');
+
 /** A line in a `range` causes its warning once for each item, but is only one mistake. */
 export const withoutRepeatedWarnings = (placed: readonly Diagnostic[]): Diagnostic[] =>
   uniqueBy(placed, (it) =>
-    it.severity === 'error'
-      ? it
-      : JSON.stringify([it.file, it.range, it.message.replaceAll(/\[\d+\]/g, '')]),
+    it.severity === 'error' ? it : JSON.stringify([it.file, it.range, withoutIndexes(it.message)]),
   );
 
 /** Identifies a mistake in the output of a template, whatever the values and the item of a list. */
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
-  [file, code, object?.kind, field.replaceAll(/\[\d+\]/g, '')].join('\n');
-
-/** Finds an `indent` after text or after `{{-`. It works only at the start of a line, whatever its width. */
-export function findMisplacedIndent({
-  template,
-  line,
-}: TemplateLine): { at: TemplateLine; hint: string } | undefined {
-  const [own, next] = [template.at(line), template.at(line + 1)];
-  const trimmed = [own, next].find((it) => /^\s*\{\{-(?:.*[|(])? *indent\b/.test(textOf(it)));
-  if (trimmed !== undefined) return { at: trimmed, hint: 'did you mean nindent?' };
-  if (!/^[^{]+\{\{(?:.*[|(])? *indent\b/.test(textOf(own))) return undefined;
-  return {
-    at: own,
-    hint: 'the text or spaces before this action shift only its first line; use "{{-" and nindent',
-  };
-}
+  [file, code, object?.kind, withoutIndexes(field)].join('\n');

@@ -5,9 +5,7 @@ import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
-  isWithin,
   memberAt,
-  needsQuotes,
   parentOf,
   type FieldPath,
   type Problem,
@@ -16,24 +14,17 @@ import { withValueAt } from '../../repository/helm/set-values.js';
 import type { HelmRun } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import type { SourceField } from '../../repository/files/source-files.js';
-import { mayBreakName } from '../deployed/provenance.js';
 import { isUnknown, type CaseValues, type ChartValue } from './case-values.js';
 import type { MarkedChart } from './marked-chart.js';
 import {
   findInsertingAction,
   findOutputLine,
-  insertedIndentOf,
   type MarkedDocument,
   type OutputLine,
 } from './marked-chart.js';
-import type { TemplateText } from './template-text.js';
-import {
-  indentOf,
-  listIncludedNames,
-  listValuePaths,
-  textOf,
-  type TemplateLine,
-} from './template-text.js';
+import { listSuspects, looksEmpty } from './suspected-values.js';
+import { findCausingHelper, isMisindented } from './template-mistakes.js';
+import { textOf, type TemplateLine } from './template-text.js';
 
 /** A mistake in one document of the output. */
 export interface OutputMistake {
@@ -101,24 +92,28 @@ export class ChartPlacement {
       ? { chart: undefined, documents: [] }
       : await this.renderMarked();
     const output = findOutputLine(documents, written, mistake.line);
+    // A packed chart cannot be marked, so the template's line may be unknown.
     if (chart === undefined || output === undefined)
       return {
         line: undefined,
         value: problem && this.#findCopiedValue(problem.path, built),
         input: problem !== undefined && looksEmpty(built) ? 'empty' : undefined,
       };
-    const own = output.document.sources[output.index];
+    // A line of the output has its key either from a line of the template, or from an action such
+    // as `toYaml`, which inserts whole lines.
+    const keyLine = output.document.sources[output.index];
     const action = findInsertingAction(output);
     if (action !== undefined && isMisindented(action, output, problem)) return { line: action };
-    const line = own ?? action;
+    const line = keyLine ?? action;
     if (line === undefined)
       return { line, value: problem && this.#findCopiedValue(problem.path, built) };
-    const suspected = this.#classifyInput(line, own === undefined, mistake);
-    const isRefuted = suspected === 'empty' && (await this.#survivesValues(line, output, mistake));
+    const suspected = this.#classifyInput(line, keyLine === undefined, mistake);
+    const isRefuted =
+      suspected === 'empty' && (await this.#persistsWithSamples(line, output, mistake));
     const input = isRefuted ? undefined : suspected;
     const value = this.#findRetyped(line) ?? (await this.#findCausingValue(mistake, output, line));
-    if (value !== undefined || own === undefined) return { line, value, input };
-    return { line: findCausingHelper(own, built, chart.templates) ?? own, input };
+    if (value !== undefined || keyLine === undefined) return { line, value, input };
+    return { line: findCausingHelper(keyLine, built, chart.templates) ?? keyLine, input };
   }
 
   /** Returns the only value with a field's key and content. It serves if the line is unknown, as in a packed chart. */
@@ -133,7 +128,7 @@ export class ChartPlacement {
    * Whether the faulty line stays the same when the empty values that it reads are filled with
    * samples. If so, those values are not the cause.
    */
-  async #survivesValues(
+  async #persistsWithSamples(
     line: TemplateLine,
     { document, index }: OutputLine,
     { written, problem }: OutputMistake,
@@ -173,11 +168,6 @@ export class ChartPlacement {
     isInserted: boolean,
     { written, problem }: OutputMistake,
   ): Cause['input'] {
-    const built = problem && memberAt(written.value, problem.path);
-    const lacksContent = problem !== undefined && (built ?? null) === null;
-    const text = (lacksContent && !isInserted ? line.template.blockAt(line.line) : [line])
-      .map(textOf)
-      .join('\n');
     const paths = this.values.listPathsIn(textOf(line), line.template);
     const values = paths.map((path) => this.values.find(path));
     const isMisspelled = paths.some((path) => this.values.findIntended(path) !== undefined);
@@ -185,29 +175,23 @@ export class ChartPlacement {
     if (values.some(isUnknown)) return 'unknown';
     const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
     if (readsEmpty && !/\bdefault\b/.test(textOf(line))) return 'empty';
-    if (problem === undefined || !looksEmpty(built) || !text.includes('{{')) return undefined;
-    if (onlyBuiltInMember.test(textOf(line))) return undefined;
-    // `web-` looks like the result of an empty value, but is not if each value that the line reads
-    // is set.
-    if (!isEmpty(built ?? null) && !readsEmpty && !indirectInput.test(text)) return undefined;
-    // A key that the template never writes is missing whatever the values are.
-    const key = String(problem.path.at(-1));
-    const mayBeWritten =
-      built !== undefined ||
-      isInserted ||
-      text.includes(`${key}:`) ||
-      memberAt(written.value, parentOf(problem.path)) === null;
-    return mayBeWritten ? 'empty' : undefined;
+    if (problem === undefined) return undefined;
+    return suggestsEmptyValue(written.value, problem.path, { line, isInserted, readsEmpty })
+      ? 'empty'
+      : undefined;
   }
 
   async #findCausingValue(
-    mistake: OutputMistake,
+    { written, problem }: OutputMistake,
     output: OutputLine,
     line: TemplateLine,
   ): Promise<ChartValue | undefined> {
     const isInserted = output.document.sources[output.index] === undefined;
-    if (!textOf(line).includes('{{')) return undefined;
-    const suspects = listSuspects(mistake, this.values.list(), { text: textOf(line), isInserted });
+    if (problem === undefined || !textOf(line).includes('{{')) return undefined;
+    const suspects = listSuspects(written.value, problem, this.values.list(), {
+      text: textOf(line),
+      isInserted,
+    });
     for (const suspect of suspects.slice(0, maxSuspects)) {
       if (++this.#trialCount > maxTrialsPerCase) return undefined;
       if (await this.#affects(suspect, output)) return suspect;
@@ -234,6 +218,33 @@ export class ChartPlacement {
   }
 }
 
+/** Whether a field's content points to an empty value, which the line may read through a helper or a variable. */
+function suggestsEmptyValue(
+  object: Json | undefined,
+  path: FieldPath,
+  {
+    line,
+    isInserted,
+    readsEmpty,
+  }: { line: TemplateLine; isInserted: boolean; readsEmpty: boolean },
+): boolean {
+  const built = memberAt(object, path);
+  if (!looksEmpty(built) || onlyBuiltInMember.test(textOf(line))) return false;
+  // The content of a null or missing field would come from the lines below its key.
+  const lines = (built ?? null) === null && !isInserted ? line.template.blockAt(line.line) : [line];
+  const text = lines.map(textOf).join('\n');
+  if (!text.includes('{{')) return false;
+  // `web-` looks incomplete, but is not if each value that the line reads is set.
+  if (!isEmpty(built ?? null)) return readsEmpty || indirectInput.test(text);
+  // A key that the template never writes is missing whatever the values are.
+  return (
+    built !== undefined ||
+    isInserted ||
+    text.includes(`${String(path.at(-1))}:`) ||
+    memberAt(object, parentOf(path)) === null
+  );
+}
+
 function sampleLike(empty: Json): Json {
   if (Array.isArray(empty)) return ['sample'];
   // The sample is a digit, because Helm's `int` turns a word into 0, just like an empty value.
@@ -244,117 +255,4 @@ function sampleLike(empty: Json): Json {
 export function otherThan(value: Json, text: string): Json {
   if (typeof value === 'boolean') return !value;
   return typeof value === 'number' ? value + 1 : text;
-}
-
-/** Matches what a template makes of an empty value, such as `:1.0` for an image. */
-const looksEmpty = (value: Json | undefined): boolean =>
-  isEmpty(value ?? null) ||
-  (typeof value === 'string' && /^[-:/.]|[-:/.]$|<nil>|<no value>/.test(value));
-
-/** Returns the values that resemble the faulty field, the closest first. */
-function listSuspects(
-  { written, problem }: OutputMistake,
-  values: readonly ChartValue[],
-  { text, isInserted }: { text: string; isInserted: boolean },
-): ChartValue[] {
-  if (problem === undefined) return [];
-  // For a missing field, the values are compared with the map that lacks it.
-  const depth = problem.path.findLastIndex(
-    (_, end) => memberAt(written.value, problem.path.slice(0, end + 1)) !== undefined,
-  );
-  const path = problem.path.slice(0, depth + 1);
-  const built = memberAt(written.value, path);
-  // No value is at fault if the template has misspelled the key, or has left out `quote`.
-  const isTemplatesKey =
-    problem.code === 'unknown-field' && text.includes(`${String(path.at(-1))}:`);
-  if (!isInserted && (isTemplatesKey || needsQuotes(problem))) return [];
-  const scoreOf = (it: ChartValue): number => {
-    const key = it.path.findLast((each) => typeof each === 'string') ?? '';
-    const resemblance = resemblanceOf(it.value, built, problem);
-    const isRelated = text.includes(`.${key}`) || countSharedKeys(it.path, path) > 0;
-    if (resemblance === 0 || (looksEmpty(built) && !isRelated)) return 0;
-    const isNamed = listValuePaths(text).some((named) => isWithin(it.path, named));
-    return resemblance + countSharedKeys(it.path, path) + (isRelated ? 2 : 0) + (isNamed ? 4 : 0);
-  };
-  const scored = values
-    .map((value) => ({ value, score: scoreOf(value) }))
-    .filter(({ score }) => score > 0);
-  return scored.sort((a, b) => b.score - a.score).map(({ value }) => value);
-}
-
-/** Scores from 0 to 6 how likely it is that a value has become the content of the faulty field. */
-function resemblanceOf(value: Json, built: Json | undefined, { code }: Problem): number {
-  if (equalJson(value, built)) return 6;
-  // Helm may have merged a map with that of the defaults.
-  if (isJsonObject(value) && isJsonObject(built))
-    return Object.keys(value).length > 0 && Object.keys(value).every((key) => key in built) ? 2 : 0;
-  if (typeof value === 'object' || typeof built === 'object')
-    return value === '' && built === null ? 6 : 0;
-  const text = String(value);
-  // If a number or a boolean has become a string of the wrong type, the template has quoted it.
-  if (text === String(built)) return code === 'wrong-type' && typeof value !== 'string' ? 0 : 6;
-  return text !== '' && String(built).includes(text) && mayBreakName(text) ? 3 : 0;
-}
-
-/** Counts the last keys that two paths share. Any two indexes count as equal. */
-function countSharedKeys(a: FieldPath, b: FieldPath): number {
-  const isSame = (x: unknown, y: unknown): boolean =>
-    x === y || (typeof x === 'number' && typeof y === 'number');
-  const count = a.toReversed().findIndex((key, index) => !isSame(key, b.at(-1 - index)));
-  return count < 0 ? a.length : count;
-}
-
-/** Whether an action's `nindent` does not fit the key above it, under which its output belongs. */
-function isMisindented(
-  action: TemplateLine,
-  { document, index }: OutputLine,
-  problem: Problem | undefined,
-): boolean {
-  const width = insertedIndentOf(action);
-  const faulty = document.lines[index] ?? '';
-  if (width === undefined || width !== indentOf(faulty)) return false;
-  const { template } = action;
-  let above = action.line;
-  while (above > 0 && template.hasOnlyActions(above)) above--;
-  const literal = (template.literals[above - 1] ?? '').replaceAll('\0', ' ').trimEnd();
-  const column = /^[ -]*/.exec(literal)?.[0].length ?? 0;
-  const opensBlock =
-    literal.endsWith(':') && (above === action.line || !textOf(template.at(above)).includes('{{'));
-  // The items of a list need no indentation.
-  if (opensBlock) return faulty.trimStart().startsWith('- ') ? width < column : width <= column;
-  return problem === undefined || (width < column && problem.changes?.[0]?.type === 'move');
-}
-
-/**
- * If a helper has produced an invalid name, returns the helper's line that has the invalid
- * characters.
- */
-function findCausingHelper(
-  line: TemplateLine,
-  built: Json | undefined,
-  templates: readonly TemplateText[],
-): TemplateLine | undefined {
-  if (typeof built !== 'string' && typeof built !== 'number') return undefined;
-  // The loop also visits the lines that it adds.
-  const lines = [line];
-  const names = new Set<string>();
-  for (const each of lines)
-    for (const name of listIncludedNames(textOf(each)).filter((it) => !names.has(it))) {
-      names.add(name);
-      lines.push(...templates.flatMap((template) => template.linesOfHelper(name)));
-    }
-  const listFragments = (it: TemplateLine): string[] => [
-    ...(it.template.literals[it.line - 1] ?? '').replace(/^[^\0]*: /, '').split(/[\0"']+/),
-    ...Array.from(
-      textOf(it).matchAll(/(?:printf|print|default|replace "[^"]*") +"([^"]*)"/g),
-      ([, text = '']) => text.split(/%\w/),
-    ).flat(),
-  ];
-  const breaks = (fragment: string): boolean =>
-    fragment !== '' && mayBreakName(fragment) && String(built).includes(fragment);
-  return lines.find((it) =>
-    listFragments(it)
-      .map((fragment) => fragment.trim())
-      .some(breaks),
-  );
 }

@@ -1,6 +1,9 @@
 // A chart that renders Applications or HelmReleases may leave a value empty for its installer to set.
 // With the defaults alone, `values-{{ .Values.environment }}.yaml` then names `values-.yaml`, which is
 // no mistake. To find such fields, Helm renders the chart again with a marker in each empty value.
+//
+// Two charts are involved. The parent chart renders the `owner`, which is the Application or the
+// HelmRelease. The owner deploys the child chart, which may in turn be the parent of another one.
 import { basename } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -8,16 +11,18 @@ import {
   type Json,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { findPaths, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import { getOrCompute, uniqueBy } from '../../../runtime/collections.js';
 import { parseFields } from '../../repository/files/source-files.js';
 import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.js';
-import { inlineValuesField, type Provenance } from '../deployed/provenance.js';
+import { readInlineValue } from '../deployed/delivery-values.js';
+import type { Provenance } from '../deployed/provenance.js';
 import type { CaseValues } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
 import type { RenderedCases } from './rendered-cases.js';
 import { readTemplates } from './template-text.js';
 
+/** This text is valid in a name, and unlikely to occur in a chart. */
 const marker = 'zqempty';
 /** Each empty value costs one rendering. Setting them all at once would fail if one must be a map. */
 const maxEmptyValues = 20;
@@ -42,7 +47,7 @@ export class EmptyDefaults {
     return this.#affects(owner, (object) => memberAt(object, path), []);
   }
 
-  /** Whether a Flux or Argo CD object passes an empty default on to one of these values of its own chart. */
+  /** Whether a Flux or Argo CD object passes an empty default on to one of these values of the child chart. */
   async affectsValues(
     owner: KubeObject | undefined,
     paths: readonly FieldPath[],
@@ -50,12 +55,13 @@ export class EmptyDefaults {
     if (owner === undefined) return false;
     // With `toYaml .Values`, a template passes a value on under the same path, without naming it.
     for (const path of paths)
-      if (await this.#affects(owner, (object) => findInlineValue(object, path), [path]))
+      if (await this.#affects(owner, (object) => readInlineValue(object, path), [path]))
         return true;
     return false;
   }
 
   /**
+   * Whether a marker in one of the parent's empty values appears in a part of the owner.
    * @param read Returns the part of the object that may be incomplete.
    * @param otherPaths The values to try besides those that the object's template names.
    */
@@ -65,20 +71,20 @@ export class EmptyDefaults {
     otherPaths: readonly FieldPath[],
   ): Promise<boolean> {
     const { provenance, cases } = this.#deps;
-    const chartCase = cases.findRenderingCase(owner);
-    if (chartCase === undefined || !this.#startsFromPartialCase(chartCase)) return false;
-    const { values } = cases.placementOf(chartCase);
-    const named = listNamedValues(chartCase.run.chart, provenance.fileOf(owner), values);
+    const parentCase = cases.findRenderingCase(owner);
+    if (parentCase === undefined || !this.#startsFromPartialCase(parentCase)) return false;
+    const { values } = cases.placementOf(parentCase);
+    const named = listNamedValues(parentCase.run.chart, provenance.fileOf(owner), values);
     const emptyPaths = uniqueBy([...otherPaths, ...named], String).filter((it) =>
       isLeftEmpty(it, values),
     );
     for (const path of emptyPaths.slice(0, maxEmptyValues)) {
-      const variants = (await this.#renderWithMarker(chartCase, path)).filter((it) =>
+      const variants = (await this.#renderWithMarker(parentCase, path)).filter((it) =>
         isVariantOf(owner, it),
       );
       if (!variants.some((it) => addsMarker(read(it), read(owner)))) continue;
-      // The chart may itself have got the empty value from the object that deploys it.
-      if (chartCase.isPartial === true || (await this.affectsValues(chartCase.owner, [path])))
+      // Unless the parent is the topmost chart, it must have got the empty value from its own owner.
+      if (parentCase.isPartial === true || (await this.affectsValues(parentCase.owner, [path])))
         return true;
     }
     return false;
@@ -113,33 +119,23 @@ function listNamedValues(chart: string, template: string, values: CaseValues): F
 const isLeftEmpty = (path: FieldPath, values: CaseValues): boolean =>
   (values.find(path)?.value ?? '') === '' && values.findIntended(path) === undefined;
 
+/** Whether an object is the owner as rendered with the marker, which may also be in its name. */
 const isVariantOf = (owner: KubeObject, object: Json): boolean =>
   getString(object, 'kind') === owner.kind &&
   getString(object, 'metadata', 'name').replaceAll(marker, '') ===
     getString(owner, 'metadata', 'name');
 
-/** If the marker replaces a text, as that of `default "prod"`, the original was complete. */
+/** A template prints an empty value as nothing, except that `printf "%s"` spells out a null. */
+const emptyOutputs = ['', '%!s(<nil>)'];
+
+/**
+ * Whether the marker fills a gap, as in `values-.yaml`. If it replaces a text instead, such as that
+ * of `default "prod"`, the original was complete.
+ */
 function addsMarker(variant: Json | undefined, original: Json | undefined): boolean {
   const text = stringOrEmpty(variant);
-  // `printf` prints a null in this way.
   return (
     text.includes(marker) &&
-    ['', '%!s(<nil>)'].some((it) => text.replaceAll(marker, it) === (original ?? ''))
+    emptyOutputs.some((it) => text.replaceAll(marker, it) === (original ?? ''))
   );
-}
-
-/** Returns a chart's value as a HelmRelease or an Application sets it: in a map, in YAML text or as a parameter. */
-function findInlineValue(owner: Json, path: FieldPath): Json | undefined {
-  const [parameter] = findPaths(
-    owner,
-    [],
-    (value, at) => at.at(-2) === 'parameters' && getString(value, 'name') === path.join('.'),
-  );
-  if (parameter !== undefined) return memberAt(owner, [...parameter, 'value']);
-  return findPaths(owner, [], (_, at) => inlineValuesField.test(at.join('.')))
-    .map((at) => memberAt(owner, at))
-    .map((values) =>
-      memberAt(typeof values === 'string' ? parseFields('', values)[0]?.value : values, path),
-    )
-    .find((value) => value !== undefined);
 }

@@ -6,6 +6,7 @@ import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kub
 import { checkFile } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import type { CompleteChart } from '../../repository/model/chart.js';
 import { LacksDependency } from '../../repository/model/not-rendered.js';
@@ -13,7 +14,8 @@ import type { HelmRun } from '../../repository/model/rendering.js';
 import { dummyValue, variable } from '../findings/placeholders.js';
 import { CaseValues, type ChartValue } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
-import type { Cause } from './chart-placement.js';
+import type { Cause, OutputMistake } from './chart-placement.js';
+import { textOf } from './template-text.js';
 
 /**
  * Whether a value is a list item that the case sets. Helm replaces a list as a whole, so no other
@@ -80,4 +82,22 @@ export function findMissingDependency(
   const given = new CaseValues({ run }, sources, () => undefined);
   const needed = omitted.find(({ condition }) => !given.disables(condition));
   return needed && new LacksDependency(needed.reason);
+}
+
+/** Returns the paths of the values that may cause an error by being empty or incomplete. */
+export function listCausingPaths(
+  { value, input, line }: Cause,
+  { written, problem }: OutputMistake,
+  values: CaseValues,
+): FieldPath[] {
+  if (value !== undefined && problem?.code !== 'unknown-field') return [value.path];
+  if (input !== 'empty' || line === undefined) return [];
+  const named = values.listPathsIn(textOf(line), line.template);
+  const content = stringOrEmpty(problem && memberAt(written.value, problem.path));
+  if (named.length > 0 || content === '') return named;
+  // A line such as `host: {{ . }}` names no value, so the value is recognized by its content.
+  return values
+    .listGiven()
+    .filter((it) => it.value === content)
+    .map(({ path }) => path);
 }

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   stringOrEmpty,
-  type Json,
   type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
@@ -16,31 +15,27 @@ import { isInside } from '../../repository/files/root.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
-import {
-  findPaths,
-  isSamePath,
-  memberAt,
-  needsQuotes,
-  type FieldPath,
-  type Problem,
-} from '../../../client/diagnostics/problem.js';
+import { findPaths, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import type { KnownManifests } from '../../repository/model/known-manifests.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import {
-  fieldAt,
   listDescendants,
   readText,
   type SourceField,
 } from '../../repository/files/source-files.js';
 import { withFact, type FoundDiagnostic, type WithFacts } from '../findings/facts.js';
-import { readInline } from '../kustomize/edits.js';
 import { placeProblem, Placement } from '../kustomize/placement.js';
 import type { TreeDelivery } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { realPathOf } from '../survey.js';
+import { findFaultySetting, findFaultyVariable, type Variable } from './delivery-causes.js';
+import {
+  locateInlineValue,
+  locateReferencedValue,
+  readReferencedValues,
+} from './delivery-values.js';
 import type { SelectedFiles } from './selected-files.js';
 
 /** One rendering: that of an entrypoint, or that of a delivery. */
@@ -56,21 +51,14 @@ interface ObjectRecord extends Producer {
   readonly cluster: KnownManifests;
 }
 
-/** The settings with which a delivery changes objects, apart from its patches. */
-const editingField =
-  /^(?:targetNamespace|namePrefix|nameSuffix|images|commonMetadata|kustomize|destination|postRenderers)$/;
-
-/** Whether a text can make a name or a label invalid, by its characters or by its length. */
-export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
-
-/** Matches the fields in which a HelmRelease or an Application has the values of its chart. */
-export const inlineValuesField = /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/;
+/** Captures the name in a value that is only `${NAME}`. */
+const wholeVariable = /^"?\$\{(\w+)\}"?$/;
 
 export class Provenance {
   readonly #index: KustomizationIndex;
   readonly #selected: SelectedFiles;
   readonly #realPaths = new Map<string, string>();
-  readonly #entries = new WeakMap<KubeObject, ObjectRecord>();
+  readonly #records = new WeakMap<KubeObject, ObjectRecord>();
 
   constructor(index: KustomizationIndex, selected: SelectedFiles) {
     this.#index = index;
@@ -89,18 +77,18 @@ export class Provenance {
   ): void {
     for (const [index, object] of objects.entries()) {
       const manifest = manifests[index];
-      if (manifest !== undefined) this.#entries.set(object, { ...producer, manifest, cluster });
+      if (manifest !== undefined) this.#records.set(object, { ...producer, manifest, cluster });
     }
   }
 
   /** Returns the run of Helm that has rendered an object, if it comes from a chart. */
   helmRunOf(object: KubeObject): HelmRun | undefined {
-    return this.#entries.get(object)?.manifest.helmRun;
+    return this.#records.get(object)?.manifest.helmRun;
   }
 
   /** Returns the real path of the file or the template that has an object. */
   fileOf(object: KubeObject): string {
-    const { manifest, owner } = this.#entries.get(object) ?? {};
+    const { manifest, owner } = this.#records.get(object) ?? {};
     const name = manifest?.position?.file ?? '.';
     const file = getOrCompute(this.#realPaths, name, () => realPathOf(name));
     // A downloaded chart has no file in the repository, so the file of its delivery is used.
@@ -112,14 +100,16 @@ export class Provenance {
   /** Whether a selected file can change an object, or the variables and values that it takes. */
   isAffected(object: KubeObject): boolean {
     return (
-      this.#selected.hasAll || [object, ...this.#listData(object)].some((it) => this.#isChanged(it))
+      this.#selected.hasAll ||
+      [object, ...this.#listReferencedObjects(object)].some((it) => this.#isChanged(it))
     );
   }
 
+  /** Whether a selected file is an input of the object's rendering, or of a delivery above it. */
   #isChanged(object: KubeObject): boolean {
-    const entry = this.#entries.get(object);
-    if (entry === undefined) return false;
-    const { manifest, trees, owner } = entry;
+    const record = this.#records.get(object);
+    if (record === undefined) return false;
+    const { manifest, trees, owner } = record;
     const { helmRun } = manifest;
     const inputs = [
       this.fileOf(object),
@@ -143,13 +133,13 @@ export class Provenance {
    * Kustomization may deliver the ConfigMap of its own variables.
    */
   #isOwnerChanged(owner: KubeObject, object: KubeObject): boolean {
-    const data = gitOpsKindOf(object) === undefined ? [] : this.#listData(owner);
+    const data = gitOpsKindOf(object) === undefined ? [] : this.#listReferencedObjects(owner);
     return [owner, ...data].some((it) => this.#isChanged(it));
   }
 
   /** Returns the ConfigMaps and Secrets of `substituteFrom` and `valuesFrom`, in their order. */
-  #listData(owner: KubeObject): KubeObject[] {
-    const cluster = this.#entries.get(owner)?.cluster;
+  #listReferencedObjects(owner: KubeObject): KubeObject[] {
+    const cluster = this.#records.get(owner)?.cluster;
     return [
       ...getObjects(owner, 'spec', 'postBuild', 'substituteFrom'),
       ...getObjects(owner, 'spec', 'valuesFrom'),
@@ -163,11 +153,10 @@ export class Provenance {
    */
   find(object: KubeObject, path: FieldPath): SourceField | undefined {
     const trace = this.#trace(object, path);
-    const owner = this.#entries.get(object)?.owner;
-    const name = /^"?\$\{(\w+)\}"?$/.exec(stringOrEmpty(trace?.at.value))?.[1];
-    return (
-      (owner && name !== undefined ? this.#findVariable(owner, name)?.at : undefined) ?? trace?.at
-    );
+    const owner = this.#records.get(object)?.owner;
+    const name = wholeVariable.exec(stringOrEmpty(trace?.at.value))?.[1];
+    if (owner === undefined || name === undefined) return trace?.at;
+    return this.#findVariable(owner, name)?.at ?? trace?.at;
   }
 
   /** Places a mistake at a field of a Flux or Argo CD object. */
@@ -204,7 +193,7 @@ export class Provenance {
 
   /** Returns the only value with this text in the values files of the chart that wrote an object. */
   #findInValuesFiles(object: KubeObject, text: string): SourceField | undefined {
-    const run = this.#entries.get(object)?.manifest.helmRun;
+    const run = this.#records.get(object)?.manifest.helmRun;
     if (run === undefined || text === '') return undefined;
     const files = [join(run.chart, 'values.yaml'), ...run.values.flatMap((it) => it.file ?? [])];
     const matches = [...new Set(files.map(realPathOf))]
@@ -215,24 +204,22 @@ export class Provenance {
     return matches.length === 1 ? matches[0] : undefined;
   }
 
+  /** Follows a field back through the patches of its build. It does not follow variables. */
   #trace(object: KubeObject, path: FieldPath): Trace | undefined {
-    const entry = this.#entries.get(object);
-    const origin = entry?.manifest.written;
-    if (entry === undefined || origin === undefined || entry.manifest.helmRun) return undefined;
-    const tree = entry.trees.find(({ roles }) => roles.has(origin.file));
+    const record = this.#records.get(object);
+    const origin = record?.manifest.written;
+    if (record === undefined || origin === undefined || record.manifest.helmRun) return undefined;
+    const tree = record.trees.find(({ roles }) => roles.has(origin.file));
     if (tree === undefined) return traceField({ ...toCandidate(object, origin), path }, origin, []);
-    const delivery = entry.owner && this.deliveryOf(entry.owner);
+    const delivery = record.owner && this.deliveryOf(record.owner);
     const selected = { tree, index: this.#index, ...(delivery && { delivery }) };
     return new Placement(selected, this.#selected.nameOf).trace({ object, origin }, path);
   }
 
   /** Returns the definition of a Flux variable. `substitute` overrides `substituteFrom`. */
-  #findVariable(
-    owner: KubeObject,
-    name: string,
-  ): { value: string; at: SourceField | undefined } | undefined {
+  #findVariable(owner: KubeObject, name: string): Variable | undefined {
     const candidates = [
-      ...this.#listData(owner).flatMap((object) =>
+      ...this.#listReferencedObjects(owner).flatMap((object) =>
         ['data', 'stringData'].map((field) => ({ object, path: [field, name] })),
       ),
       { object: owner, path: ['spec', 'postBuild', 'substitute', name] },
@@ -253,72 +240,29 @@ export class Provenance {
 
   /** Returns where a HelmRelease or an Application sets a chart's value, other than in a values file. */
   findValue(owner: KubeObject, path: FieldPath): SourceField | undefined {
-    // The deepest of these fields, `spec.sources[0].helm.values`, has a path of five keys.
-    const inlineMaps = findPaths(owner['spec'], ['spec'], (_, { length }) => length <= 5).filter(
-      (it) => inlineValuesField.test(it.join('.')),
-    );
-    for (const at of inlineMaps) {
-      const isText = typeof memberAt(owner, at) === 'string';
-      const found = isText
-        ? findInText(this.find(owner, at), path)
-        : memberAt(owner, [...at, ...path]) !== undefined && this.find(owner, [...at, ...path]);
-      if (found) return found;
-    }
-    const name = path.join('.');
-    const [parameter] = findPaths(
-      owner['spec'],
-      ['spec'],
-      (value, at) =>
-        at.at(-2) === 'parameters' &&
-        getString(value, 'name').replaceAll(/\[(\d+)\]/g, '.$1') === name,
-    );
-    return parameter
-      ? this.find(owner, [...parameter, 'value'])
-      : this.#findValueInData(owner, path);
-  }
-
-  #findValueInData(owner: KubeObject, path: FieldPath): SourceField | undefined {
+    const inline = locateInlineValue(owner, path, (field) => this.find(owner, field));
+    if (inline !== undefined) return inline;
     for (const reference of getObjects(owner, 'spec', 'valuesFrom').toReversed()) {
-      const at = this.#findKey(owner, reference);
-      if (at === undefined) continue;
-      if (getString(reference, 'targetPath') === path.join('.')) return at;
-      const found = isKustomizationFile(at.file)
-        ? this.#findInGeneratorFile(at, path)
-        : findInText(at, path);
-      // For a Secret, the key is returned, because an excerpt from inside its text would show
-      // values.
-      if (found !== undefined) return reference['kind'] === 'Secret' ? at : found;
+      const key = this.#findKey(owner, reference);
+      const found = key && locateReferencedValue(reference, key, path, this.#index);
+      if (found !== undefined) return found;
     }
     return undefined;
   }
 
+  /** Returns the documents that an entry of `valuesFrom` names, unless they are in a Secret. */
+  findValuesText(owner: KubeObject, reference: JsonObject): SourceField[] {
+    const key = reference['kind'] === 'Secret' ? undefined : this.#findKey(owner, reference);
+    return key === undefined ? [] : readReferencedValues(key, this.#index);
+  }
+
   /** Returns where the key that an entry of `valuesFrom` names is written. */
   #findKey(owner: KubeObject, reference: JsonObject): SourceField | undefined {
-    const data = this.#entries.get(owner)?.cluster.findManifest(targetOf(reference, owner));
+    const data = this.#records.get(owner)?.cluster.findManifest(targetOf(reference, owner));
     const key = getString(reference, 'valuesKey') || 'values.yaml';
     return (
       data && this.#trace(data, [isSet(data, 'stringData', key) ? 'stringData' : 'data', key])?.at
     );
-  }
-
-  /** Returns the documents that an entry of `valuesFrom` names, unless they are in a Secret. */
-  findValuesText(owner: KubeObject, reference: JsonObject): SourceField[] {
-    const at = reference['kind'] === 'Secret' ? undefined : this.#findKey(owner, reference);
-    if (at === undefined) return [];
-    return isKustomizationFile(at.file)
-      ? [this.#findInGeneratorFile(at, []) ?? []].flat()
-      : readInline(at);
-  }
-
-  /**
-   * Finds a value in the file that an item of a generator's `files` names. The build has already
-   * checked that this file is inside the repository.
-   */
-  #findInGeneratorFile(entry: SourceField, path: FieldPath): SourceField | undefined {
-    const { references } = this.#index.read(entry.file);
-    const target = references.find(({ at }) => isSamePath(at.path, entry.path))?.target;
-    const [values] = target?.type === 'file' ? this.#index.sources.documentsOf(target.file) : [];
-    return values && existingField(values, path);
   }
 
   /** Returns what a Flux or Argo CD object adds to its builds. */
@@ -329,63 +273,19 @@ export class Provenance {
       isLiteral,
       listPatches: () =>
         findPaths(owner['spec'], ['spec'], isPatch).flatMap((path) => this.find(owner, path) ?? []),
-      findCause: (problem, object, trace) =>
-        this.#findFaultyVariable(owner, problem, trace) ??
-        this.#findSetting(owner, problem, object, trace),
+      findCause: (problem, object, trace) => {
+        const variable = findFaultyVariable(problem, trace, (it) => this.#findVariable(owner, it));
+        if (variable !== undefined) return variable;
+        const setting = findFaultySetting(owner, problem, object, trace);
+        return setting && this.find(owner, setting);
+      },
     };
   }
 
   /** Whether a rendered delivery has applied the object, so that all its patches are known. */
   isDelivered(object: KubeObject): boolean {
-    return this.#entries.get(object)?.owner !== undefined;
+    return this.#records.get(object)?.owner !== undefined;
   }
-
-  /**
-   * Returns the definition of the variable that makes a field invalid. That is a variable which is
-   * the whole value apart from a unit, as in `${SIZE}Gi`, or one that is not valid in a name.
-   */
-  #findFaultyVariable(owner: KubeObject, problem: Problem, { at }: Trace): SourceField | undefined {
-    // Missing quotes are reported at the use, because the same variable may be valid elsewhere.
-    if (problem.isAtKey === true || needsQuotes(problem)) return undefined;
-    const text = stringOrEmpty(at.value);
-    const rest = text.replaceAll(/\$\{[^}]*\}/g, '');
-    const isWholeValue = /^(?:[KMGT]i?|m|%)?$/.test(rest);
-    return (text.match(/(?<=\$\{)\w+/g) ?? [])
-      .flatMap((name) => this.#findVariable(owner, name) ?? [])
-      .find(({ value }) => isWholeValue || mayBreakName(value))?.at;
-  }
-
-  /** Returns the delivery's setting, such as `targetNamespace`, from which a faulty value comes. */
-  #findSetting(
-    owner: KubeObject,
-    { path }: Problem,
-    object: JsonObject,
-    trace: Trace,
-  ): SourceField | undefined {
-    const built = memberAt(object, path);
-    if (typeof built !== 'string' || built === trace.at.value) return undefined;
-    const setsValue = (value: Json | undefined, at: FieldPath): boolean =>
-      typeof value === 'string' &&
-      value !== '' &&
-      at.some((key) => editingField.test(String(key))) &&
-      !at.includes('patches') &&
-      (value === built || (built.includes(value) && mayBreakName(value)));
-    const [setting] = findPaths(owner['spec'], ['spec'], setsValue);
-    return setting && this.find(owner, setting);
-  }
-}
-
-function existingField(parent: SourceField, path: FieldPath): SourceField | undefined {
-  const field = fieldAt(parent, ...path);
-  return field.value === undefined ? undefined : field;
-}
-
-/** @param field A string that holds YAML. */
-function findInText(field: SourceField | undefined, path: FieldPath): SourceField | undefined {
-  const [values] = field === undefined ? [] : readInline(field);
-  if (values === undefined || memberAt(values.value, path) === undefined) return undefined;
-  // Only a block scalar has a line for each of its fields. Any other string is returned as a whole.
-  return values.path.length === 0 ? fieldAt(values, ...path) : field;
 }
 
 /** Returns the first place of a text in a file, at or after a line, and outside a comment. */

@@ -1,4 +1,4 @@
-// A finding is a diagnostic with the input whose check has found it, and the facts about its source.
+// A finding is a diagnostic together with its origin: the checked input, and the tags of facts.ts.
 import { isError } from '../../../client/diagnostics/problem.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { getOrCompute, groupBy } from '../../../runtime/collections.js';

@@ -63,3 +63,34 @@ it('an empty default is followed through a chart that passes on all its values',
     notRendered: [{ file: 'middle/templates/a.yaml' }],
   });
 });
+
+const withHosts = (fields) => ({
+  ...appOfApps(helm(fields)),
+  'web/templates/pod.yaml': `${chart['web/templates/pod.yaml']}{{- range .Values.hosts }}
+  hostname: {{ . }}
+{{- end }}`,
+});
+
+it.each([
+  `valuesObject: {hosts: ['web-{{ $name }}']}`,
+  `parameters: [{name: 'hosts[0]', value: 'web-{{ $name }}'}]`,
+])('an empty default is followed into a range from %j', async (fields) => {
+  useFiles(withHosts(fields));
+  expect(await validate()).toMatchObject({
+    diagnostics: [],
+    notRendered: [{ file: 'apps/templates/web.yaml' }],
+  });
+});
+
+it('an empty default hides no error from a literal item of a range', async () => {
+  useFiles(withHosts(`valuesObject: {hosts: [web-], other: 'db-{{ $name }}'}`));
+  expect((await validate()).diagnostics).toMatchObject([{ code: 'invalid-value' }]);
+});
+
+it.each(['web/templates/pod.yaml', 'web/values.yaml', 'apps/values.yaml'])(
+  'an empty default causes no error if only %s is named',
+  async (paths) => {
+    useFiles(appOfApps(helm(`values: 'image: {tag: "{{ $name }}"}'`)));
+    expect((await validate({ paths })).diagnostics).toEqual([]);
+  },
+);

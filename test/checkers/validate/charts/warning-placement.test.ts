@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { application, chart, check, edit } from '../check.js';
+import { application, chart, check, edit, validate } from '../check.js';
 
 putProgramsOnPath();
 
@@ -102,4 +102,32 @@ it('a warning points at the value that an app of apps passes on', async () => {
   expect(await check()).toEqual(
     [2, 3].map((line) => `apps/values.yaml:${line} server-warning warning`),
   );
+});
+
+it('a warning points at the item of a given list, and not at that of the replaced default', async () => {
+  const files = extend('', 'env:\n- {name: A, value: a}\n- {name: PORT, value: a}');
+  useFiles({
+    ...edit(files, pod, 'quote }}', 'quote }}\n        {{- toYaml .Values.env | nindent 8 }}'),
+    'web/prod.yaml': 'env:\n- {name: PORT, value: a}\n',
+    'app.yaml': application('a', 'path: web\n    helm: {valueFiles: [prod.yaml]}'),
+  });
+  expect(await check()).toContain('web/prod.yaml:2 server-warning warning');
+});
+
+it('a warning points at the parameter that overrides an inline value', async () => {
+  const source = `path: web
+    helm:
+      valuesObject: {resources: {requests: {memory: 1Gi}}}
+      parameters: [{name: resources.requests.memory, value: 0.2Gi}]`;
+  const text = application('a', source);
+  useFiles({ ...chart, 'app.yaml': text });
+  const line = text.split('\n').findIndex((it) => it.includes('parameters')) + 1;
+  expect(await check()).toEqual([`app.yaml:${line} server-warning warning`]);
+});
+
+it('a repeated key is reported at its second line, without a line number of the output', async () => {
+  useFiles(extend('  hostname: a\n  hostname: b\n'));
+  expect((await validate()).diagnostics).toMatchObject([
+    { range: { line: 19 }, message: 'repeated key: the template prints spec.hostname twice' },
+  ]);
 });
