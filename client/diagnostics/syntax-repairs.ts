@@ -201,7 +201,7 @@ export function* guessRepairs(lines: readonly string[], failed: number): Generat
   const text = findUnindentedText(lines, failed);
   if (text !== undefined) yield indentText(lines, text);
   // Any other repair would change the script.
-  if (text?.isHereDocument === true) return;
+  if (text?.isPartOfScript === true) return;
   if (/^ *\t/.test(lines[failed] ?? '')) {
     yield* replaceTabs(lines, failed);
     return;

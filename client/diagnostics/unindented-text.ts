@@ -7,13 +7,13 @@ export interface UnindentedText {
   readonly end: number;
   /** The indentation of the block. */
   readonly indent: number;
-  /** Whether the lines end a here-document that the block has opened, which leaves no doubt. */
-  readonly isHereDocument: boolean;
+  /** Whether the lines end a here-document or a quote that the block has opened. */
+  readonly isPartOfScript: boolean;
 }
 
 const blockHeader = /(?::|^ *-) +[|>][-+]? *(?:#.*)?$/;
 /** Matches `<<EOF`, `<<-EOF` and `<< 'EOF'`, but not the here-string `<<<`. */
-const hereDocumentStart = /(?<!<)<<-? *["'\\]?([A-Za-z_]\w*)/;
+const hereDocumentStart = /(?<!<)<<-? *["'\\]?([A-Za-z_][\w-]*)/;
 /** Matches a key, a list item or a comment. */
 const yamlLine = /^\s*(?:[^\s:]+:(?: |$)|-(?: |$)|#)/;
 
@@ -31,11 +31,11 @@ export function findUnindentedText(
     if (indent <= indentOf(lines[header] ?? '')) continue;
     const start = findFrom(lines, header + 1, (it) => !isBlank(it) && indentOf(it) < indent);
     if (start > failed) return undefined;
-    const hereDocumentEnd = findHereDocumentEnd(lines, header, start);
-    const end = hereDocumentEnd ?? findPlainTextEnd(lines, start, indent);
+    const scriptEnd = findHereDocumentEnd(lines, header, start) ?? findQuoteEnd(lines, start);
+    const end = scriptEnd ?? findPlainTextEnd(lines, start, indent);
     const nextLine = findFrom(lines, end, (it) => !isBlank(it));
     if (end > start && failed <= nextLine)
-      return { start, end, indent, isHereDocument: hereDocumentEnd !== undefined };
+      return { start, end, indent, isPartOfScript: scriptEnd !== undefined };
     // A header inside the block is only text.
     header = start - 1;
   }
@@ -60,6 +60,16 @@ function findHereDocumentEnd(
     (it) => it.trim() === delimiter || hereDocumentStart.exec(it)?.[1] === delimiter,
   );
   return lines[last]?.trim() === delimiter ? last + 1 : undefined;
+}
+
+/** If a block's last line opens a quote, as `python -c "` does, returns the index after its end. */
+function findQuoteEnd(lines: readonly string[], blockEnd: number): number | undefined {
+  const opening = (lines[blockEnd - 1] ?? '').trim();
+  const quote = /[ =](["'])$/.exec(opening)?.[1];
+  if (quote === undefined) return undefined;
+  const isUnbalanced = (line: string): boolean => line.split(quote).length % 2 === 0;
+  const last = findFrom(lines, blockEnd, isUnbalanced);
+  return isUnbalanced(opening) && last < lines.length ? last + 1 : undefined;
 }
 
 /** Text that was pasted starts in the first column, and lasts until the block or the YAML goes on. */

@@ -81,3 +81,40 @@ data:
     text
 metadata
   name: missing-colon
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: py
+spec:
+  containers:
+    - name: a
+      image: a
+      args:
+        - |
+          set -e
+          python -c "
+import os
+try:
+    print(1)
+except:
+    pass
+"
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: two
+spec:
+  containers:
+    - name: a
+      image: a
+      args:
+        - |
+          set -e
+          psql <<EOF
+GRANT a;
+EOF
+          psql <<-"END-SQL"
+  GRANT b;
+END-SQL
