@@ -69,14 +69,24 @@ export async function validate(argv: readonly string[]): Promise<number> {
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);
   // Editors parse each line of the short format as a mistake.
   const notes = output === 'short' ? listNotes(report, withSettings) : [];
-  const added = (report.newlyAccepted ?? []).map(
-    (it) => `newly accepted: ${renderShort(it).trimEnd()}`,
-  );
+  const added = listNewlyAccepted(report).map((it) => `newly accepted: ${it}`);
   const written = (report.writtenBaselines ?? []).map((it) => `wrote ${it}`);
   for (const line of [...notes, ...added, ...written, ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));
   if (report.errors.length > 0) return 2;
   return report.ok ? 0 : 1;
+}
+
+/** A first baseline may accept thousands of findings, which would overflow a script's buffer. */
+const maxNewlyAccepted = 100;
+
+function listNewlyAccepted({ newlyAccepted = [] }: ValidateReport): string[] {
+  const lines = newlyAccepted
+    .toSorted((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'))
+    .slice(0, maxNewlyAccepted)
+    .map((it) => renderShort(it).trimEnd());
+  const rest = newlyAccepted.length - lines.length;
+  return rest > 0 ? [...lines, `${rest} more; -o json lists all accepted findings`] : lines;
 }
 
 function listNotes(report: ValidateReport, options: ValidateOptions): string[] {
