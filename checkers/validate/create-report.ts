@@ -5,6 +5,7 @@ import { isInside } from '../repository/files/root.js';
 import { hideSecrets } from '../repository/secrets/hide-secrets.js';
 import type { BaselineUpdate } from './baseline/baseline-file.js';
 import { BaselineRun, listMissingPrograms } from './baseline/baseline-run.js';
+import type { Move, MoveEvidence } from './baseline/move-evidence.js';
 import type { Inputs } from './collect-inputs.js';
 import { applyDecisions, countResults } from './count-results.js';
 import { applyFilters, isExplained, type Decisions } from './findings/filters.js';
@@ -30,9 +31,17 @@ export interface RunResult {
   readonly report: ValidateReport;
   /** The change that `writeBaseline` or `pruneBaseline` asks for. The caller saves it. */
   readonly baselineUpdate: BaselineUpdate | undefined;
+  /** The findings behind the report's diagnostics. */
+  readonly findings: readonly Finding[];
+  readonly moves: readonly Move[];
 }
 
-export function createReport(checked: Checked, inputs: Inputs, run: Run): RunResult {
+export function createReport(
+  checked: Checked,
+  inputs: Inputs,
+  run: Run,
+  evidence?: MoveEvidence,
+): RunResult {
   const { options } = run;
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const errors = listRunErrors(checked, inputs, run, notRendered);
@@ -43,7 +52,7 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
 
   const acceptsAll = options.writeBaseline === true && errors.length === 0;
   const baseline =
-    run.baseline && new BaselineRun(run.baseline, { run, inputs, results, acceptsAll });
+    run.baseline && new BaselineRun(run.baseline, { run, inputs, results, evidence, acceptsAll });
   const facts = new RunFacts(run, inputs, results, baseline);
   const decisions = applyFilters(listFindings(results), facts);
   if (baseline !== undefined) matchUnrequestedWarnings(decisions, facts);
@@ -80,7 +89,12 @@ export function createReport(checked: Checked, inputs: Inputs, run: Run): RunRes
     ...(notRendered.length > 0 && { notRendered }),
     ...listPartlyCheckedFiles(filtered, inputs, decisions),
   };
-  return { report: hideSecrets(report, inputs.secrets), baselineUpdate: baseline?.planUpdate() };
+  return {
+    report: hideSecrets(report, inputs.secrets),
+    baselineUpdate: baseline?.planUpdate(),
+    findings: decisions.reported,
+    moves: baseline?.listMoves() ?? [],
+  };
 }
 
 /** Returns the reasons why the check is incomplete, each of which means exit code 2. */

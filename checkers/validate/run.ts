@@ -22,6 +22,7 @@ import {
   readBaseline,
   writeBaselines,
 } from './baseline/baseline-file.js';
+import { gatherMoveEvidence, type FileChecker } from './baseline/move-evidence.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
 import { createReport, type Checked, type RunResult } from './create-report.js';
 import { findMisspellings } from './deployed/misspellings.js';
@@ -166,7 +167,13 @@ async function checkPaths(
       await new FolderCrds(root, run.matchesExclude, createDiskHost()).load(groups, run.catalog);
     return loadNamedSchemas(unknown, run, { signal });
   };
-  return reportOn(inputs, run, loadSchemas, signal);
+  const checkFiles: FileChecker = async (files) => {
+    const plainRun = { ...run, baseline: undefined };
+    const selection = { paths: files, namedPaths: [], kustomize: [] };
+    const others = await collectInputs({ ...selection, run: plainRun, signal });
+    return (await reportOn(others, plainRun, loadSchemas, signal)).findings;
+  };
+  return reportOn(inputs, run, loadSchemas, signal, checkFiles);
 }
 
 /**
@@ -196,18 +203,23 @@ export async function loadNamedSchemas(
   });
 }
 
+/** @param checkFiles An editor has none, because it cannot check other files at each keystroke. */
 export async function reportOn(
   inputs: Inputs,
   run: Run,
   loadSchemas: SchemaLoader,
   signal: AbortSignal | undefined,
+  checkFiles?: FileChecker,
 ): Promise<RunResult> {
   const checked = await checkInputs(inputs, run, loadSchemas, signal)
     .catch((error: unknown) => {
       throw hideSecretsInError(error, inputs.secrets);
     })
     .finally(inputs.close);
-  return createReport(checked, inputs, run);
+  const result = createReport(checked, inputs, run);
+  if (run.baseline === undefined || result.moves.length === 0) return result;
+  const evidence = await gatherMoveEvidence(result.moves, run.baseline, inputs, checkFiles);
+  return createReport(checked, inputs, run, evidence);
 }
 
 async function checkInputs(

@@ -97,6 +97,17 @@ export const listTrackedIgnoredFiles = (directory: string): Promise<string[]> =>
     () => [],
   );
 
+/**
+ * Resolves to the absolute paths of the files below `directory`, as of the last commit that changed
+ * one file in it. There are none without git, a repository or such a commit.
+ */
+export async function listFilesAtLastChange(directory: string, name: string): Promise<string[]> {
+  const paths = await runGit(directory, ['rev-list', '-1', 'HEAD', '--', name])
+    .then((commit) => runGit(directory, ['ls-tree', '-rz', '--name-only', String(commit).trim()]))
+    .then(splitAtNul, () => []);
+  return paths.map((path) => resolve(directory, path));
+}
+
 export class GitRepository {
   /** The real path of the work tree. */
   readonly root: string;

@@ -3,7 +3,8 @@
 // unless they exceed its count.
 import { getOrCompute } from '../../../runtime/collections.js';
 import type { Inputs } from '../collect-inputs.js';
-import { asInTemplate, type Finding } from '../findings/finding.js';
+import { asInTemplate, listFindings, type Finding } from '../findings/finding.js';
+import type { Results } from '../input.js';
 import type { Baseline } from './baseline-file.js';
 import { EntryNamer } from './entry-namer.js';
 import {
@@ -15,6 +16,7 @@ import {
   type EntryName,
   type FindingGroup,
 } from './entry.js';
+import type { MoveEvidence } from './move-evidence.js';
 import { MoveFinder } from './move-finder.js';
 
 /** The findings that belong to one entry. */
@@ -39,27 +41,34 @@ interface EntryFormat {
   readonly count: typeof countFindings;
 }
 
+export interface MatcherContext {
+  readonly inputs: Inputs;
+  readonly results: Results;
+  readonly evidence: MoveEvidence | undefined;
+}
+
 export class BaselineMatcher {
   readonly #baseline: Baseline;
-  readonly #inputs: Inputs;
+  readonly #context: MatcherContext;
   readonly #namer: EntryNamer;
   readonly #currentFormat: EntryFormat;
   /** Earlier releases recorded a chart's warning at its template, even if a value caused it. */
   readonly #legacyFormat: EntryFormat;
 
-  constructor(baseline: Baseline, inputs: Inputs) {
-    const namer = new EntryNamer(baseline, inputs);
+  constructor(baseline: Baseline, context: MatcherContext) {
+    const namer = new EntryNamer(baseline, context.inputs);
     this.#baseline = baseline;
-    this.#inputs = inputs;
+    this.#context = context;
     this.#namer = namer;
     this.#currentFormat = { nameOf: (it) => namer.nameOf(it), count: countFindings };
     this.#legacyFormat = {
       nameOf: (it) => namer.legacyNameOf(asInTemplate(it)),
-      count: (name, findings) => countFindings(name, findings.map(asInTemplate)),
+      count: countLegacyFindings,
     };
   }
 
-  compare(findings: readonly Finding[]): Comparison {
+  compare(reported: readonly Finding[]): Comparison {
+    const findings = [...reported, ...this.#listUnselectedTemplateWarnings(reported)];
     const matches = new Map<Entry, Match>();
     const unmatched = this.#match(findings, this.#currentFormat, matches);
     this.#match(unmatched, this.#legacyFormat, matches);
@@ -78,6 +87,28 @@ export class BaselineMatcher {
     return groups.map(({ name, counts }) => ({ ...name, ...counts }));
   }
 
+  /**
+   * A run on a values file leaves out the warnings in the chart's templates. Their entries would
+   * then look unused, and accept a new faulty value in the legacy format. This returns those warnings.
+   */
+  #listUnselectedTemplateWarnings(reported: readonly Finding[]): Finding[] {
+    const { inputs, results } = this.#context;
+    const keys = new Set(
+      reported
+        .filter(isOutsideTemplate)
+        .map((it) => keyOf(this.#legacyFormat.nameOf(it)))
+        .filter((it) => this.#baseline.entries.has(it)),
+    );
+    if (keys.size === 0) return [];
+    const covered = new Set([
+      ...inputs.selectedNames,
+      ...reported.filter(({ diagnostic }) => diagnostic.severity === 'warning').map(fileOf),
+    ]);
+    return listFindings(results).filter(
+      (it) => !covered.has(fileOf(it)) && keys.has(keyOf(this.#namer.nameOf(it))),
+    );
+  }
+
   /** Adds each finding to the match of its entry, and returns the findings that have no entry. */
   #match(findings: readonly Finding[], format: EntryFormat, matches: Map<Entry, Match>): Finding[] {
     const add = (group: FindingGroup, entry: Entry): void => {
@@ -90,7 +121,8 @@ export class BaselineMatcher {
       });
     };
     const withoutEntry: FindingGroup[] = [];
-    for (const group of groupByName(findings, format)) {
+    const groups = groupByName(findings, format);
+    for (const group of groups) {
       const entry = this.#findOwnEntry(group);
       if (entry !== undefined) add(group, entry);
       else withoutEntry.push({ ...group, name: this.#namer.redact(group.name) });
@@ -98,8 +130,16 @@ export class BaselineMatcher {
     if (withoutEntry.length === 0) return [];
 
     const unused = [...this.#baseline.entries.values()].filter((it) => !matches.has(it));
-    const moves = new MoveFinder(this.#baseline, this.#inputs).pair(withoutEntry, unused);
-    for (const [group, entry] of moves) add(group, entry);
+    const { inputs, evidence } = this.#context;
+    // A build also reports errors in unselected files, and those must not compete with themselves.
+    const keys = new Set(groups.map(({ key }) => key));
+    const unselected = groupByName(evidence?.unselectedFindings ?? [], format).filter(
+      (it) => !keys.has(it.key) && this.#findOwnEntry(it) === undefined,
+    );
+    // If two files fit an entry equally well, the unselected one is the older copy.
+    const finder = new MoveFinder(this.#baseline, inputs, evidence?.earlierFiles);
+    const moves = finder.pair([...unselected, ...withoutEntry], unused);
+    for (const [group, entry] of moves) if (keys.has(group.key)) add(group, entry);
     return withoutEntry.filter((it) => !moves.has(it)).flatMap((it) => it.findings);
   }
 
@@ -112,6 +152,25 @@ export class BaselineMatcher {
     // file.
     return entries.get(keyOf(redacted)) ?? entries.get(keyOf({ ...redacted, severity: 'error' }));
   }
+}
+
+const fileOf = ({ diagnostic }: Finding): string => diagnostic.file;
+
+const isOutsideTemplate = ({ facts }: Finding): boolean =>
+  facts.includes('placed-outside-template');
+
+/**
+ * Earlier releases knew no line for a chart's warning, and counted its different messages. One line
+ * may print several faulty values, so only that count shows whether one of them is new.
+ */
+function countLegacyFindings(name: EntryName, findings: readonly Finding[]): Counts {
+  const counts = countFindings(name, findings);
+  if (counts.count === 1 || !findings.some(isOutsideTemplate)) return counts;
+  const withoutLines = findings.map(asInTemplate).map((finding) => {
+    const { range: _, ...diagnostic } = finding.diagnostic;
+    return { ...finding, diagnostic };
+  });
+  return countFindings(name, withoutLines);
 }
 
 function groupByName(all: readonly Finding[], format: EntryFormat): FindingGroup[] {

@@ -7,13 +7,18 @@ import { findProgram } from '../../../runtime/programs.js';
 import { isInside } from '../../repository/files/root.js';
 import type { Inputs } from '../collect-inputs.js';
 import { stopsCheck, withAdvice, type Finding } from '../findings/finding.js';
-import type { Results } from '../input.js';
 import type { Run } from '../prepare-run.js';
 import { realPathOf } from '../survey.js';
 import type { Baseline, BaselineUpdate } from './baseline-file.js';
-import { BaselineMatcher, type Comparison, type Match } from './baseline-matcher.js';
+import {
+  BaselineMatcher,
+  type Comparison,
+  type Match,
+  type MatcherContext,
+} from './baseline-matcher.js';
 import { CheckedScope } from './checked-scope.js';
 import { exceeds, isGone, kindOf, type Counts, type Entry } from './entry.js';
+import type { Move } from './move-evidence.js';
 
 type EntryState =
   /** It has as many findings as its count. */
@@ -27,10 +32,8 @@ type EntryState =
   /** It has fewer findings than its count, but this run could not have found them all. */
   | 'unchecked';
 
-interface BaselineContext {
+interface BaselineContext extends MatcherContext {
   readonly run: Run;
-  readonly inputs: Inputs;
-  readonly results: Results;
   /** Whether new findings are accepted too, because the baseline is about to be written. */
   readonly acceptsAll: boolean;
 }
@@ -50,7 +53,7 @@ export class BaselineRun {
   constructor(baseline: Baseline, context: BaselineContext) {
     this.#baseline = baseline;
     this.#context = context;
-    this.#matcher = new BaselineMatcher(baseline, context.inputs);
+    this.#matcher = new BaselineMatcher(baseline, context);
   }
 
   /** Returns the findings that are accepted. Each call has the full counts of the entries. */
@@ -68,6 +71,13 @@ export class BaselineRun {
     return this.#comparisons.flatMap(({ findings, accepted }) =>
       findings.filter((it) => !accepted.has(it)),
     );
+  }
+
+  listMoves(): Move[] {
+    return this.#comparisons
+      .flatMap(({ matches }) => [...matches])
+      .filter(([, { hasMoved }]) => hasMoved)
+      .flatMap(([entry, { findings }]) => findings.map((finding) => ({ entry, finding })));
   }
 
   /** If a finding is reported because its entry's count was exceeded, adds that count to its hint. */

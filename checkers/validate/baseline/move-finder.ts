@@ -3,12 +3,11 @@
 // the object. They use up the entry's count, so a second copy of the object is still new.
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../../runtime/collections.js';
-import { isInWorkTree, portablePath } from '../../repository/files/root.js';
+import { isInWorkTree } from '../../repository/files/root.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { Inputs } from '../collect-inputs.js';
 import { listChartsAround } from '../file-roles.js';
 import { stdinName } from '../input.js';
-import { realPathOf } from '../survey.js';
 import type { Baseline } from './baseline-file.js';
 import {
   hasObjectName,
@@ -19,10 +18,10 @@ import {
   type EntryName,
   type FindingGroup,
 } from './entry.js';
-import { findDocumentOf, identifyObject } from './written-objects.js';
+import { identifyObject } from './written-objects.js';
 
-/** Returns the part of a name that one type of move keeps, or nothing if that move does not apply. */
-type MoveType = (name: EntryName) => string | undefined;
+/** Returns the part of a name that stays the same in one type of move, such as the file's name. */
+type PartOfName = (name: EntryName) => string | undefined;
 
 /** Paths are compared by at most this many of their last segments. */
 const maxSegments = 6;
@@ -30,6 +29,9 @@ const maxSegments = 6;
 /** Identifies a mistake regardless of its file and its severity. */
 const mistakeKeyOf = (name: EntryName): string =>
   keyOf({ ...name, file: undefined, severity: 'error' });
+
+const lastSegmentsOf = ({ file = '' }: EntryName, count: number): string =>
+  file.split('/').slice(-count).join('/');
 
 const isInFile = ({ file }: EntryName): boolean => file !== undefined && file !== stdinName;
 
@@ -39,14 +41,16 @@ export class MoveFinder {
   readonly #inputs: Inputs;
   /** How much of each entry's count has been given to findings. */
   readonly #usedCounts = new Map<Entry, number>();
-  #unselectedFiles: { file: string; text: string }[] | undefined;
+  readonly #earlierFiles: ReadonlySet<string>;
 
-  constructor(baseline: Baseline, inputs: Inputs) {
+  /** @param earlierFiles The files that existed when the baseline was last committed. */
+  constructor(baseline: Baseline, inputs: Inputs, earlierFiles: ReadonlySet<string> = new Set()) {
+    this.#earlierFiles = earlierFiles;
     this.#baseline = baseline;
     this.#inputs = inputs;
   }
 
-  /** Pairs findings that have no entry with entries that have no findings. */
+  /** Pairs findings that have no entry with entries that have no findings. Earlier groups win a tie. */
   pair(groups: readonly FindingGroup[], unused: readonly Entry[]): Map<FindingGroup, Entry> {
     const moves = new Map<FindingGroup, Entry>();
     const entriesByMistake = groupBy(unused.filter(isInFile), mistakeKeyOf);
@@ -54,9 +58,7 @@ export class MoveFinder {
     for (const [key, same] of groupBy(movable, ({ name }) => mistakeKeyOf(name))) {
       const entries = (entriesByMistake.get(key) ?? []).filter((it) => this.#hasLostObject(it));
       if (entries.length === 0) continue;
-      // If two files fit an entry equally well, the one that was not named is the older copy.
-      const pairs = this.#pairByPath([...this.#listUnselectedCopies(same), ...same], entries);
-      for (const [group, entry] of pairs) if (group.findings.length > 0) moves.set(group, entry);
+      for (const [group, entry] of this.#pairByPath(same, entries)) moves.set(group, entry);
     }
     return moves;
   }
@@ -67,7 +69,7 @@ export class MoveFinder {
     entries: readonly Entry[],
   ): Map<FindingGroup, Entry> {
     const pairs = new Map<FindingGroup, Entry>();
-    for (const keptPartOf of this.#listMoveTypes()) {
+    for (const keptPartOf of this.#listKeptParts(entries.every(hasObjectName))) {
       if (pairs.size === groups.length) break;
       const entriesByPart = groupBy(entries, keptPartOf);
       for (const group of groups.filter((it) => !pairs.has(it))) {
@@ -78,30 +80,23 @@ export class MoveFinder {
     return pairs;
   }
 
-  #listMoveTypes(): MoveType[] {
+  /** Lists what an entry and a finding must have in common, from the most to the least. */
+  #listKeptParts(isNamedObject: boolean): PartOfName[] {
+    const parts: PartOfName[] = [];
     // Moving `k8s/shop` to `deploy/shop` keeps the last two segments of `k8s/shop/web.yaml`.
-    const toOtherDirectory = Array.from(
-      { length: maxSegments },
-      (_, index): MoveType =>
-        ({ file }) =>
-          file
-            ?.split('/')
-            .slice(index - maxSegments)
-            .join('/'),
-    );
-    const withinChartOrDirectory: MoveType = (name) => {
-      const directory = dirname(this.#pathOf(name));
-      return listChartsAround(directory)[0] ?? directory;
-    };
-    // Without an object's name, an entry such as that of a failed build would fit unrelated files.
-    const toAnyFile: MoveType = ({ object }) => (hasObjectName({ object }) ? object : undefined);
-    return [...toOtherDirectory, withinChartOrDirectory, toAnyFile];
+    for (let count = maxSegments; count > 0; count--) parts.push((it) => lastSegmentsOf(it, count));
+    parts.push((it) => this.#chartOrDirectoryOf(it));
+    // A named object may move to any file. The entry of a failed build would fit unrelated ones.
+    if (isNamedObject) parts.push(({ object }) => object);
+    return parts;
   }
 
   /** Chooses one of the entries for a group, and deducts the group's count from it. */
   #take({ name, counts: { count } }: FindingGroup, entries: readonly Entry[]): Entry | undefined {
     const usedCountOf = (it: Entry): number => this.#usedCounts.get(it) ?? 0;
-    const eligible = entries.filter((it) => it.severity === 'error' || name.severity === 'warning');
+    const eligible = entries
+      .filter((it) => it.severity === 'error' || name.severity === 'warning')
+      .filter((it) => !this.#areUnrelated(it, name));
     const entry =
       eligible.find((it) => usedCountOf(it) + count === it.count) ??
       eligible.find((it) => usedCountOf(it) + count < it.count) ??
@@ -128,35 +123,20 @@ export class MoveFinder {
   }
 
   /**
-   * A hook names only the changed files. If an earlier commit has moved an object, and this one
-   * copies it, the entry belongs to the file that is not named. This returns a group without
-   * findings for each such file, which competes for the entry as it would in a whole run.
+   * Many files are called `values.yaml` or `kustomization.yaml`. If two of them have existed at the
+   * same time, the entry of the deleted one does not go to the other, unless it names an object.
    */
-  #listUnselectedCopies(groups: readonly FindingGroup[]): FindingGroup[] {
-    const { directory, entries } = this.#baseline;
-    const copies = new Map<string, FindingGroup>();
-    for (const group of groups.filter(({ name }) => hasObjectName(name)))
-      for (const path of this.#findFilesWithSameDocument(group)) {
-        const name = { ...group.name, file: portablePath(directory, path) };
-        const key = keyOf(name);
-        if (!entries.has(key)) copies.set(key, { ...group, key, name, findings: [] });
-      }
-    // A build also reports errors in files that are not named.
-    for (const { name } of groups) copies.delete(keyOf(name));
-    return [...copies.values()];
+  #areUnrelated(entry: Entry, name: EntryName): boolean {
+    return (
+      !hasObjectName(entry) &&
+      [entry, name].every((it) => this.#earlierFiles.has(this.#pathOf(it))) &&
+      this.#chartOrDirectoryOf(entry) !== this.#chartOrDirectoryOf(name)
+    );
   }
 
-  /** Returns the unselected files that have the very document which contains a group's findings. */
-  #findFilesWithSameDocument({ findings: [first] }: FindingGroup): string[] {
-    const files = (this.#unselectedFiles ??= readUnselectedFiles(this.#inputs));
-    if (first === undefined || files.length === 0) return [];
-    const { sources } = this.#inputs.host;
-    const wanted = findDocumentOf(first.diagnostic, sources)?.document.text.trim();
-    if (wanted === undefined) return [];
-    return files
-      .filter(({ text }) => text.includes(wanted))
-      .map(({ file }) => file)
-      .filter((file) => sources.documentsOf(file).some((it) => it.document.text.trim() === wanted));
+  #chartOrDirectoryOf(name: EntryName): string {
+    const directory = dirname(this.#pathOf(name));
+    return listChartsAround(directory)[0] ?? directory;
   }
 
   #pathOf({ file = '' }: EntryName): string {
@@ -168,15 +148,4 @@ export class MoveFinder {
 function hasOnlyOtherKinds(template: string, kind: string): boolean {
   const kinds = Array.from(template.matchAll(/^kind: *["']?(\w*)/gm), ([, it]) => it);
   return kinds.length > 0 && kinds.every((it) => it !== '' && it !== kind);
-}
-
-function readUnselectedFiles({ repositories }: Inputs): { file: string; text: string }[] {
-  return repositories.flatMap(({ files, selectedFiles, isSearched }) => {
-    if (isSearched) return [];
-    const selected = new Set(selectedFiles.map(realPathOf));
-    return files
-      .map(realPathOf)
-      .filter((file) => !selected.has(file))
-      .map((file) => ({ file, text: readText(file).replaceAll('\r\n', '\n') }));
-  });
 }

@@ -53,6 +53,16 @@ describe('a manifest', () => {
     expect(await editor.diagnostics('web.yaml')).toMatchObject([{ severity: 1 }, hint]);
   });
 
+  it('shows an accepted finding as a hint after its file has moved', async () => {
+    const entry =
+      '{file: old.yaml, code: unknown-field, severity: error, object: Deployment/web, field: spec.replica, count: 1}';
+    const files = { 'web.yaml': misspelled, '.frontdesk-baseline.yaml': `accepted: [${entry}]` };
+    const editor = await edit(files, ['web.yaml']);
+    expect(await editor.diagnostics('web.yaml')).toMatchObject([{ severity: 4 }]);
+    editor.replace('web.yaml', 'name: web', 'name: api');
+    expect(await editor.diagnostics('web.yaml')).toMatchObject([{ severity: 1 }]);
+  });
+
   it("has the summary of a diagnostic's code as related information", async () => {
     const textDocument = {
       publishDiagnostics: { relatedInformation: true },

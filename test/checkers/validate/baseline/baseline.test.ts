@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   renameSync,
@@ -56,6 +57,14 @@ describe('writeBaseline', () => {
       '  - {file: "a.yaml", code: "invalid-value", severity: "error", object: "Service/web", field: "spec.ports[].port", count: 1}',
       '  - {file: "b.yaml", code: "unknown-field", severity: "error", object: "Service/web", field: "spec.ports[].scheme", count: 1}',
     ]);
+  });
+
+  it('lists at most 100 newly accepted findings, with the errors first', async () => {
+    const services = Array.from({ length: 101 }, (_, index) => service(undefined, `a${index}`));
+    useFiles({ 'a.yaml': widget(), 'b.yaml': services.join('---\n') });
+    const { stderr } = await runCli(['validate', '.', '--write-baseline']);
+    expect(stderr.match(/newly accepted: b.yaml/g)).toHaveLength(100);
+    expect(stderr).toContain('newly accepted: 2 more');
   });
 
   it('writes nothing if an input could not be checked', async () => {
@@ -373,6 +382,7 @@ describe('an entry whose object moves', () => {
       expect.stringContaining(`now in shop/${file}; update it with --prune-baseline`),
     ]);
     cpSync('shop', 'spare', { recursive: true });
+    expect(await check({ paths: `spare/${file}` })).toHaveLength(1);
     expect((await prune()).diagnostics).toHaveLength(1);
     expect(readEntries()).toHaveLength(1);
   });
@@ -407,10 +417,35 @@ describe('an entry whose object moves', () => {
     expect(await check()).toEqual(['deploy/dev/a.yaml:4 unknown-field']);
   });
 
-  it('is not available to a later copy that is checked alone', async () => {
+  it('is not taken by a similar file that has no mistake, or has another entry', async () => {
+    await adopt({ 'a.yaml': service(), 'b.yaml': service(), 'c.yaml': service(), 'd.yaml': valid });
+    renameSync('a.yaml', 'x.yaml');
+    renameSync('b.yaml', 'y.yaml');
+    expect(await check({ paths: 'y.yaml' })).toEqual([]);
+  });
+
+  it('does not go from a deleted kustomization to one that already existed', async () => {
+    await adopt({
+      'old/kustomization.yaml': 'resources: [gone.yaml]',
+      'web/kustomization.yaml': 'resources: [a.yaml]',
+      'web/a.yaml': valid,
+    });
+    rmSync('.git/HEAD');
+    const user = ['-c', 'user.name=a', '-c', 'user.email=a@example.com'];
+    for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '--message=adopt']])
+      execFileSync('git', [...user, ...args], { stdio: 'pipe' });
+    renameSync('old', 'older');
+    expect(await check()).toEqual([]);
+    rmSync('older', { recursive: true });
+    writeFileSync('web/kustomization.yaml', 'resources: [a.yaml, typo.yaml]');
+    expect((await prune()).diagnostics).toMatchObject([{ code: 'missing-file' }]);
+    expect(await check()).toEqual(['web/kustomization.yaml:1 missing-file']);
+  });
+
+  it('is not available to a later, edited copy that is checked alone', async () => {
     await adopt({ 'a.yaml': service() });
     renameSync('a.yaml', 'b.yaml');
-    cpSync('b.yaml', 'c.yaml');
+    writeFileSync('c.yaml', service('{port: 81, scheme: HTTP}'));
     expect(await check({ paths: 'c.yaml' })).toEqual(['c.yaml:4 unknown-field']);
   });
 
@@ -477,6 +512,36 @@ describe('pruneBaseline', () => {
     expect((await prune()).diagnostics).toEqual([]);
     expect(listFiles()).toEqual(['a.yaml', 'web/ci/a-values.yaml', 'web/values.yaml']);
     expect(await check()).toEqual([]);
+  });
+});
+
+describe('a new faulty value of a chart', () => {
+  const values = (memory) => `resources: {requests: {memory: ${memory}}}`;
+
+  it("is not accepted by the entry of the template's own warning", async () => {
+    const pod = 'web/templates/pod.yaml';
+    const sidecar = `    - name: b\n      image: b\n      ${values('1.2Gi')}\n`;
+    await adopt({ ...chart, [pod]: chart[pod] + sidecar });
+    writeFileSync(
+      'web/values.yaml',
+      chart['web/values.yaml'].replace(/limits.*/s, 'requests:\n    memory: 1.3Gi'),
+    );
+    const paths = 'web/values.yaml';
+    expect(await check({ paths })).toEqual(['web/values.yaml:9 server-warning warning']);
+    await write({ paths });
+    expect(await check()).toEqual([]);
+  });
+
+  it('is not accepted by the entry that an earlier release wrote for another value', async () => {
+    useFiles({
+      ...chart,
+      'web/ci/a-values.yaml': values('0.2Gi'),
+      'web/ci/b-values.yaml': values('0.3Gi'),
+      [baseline]: `accepted:
+- {file: web/templates/pod.yaml, code: server-warning, severity: warning, object: Pod, field: "spec.containers[].resources.requests.memory", count: 1}`,
+    });
+    await prune();
+    expect(await check()).toContain('web/ci/b-values.yaml:1 server-warning warning');
   });
 });
 
