@@ -7,7 +7,7 @@ import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
-import { uniqueBy } from '../../../runtime/collections.js';
+import { uniqueBy, getOrCompute } from '../../../runtime/collections.js';
 import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
 import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
 import type { FoundDiagnostic } from '../findings/facts.js';
@@ -47,6 +47,12 @@ export function atTemplate(
   return { file: nameOf(template.file), range, ...withoutPlace(diagnostic), excerpt };
 }
 
+/** A locator parses its document, so all diagnostics in one values file share it. */
+const locators = new WeakMap<ParsedDocument, Locator>();
+
+const locatorOf = ({ file, document }: SourceField): Locator =>
+  getOrCompute(locators, document, () => new Locator(file, document, isInSecretFile));
+
 /**
  * Moves a diagnostic to the value `at`.
  * @param output The rendered object. If it is a Secret, no value is shown.
@@ -68,7 +74,7 @@ export function atValue(
     range,
     excerpt,
     fixes = [],
-  } = new Locator(file, at.document, isInSecretFile).atFieldWithFixes(
+  } = locatorOf(at).atFieldWithFixes(
     { code, message, path: at.path, isAtKey: problem?.isAtKey === true, changes },
     { object: {}, path: [] },
   );
