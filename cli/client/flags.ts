@@ -363,6 +363,10 @@ export function parseKubectlArguments<Table extends FlagTable>(
       throw new UsageError(
         `unknown flag: ${name}; to print the changes after a resourceVersion, use frontdesk watch`,
       );
+    if (command === 'delete' && name === '--grace-period')
+      throw new KubectlOnlyError(
+        `unknown flag: ${name}; --force alone does what --force --grace-period=0 does. Other grace periods are not supported`,
+      );
     throw kubectlHasFlag(command, name) ? new KubectlOnlyError(`unknown flag: ${name}`) : error;
   }
   const format = kubectlOnlyFormats.exec(String(parsed.flags['output']))?.[0].replace('=', '');

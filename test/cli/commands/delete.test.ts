@@ -140,6 +140,17 @@ it('delete --force removes a Pod that is in its grace period', async () => {
   expect((await cli.run('get', 'pods', '-o', 'name')).stdout).toBe('');
 });
 
+it.each(['--force --grace-period=0', '--grace-period 0 --force'])(
+  'delete %s says that --force alone is enough',
+  async (flags) => {
+    expect(await cli.run('delete', 'cm', 'a', ...flags.split(' '))).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining('--force alone does what --force --grace-period=0 does'),
+    });
+  },
+);
+
 it('delete --timeout waits, and fails only for the objects that remain', async () => {
   await cli.apply({ ...configMap('c'), metadata: { name: 'c', finalizers: ['example.com/hold'] } });
   expect(await cli.run('delete', 'cm', 'c', 'a', '--timeout=1ms')).toEqual({
