@@ -145,7 +145,8 @@ function parseWords(words: readonly string[], table: FlagTable): CommandLine {
       if (match === undefined) continue;
       const [name, flag] = match;
       if (value !== undefined) flags.set(name, value);
-      else if (flag.value !== '') openFlag = name;
+      // The words after --history complete like the arguments of `inspect`.
+      else if (flag.value !== '' && name !== 'history') openFlag = name;
     } else {
       positionals.push(word);
     }
@@ -155,17 +156,20 @@ function parseWords(words: readonly string[], table: FlagTable): CommandLine {
 
 function chooseLookup(
   { objectArguments: form }: Pick<Command, 'objectArguments'>,
-  { positionals, openFlag }: CommandLine,
+  { flags, positionals, openFlag }: CommandLine,
   current: string,
 ): Lookup {
   if (openFlag === 'namespace') return { of: 'names', type: 'namespaces', prefix: '' };
   if (current.startsWith('--namespace='))
     return { of: 'names', type: 'namespaces', prefix: '--namespace=' };
-  const isArgument = openFlag === undefined || openFlag === 'history';
-  if (!isArgument || current.startsWith('-') || form === 'none') return { of: 'nothing' };
-  // Any other argument of `inspect` names an object.
-  if (form === 'KEY' && positionals.length === 0 && (current === '' || current.startsWith('/')))
-    return { of: 'keys' };
+  if (openFlag !== undefined || current.startsWith('-') || form === 'none')
+    return { of: 'nothing' };
+  if (form === 'KEY') {
+    // `inspect` takes one key or one object, and only an object has a namespace.
+    if (positionals.length > 1 || positionals[0]?.includes('/')) return { of: 'nothing' };
+    const isKey = current === '' ? !flags.has('namespace') : current.startsWith('/');
+    if (isKey && positionals.length === 0) return { of: 'keys' };
+  }
 
   const hasSubcommand = form === 'SUBCOMMAND TYPE NAME';
   if (hasSubcommand && positionals.length === 0) return { of: 'nothing' };
