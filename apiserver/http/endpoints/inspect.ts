@@ -152,17 +152,20 @@ async function historyReply(
 ): Promise<Reply> {
   const { store } = deps;
   const { compactRevision, revision } = await store.status();
-  const stop = new AbortController();
   const events: HistoryEvent[] = [];
-  const watch = store.watch(
-    { key, startRevision: compactRevision + 1, progress: true },
-    AbortSignal.any([context.signal, stop.signal]),
-  );
-  for await (const batch of watch) {
-    for (const event of batch.events) events.push({ ...event, revision: batch.revision });
-    if (batch.revision >= revision || events.length >= maxKeys) break;
+  // With everything compacted, a watch would report nothing until the next write.
+  if (compactRevision < revision) {
+    const stop = new AbortController();
+    const watch = store.watch(
+      { key, startRevision: compactRevision + 1, progress: true },
+      AbortSignal.any([context.signal, stop.signal]),
+    );
+    for await (const batch of watch) {
+      for (const event of batch.events) events.push({ ...event, revision: batch.revision });
+      if (batch.revision >= revision || events.length >= maxKeys) break;
+    }
+    stop.abort();
   }
-  stop.abort();
   const fields = { key: decodeUtf8(key), revision, compactRevision };
   return streamList(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));
 }
