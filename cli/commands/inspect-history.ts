@@ -3,7 +3,7 @@ import type { ApiClient } from '../../client/api-client.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import type { ClientArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
+import { reportWarning, type ClientHost } from '../client/host.js';
 import {
   describeKey,
   documentFormat,
@@ -27,6 +27,8 @@ interface KeyHistory extends HistoryResponse {
   readonly isKnown: boolean;
 }
 
+const listKeysAdvice = 'frontdesk inspect --keys-only lists the existing keys';
+
 /** Gives the flag an empty value if it has none, as in `inspect deploy/web --history`. */
 export const allowBareHistoryFlag = (argv: readonly string[]): string[] =>
   argv.map((word, index) =>
@@ -39,7 +41,12 @@ export async function showHistory(
   host: ClientHost,
 ): Promise<void> {
   const { flags } = args;
-  const history = await findHistory(client, subjectOf(args), flags.namespace);
+  const subject = subjectOf(args);
+  const history = await findHistory(client, subject, flags.namespace);
+  const ignored = args.positionals.filter((word) => !subject.includes(word));
+  if (ignored.length > 0)
+    reportWarning(host, `--history shows one key, and ignores ${printable(ignored.join(' '))}`);
+  if (flags.watch === true) reportWarning(host, '--watch has no effect with --history');
   const { key, revision, compactRevision, events } = history;
   const shown = events.slice(-(flags.limit ?? events.length));
   const values = shown.flatMap(({ kv }) => kv ?? []);
@@ -54,22 +61,24 @@ export async function showHistory(
     return;
   }
   const name = printable(key);
-  if (!history.isKnown) {
+  // A script that reads the history of a deleted key must not start to fail after a compaction.
+  const mayBeCompactedKey = compactRevision > 0 && key === subject[0];
+  if (!history.isKnown && !mayBeCompactedKey) {
     const since =
       compactRevision === 0 ? '' : ` since the compaction at revision ${compactRevision}`;
-    throw new Error(
-      `no history for key ${name}${since}; frontdesk inspect --keys-only lists the existing keys`,
-    );
+    throw new Error(`no history for key ${name}${since}; ${listKeysAdvice}`);
   }
   const shownSuffix =
     entries.length < events.length ? `; last ${entries.length} of ${events.length} changes` : '';
   host.stdout(
     `# ${name} at revision ${revision}; compacted up to ${compactRevision}${shownSuffix}\n`,
   );
-  if (events.length === 0)
-    host.stdout(
-      `no changes since the compaction; frontdesk inspect ${name} shows the current value\n`,
-    );
+  if (events.length === 0) {
+    const state = history.isKnown
+      ? `frontdesk inspect ${name} shows the current value`
+      : `the key does not exist; ${listKeysAdvice}`;
+    host.stdout(`no changes since the compaction; ${state}\n`);
+  }
   for (const event of entries) {
     const value = 'kv' in event ? describeKey(event.kv, flags, host.screen) : '';
     host.stdout(`${event.type} at revision ${event.revision}\n${value}`);

@@ -52,8 +52,12 @@ export async function findObject(
 ): Promise<NamedObject | undefined> {
   const [word = '', name = '', extra] = words.length > 1 ? words : (words[0]?.split('/') ?? []);
   const isObject = word !== '' && name !== '' && extra === undefined;
-  const resource = isObject ? await findResource(client, word) : undefined;
-  if (resource !== undefined) {
+  if (isObject) {
+    const mayBeKey = words.length === 1 && namespace === undefined;
+    const resource = mayBeKey
+      ? await findResource(client, word)
+      : await new RestMapper(client).resolveName(word);
+    if (resource === undefined) return undefined;
     const path = resource.namespaced ? `${namespace ?? client.namespace}/${name}` : name;
     return { resource, path };
   }

@@ -41,7 +41,39 @@ it('inspect --history without a key is a usage error', async () => {
   });
 });
 
-it('after a compaction, inspect --history reports no changes only for a key that exists', async () => {
+it.each([
+  ['ns/default --history --watch', '--watch has no effect with --history'],
+  ['--history ns/default ns/kube-system', '--history shows one key, and ignores ns/kube-system'],
+])('inspect %s warns of what it ignores', async (line, warning) => {
+  expect(await cli.run('inspect', ...line.split(' '))).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining(`Warning: ${warning}\n`),
+  });
+});
+
+it.each(['podz web', '--history podz web', 'podz/web --history -n default'])(
+  'inspect %s names the unknown resource type',
+  async (line) => {
+    expect(await cli.run('inspect', ...line.split(' '))).toMatchObject({
+      code: 2,
+      stderr: 'frontdesk: the server has no resource type "podz"; did you mean pods?\n',
+    });
+  },
+);
+
+it('inspect --history returns if the store is compacted up to its current revision', async () => {
+  const running = await TestServer.start();
+  onTestFinished(() => running.stop());
+  const { recorderSource, kubeconfigs } = running.server;
+  process.env['KUBECONFIG'] = await cli.write('kubeconfig', kubeconfigs.forAdmin());
+  const store = recorderSource.node.storeFor();
+  const { revision } = await store.status();
+  await store.compact(revision);
+  const { stdout } = await runCli(['inspect', 'ns/default', '--history', '-ojson']);
+  expect(JSON.parse(stdout)).toMatchObject({ compactRevision: revision, events: [] });
+});
+
+it('after a compaction, inspect --history tells an unchanged key from a missing one', async () => {
   const running = await TestServer.start();
   onTestFinished(() => running.stop());
   const { recorderSource, kubeconfigs } = running.server;
@@ -54,6 +86,10 @@ it('after a compaction, inspect --history reports no changes only for a key that
   const history = (name: string) => runCli(['inspect', name, '--history']);
   expect((await history('ns/default')).stdout).toContain('no changes since the compaction');
   expect((await history('services/web')).stdout).toMatch(/^# services\/web at .*\nput at/);
+  expect(await runCli(['inspect', '--history', '/registry/namespaces/gone'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('no changes since the compaction; the key does not exist'),
+  });
   expect(await history('ns/defaul')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('no history for key /registry/namespaces/defaul since'),
