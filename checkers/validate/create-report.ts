@@ -5,7 +5,7 @@ import { isInside } from '../repository/files/root.js';
 import { hideSecrets } from '../repository/secrets/hide-secrets.js';
 import type { BaselineUpdate } from './baseline/baseline-file.js';
 import { BaselineRun, listMissingPrograms } from './baseline/baseline-run.js';
-import type { Move, MoveEvidence } from './baseline/move-evidence.js';
+import type { TentativeMatch, Evidence } from './baseline/evidence.js';
 import type { Inputs } from './collect-inputs.js';
 import { applyDecisions, countResults } from './count-results.js';
 import { applyFilters, isExplained, type Decisions } from './findings/filters.js';
@@ -33,14 +33,14 @@ export interface RunResult {
   readonly baselineUpdate: BaselineUpdate | undefined;
   /** The findings behind the report's diagnostics. */
   readonly findings: readonly Finding[];
-  readonly moves: readonly Move[];
+  readonly tentativeMatches: readonly TentativeMatch[];
 }
 
 export function createReport(
   checked: Checked,
   inputs: Inputs,
   run: Run,
-  evidence?: MoveEvidence,
+  evidence?: Evidence,
 ): RunResult {
   const { options } = run;
   const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
@@ -93,7 +93,7 @@ export function createReport(
     report: hideSecrets(report, inputs.secrets),
     baselineUpdate: baseline?.planUpdate(),
     findings: decisions.reported,
-    moves: baseline?.listMoves() ?? [],
+    tentativeMatches: baseline?.listTentativeMatches() ?? [],
   };
 }
 

@@ -22,7 +22,7 @@ import {
   readBaseline,
   writeBaselines,
 } from './baseline/baseline-file.js';
-import { gatherMoveEvidence, type FileChecker } from './baseline/move-evidence.js';
+import { gatherEvidence, type FileChecker } from './baseline/evidence.js';
 import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
 import { createReport, type Checked, type RunResult } from './create-report.js';
 import { findMisspellings } from './deployed/misspellings.js';
@@ -217,8 +217,8 @@ export async function reportOn(
     })
     .finally(inputs.close);
   const result = createReport(checked, inputs, run);
-  if (run.baseline === undefined || result.moves.length === 0) return result;
-  const evidence = await gatherMoveEvidence(result.moves, run.baseline, inputs, checkFiles);
+  if (run.baseline === undefined || result.tentativeMatches.length === 0) return result;
+  const evidence = await gatherEvidence(result.tentativeMatches, run.baseline, inputs, checkFiles);
   return createReport(checked, inputs, run, evidence);
 }
 

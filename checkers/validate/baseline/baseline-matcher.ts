@@ -16,7 +16,7 @@ import {
   type EntryName,
   type FindingGroup,
 } from './entry.js';
-import type { MoveEvidence } from './move-evidence.js';
+import type { Evidence } from './evidence.js';
 import { MoveFinder } from './move-finder.js';
 
 /** The findings that belong to one entry. */
@@ -29,6 +29,8 @@ export interface Match {
 
 /** The result of comparing a list of findings with the baseline. */
 export interface Comparison {
+  readonly reported: readonly Finding[];
+  /** The reported findings, and those in unselected files that count against the same entries. */
   readonly findings: readonly Finding[];
   readonly accepted: ReadonlySet<Finding>;
   /** An entry without any finding is absent. */
@@ -44,7 +46,7 @@ interface EntryFormat {
 export interface MatcherContext {
   readonly inputs: Inputs;
   readonly results: Results;
-  readonly evidence: MoveEvidence | undefined;
+  readonly evidence: Evidence | undefined;
 }
 
 export class BaselineMatcher {
@@ -68,7 +70,11 @@ export class BaselineMatcher {
   }
 
   compare(reported: readonly Finding[]): Comparison {
-    const findings = [...reported, ...this.#listUnselectedTemplateWarnings(reported)];
+    const findings = [
+      ...reported,
+      ...this.#listErrorsOfOtherBuilds(reported),
+      ...this.#listUnselectedTemplateWarnings(reported),
+    ];
     const matches = new Map<Entry, Match>();
     const unmatched = this.#match(findings, this.#currentFormat, matches);
     this.#match(unmatched, this.#legacyFormat, matches);
@@ -77,7 +83,7 @@ export class BaselineMatcher {
     for (const [entry, match] of matches)
       if (!exceeds(match.counts, entry))
         for (const finding of match.findings) accepted.add(finding);
-    return { findings, accepted, matches };
+    return { reported, findings, accepted, matches };
   }
 
   /** Returns the entries that would accept exactly these findings. */
@@ -85,6 +91,16 @@ export class BaselineMatcher {
     const nameOf = (it: Finding): EntryName => this.#namer.redact(this.#namer.nameOf(it));
     const groups = groupByName(findings, { nameOf, count: countFindings });
     return groups.map(({ name, counts }) => ({ ...name, ...counts }));
+  }
+
+  /** A run on a new overlay builds only that one, but an entry counts all builds of the faulty base. */
+  #listErrorsOfOtherBuilds(reported: readonly Finding[]): Finding[] {
+    const others = this.#context.evidence?.unselectedFindings ?? [];
+    if (others.length === 0) return [];
+    const keys = new Set(reported.map((it) => keyOf(this.#namer.nameOf(it))));
+    return others.filter(
+      (it) => it.diagnostic.severity === 'error' && keys.has(keyOf(this.#namer.nameOf(it))),
+    );
   }
 
   /**

@@ -18,7 +18,7 @@ import {
 } from './baseline-matcher.js';
 import { CheckedScope } from './checked-scope.js';
 import { exceeds, isGone, kindOf, type Counts, type Entry } from './entry.js';
-import type { Move } from './move-evidence.js';
+import type { TentativeMatch } from './evidence.js';
 
 type EntryState =
   /** It has as many findings as its count. */
@@ -68,16 +68,22 @@ export class BaselineRun {
 
   /** Returns the findings that the baseline did not accept before this run. */
   listNew(): Finding[] {
-    return this.#comparisons.flatMap(({ findings, accepted }) =>
-      findings.filter((it) => !accepted.has(it)),
+    return this.#comparisons.flatMap(({ reported, accepted }) =>
+      reported.filter((it) => !accepted.has(it)),
     );
   }
 
-  listMoves(): Move[] {
-    return this.#comparisons
-      .flatMap(({ matches }) => [...matches])
-      .filter(([, { hasMoved }]) => hasMoved)
-      .flatMap(([entry, { findings }]) => findings.map((finding) => ({ entry, finding })));
+  listTentativeMatches(): TentativeMatch[] {
+    const { repositories } = this.#context.inputs;
+    const selected = new Set(repositories.flatMap(({ selectedFiles }) => selectedFiles));
+    const tentative: TentativeMatch[] = [];
+    for (const [entry, match] of this.#comparisons.flatMap(({ matches }) => [...matches]))
+      for (const finding of match.findings) {
+        const isShared = isError(finding.diagnostic) && !selected.has(finding.diagnostic.file);
+        if (match.hasMoved) tentative.push({ reason: 'moved', entry, finding });
+        else if (isShared) tentative.push({ reason: 'shared', entry, finding });
+      }
+    return tentative;
   }
 
   /** If a finding is reported because its entry's count was exceeded, adds that count to its hint. */

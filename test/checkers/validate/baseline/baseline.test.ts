@@ -515,6 +515,25 @@ describe('pruneBaseline', () => {
   });
 });
 
+it.each([
+  [
+    'overlay',
+    { 'web/a.yaml': service(), 'web/kustomization.yaml': 'resources: [a.yaml]' },
+    'kustomization.yaml',
+    (name) => `resources: [../web]\nnamePrefix: ${name}-`,
+  ],
+  ['Application', { ...chart, 'web/templates/service.yaml': service() }, 'app.yaml', application],
+])(
+  'an accepted error fails in a further %s that is checked alone',
+  async (_case, files, file, create) => {
+    await adopt({ ...files, [`a/${file}`]: create('a') });
+    expect(await check({ paths: `a/${file}` })).toEqual([]);
+    mkdirSync('b');
+    writeFileSync(`b/${file}`, create('b'));
+    expect(await check({ paths: `b/${file}` })).toEqual([expect.stringContaining('unknown-field')]);
+  },
+);
+
 describe('a new faulty value of a chart', () => {
   const values = (memory) => `resources: {requests: {memory: ${memory}}}`;
 
