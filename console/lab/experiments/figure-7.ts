@@ -30,7 +30,7 @@ export const figure7: Experiment = {
         'A member refuses a candidate whose log is less up to date: its last entry has an earlier term, or the same term and a lower index.',
     },
     {
-      action: 'Take that election back, and make S2 ask for votes.',
+      action: 'Run this step, which takes that election back and makes S2 ask for votes.',
       prediction: {
         question: 'Three logs are more up to date. Can S2 win?',
         choices: ['Yes.', 'No.'],
@@ -39,10 +39,10 @@ export const figure7: Experiment = {
       rewindsTo: 0,
       commands: election(2),
       result:
-        'S3, S6 and S7 give S2 a majority, so S1, S4 and S5 could win too: exactly those that have entries 1 to 9, which may be committed.',
+        'With its own vote and those of S3, S6 and S7, S2 has four. S1, S4 and S5 could win too: like S2, they have entries 1 to 9, which may be committed.',
     },
     {
-      action: 'Take that election back, and elect S1, as the paper does.',
+      action: 'Run this step, which takes that election back and elects S1, as the paper does.',
       rewindsTo: 0,
       commands: election(1),
       result:
@@ -74,5 +74,5 @@ export const figure7: Experiment = {
     },
   ],
   recap:
-    'A winner has every committed entry, because one of its voters does (section 5.4.1). So a leader never changes its own entries, and can safely overwrite a follower’s (section 5.3).',
+    'A winner has every committed entry, because one of its voters does, and would refuse a log that is less up to date (section 5.4.1). So a leader never changes its own entries, and can safely overwrite a follower’s (section 5.3).',
 };

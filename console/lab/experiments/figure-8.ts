@@ -14,7 +14,7 @@ export const figure8: Experiment = {
   name: 'figure-8',
   title: experimentTitles['figure-8'],
   introduction:
-    'A leader copies the entries of its log to the other members, and then commits them: it declares them final. Is it enough that a majority, three of five, has an entry? Each election starts a numbered term, whose leader first appends an empty entry: S1 leads term 2, and has committed that entry. Stages (a) to (e) are those of the paper.',
+    'A leader copies the entries of its log to the other members, and then commits them: it declares them final. Each election starts a numbered term, whose leader first appends an empty entry. S1 leads term 2. Is an entry safe to commit once a majority, three of five, has it? Stages (a) to (e) of the paper’s figure give the answer.',
   logs: emptyLogs(5),
   term: 1,
   setup: ['timeout 1', 'stabilize'],
@@ -25,24 +25,25 @@ export const figure8: Experiment = {
       result: 'Stage (a): the write is entry 2 on two members, which is too few to commit it.',
     },
     {
-      action: 'Crash S1, and make S5 time out, so that it asks for votes in term 3.',
+      action:
+        'Crash S1, and make S5 time out, so that it asks for votes in term 3. Deliver its requests and their replies.',
       commands: ['crash 1', ...election(5)],
       result:
-        'Stage (b): S5 wins with S3 and S4, and like every new leader it appends an empty entry, so there are now two different entries 2.',
+        'Stage (b): S5 wins with S3 and S4, and appends its empty entry as a different entry 2. S2 refused, because its log is more up to date: members compare the terms of their last entries, and then the lengths of their logs.',
     },
     {
       action:
-        'Crash S5 and drop its messages, then restart S1 and let it ask for votes twice, in terms 3 and 4.',
+        'Crash S5, drop its messages, and restart S1. S1 is still in term 2, so let it ask for votes twice: in term 3, and then in term 4.',
       commands: ['drop', 'crash 5', 'restart 1', ...election(1), ...election(1)],
       result:
-        'S3 and S4 have already given their one vote of term 3 to S5, but S1 wins term 4, and appends its empty entry 3.',
+        'S1 loses term 3, because a member votes once in each term, and S3 and S4 chose S5. It wins term 4, and appends its empty entry 3.',
     },
     {
       action:
-        'Drop the messages with entry 3, and let S2 and S3 answer a heartbeat, the leader’s regular sign that it is up.',
+        'To spread x=1 without entry 3, drop all four messages. Then send a heartbeat, the leader’s regular sign that it is up: let S2 and S3 answer it, and drop the other two.',
       commands: ['drop', 'heartbeat 1', 'drop ->4', 'drop ->5', 'deliver', 'deliver'],
       result:
-        'S1 notices that they have not confirmed entry 3, so it asks them whether they have entry 2.',
+        'The replies remind S1 that S2 and S3 have not confirmed entry 3. A follower stores an entry only if it has the one before, so S1 asks them whether they have entry 2.',
     },
     {
       action: 'Deliver both questions and their replies.',
@@ -63,7 +64,7 @@ export const figure8: Experiment = {
     },
     {
       action:
-        'To see why, drop both messages and crash S1, then restart S5 and let it ask for votes in term 4, which S1 has already won, and in term 5.',
+        'To see why, drop both messages, crash S1 and restart S5. Let S5 ask for votes in term 4, which S1 has won, and then in term 5.',
       prediction: {
         question: 'S5 lacks x=1. Who votes for it in term 5?',
         choices: ['Only S4.', 'S2, S3 and S4.'],
@@ -71,17 +72,17 @@ export const figure8: Experiment = {
       },
       commands: replaceS1WithS5,
       result:
-        'A member refuses only if its own log is more up to date, which depends first on the term of the last entry: 3 for S5, but 2 for them.',
+        'They had not voted in term 5, and the log of S5 is more up to date: it ended with term 3, and theirs with term 2. So S5 wins without x=1.',
     },
     {
       action: 'Restart S1, and deliver messages until none are left.',
       commands: replicateToAll,
       result:
-        'Stage (d): a leader’s log overwrites the others, so x=1 is gone, which is safe only because it was never committed.',
+        'Stage (d): a leader’s log overwrites the others, so x=1 is gone. That is safe only because it was never committed, so no client was told that it succeeded.',
       goal: 'Overwrite entry 2 of term 2 after a majority has stored it.',
     },
     {
-      action: 'For the other ending, go back to stage (c).',
+      action: 'For the other ending, run this step, which rewinds to stage (c).',
       rewindsTo: stageC,
       commands: [],
       result: 'The two messages with entry 3, of the current term 4, are pending again.',
@@ -93,7 +94,8 @@ export const figure8: Experiment = {
         'Stage (e): a majority has an entry of term 4, so S1 commits it and all entries before it, including x=1.',
     },
     {
-      action: 'As before, crash S1, restart S5, and let it ask for votes in terms 4 and 5.',
+      action:
+        'As before, drop the messages, crash S1, restart S5, and let it ask for votes in terms 4 and 5.',
       prediction: {
         question: 'Who votes for S5 now?',
         choices: ['Only S4.', 'S2, S3 and S4.'],
@@ -105,13 +107,15 @@ export const figure8: Experiment = {
       goal: 'Protect entry 2 with an entry of term 4 on a majority.',
     },
     {
-      action: 'Go back to stage (c) once more, and switch the current-term rule off.',
+      action:
+        'Run this step, which rewinds to stage (c) once more and switches the current-term rule off.',
       rewindsTo: stageC,
       commands: ['rule off'],
       result: 'S1 counts three copies and commits x=1, so clients may now rely on that value.',
     },
     {
-      action: 'Repeat the first ending: drop both messages, crash S1, and elect S5.',
+      action:
+        'Repeat the first ending: drop all messages, crash S1, restart S5, and let it ask for votes in terms 4 and 5.',
       commands: replaceS1WithS5,
       result: 'The commit changed no log, so S5 gets the same votes as the first time.',
     },

@@ -43,7 +43,7 @@ export const splitVote: Experiment = {
     {
       action: 'Deliver all messages before the next timer runs out.',
       commands: ['stabilize'],
-      result: 'The only candidate gets every vote, and starts term 4 with an empty entry.',
+      result: 'The only candidate gets four votes, and starts term 4 with an empty entry.',
       goal: 'A new leader replaces S5, and adds an entry.',
     },
   ],
