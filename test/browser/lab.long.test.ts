@@ -27,7 +27,7 @@ describeWithBrowser('the Raft lab', (executablePath) => {
 
   it('plays figure 8 by keyboard within 1280x720, and names the lost write', async () => {
     await ui.open('#lab=figure-8');
-    await tabTo('Run this step N');
+    expect(await lab().locator(':focus').innerText()).toBe('Run this step N');
     for (const { result } of figure8.steps) {
       await press('Enter');
       expect(await lab().innerText()).toContain(result);
@@ -45,7 +45,7 @@ describeWithBrowser('the Raft lab', (executablePath) => {
     await press('Enter');
     await ui.page.waitForURL(/commands=drop\+m\d+\.deliver\+m\d+$/);
     const text = await lab().innerText();
-    expect(text).toContain('You have left the script, with 2 commands');
+    expect(text).toContain('You have run 2 commands');
     await ui.open(new URL(ui.page.url()).hash);
     expect(await lab().innerText()).toBe(text);
   });

@@ -1,15 +1,18 @@
 // The script of an experiment: the last step's result, the next step, and a picture of the goal.
 import { useMemo } from 'preact/hooks';
 import { pluralize } from '../../../runtime/pluralize.js';
+import { experiments } from '../../lab/experiments/experiments.js';
 import { replay, type Position } from '../../lab/position.js';
 import { links } from '../../lessons/links.js';
 import { Answer, markdown, Question } from '../components/lesson-step.js';
 import { Button } from './buttons.js';
-import type { ControlsProps } from './lab-controls.js';
+import { hasLeftScript, type ControlsProps } from './lab-controls.js';
 
 const definitions = {
   Member: 'One server. The leader takes the writes, and the followers copy its log.',
   'Log, entry': 'A member’s list of writes, and one item of it, with its index and its term.',
+  'Empty entry': 'An entry without a write. Each new leader appends one.',
+  Majority: 'A quorum: more than half of all members, counting those that are down in the total.',
   Term: 'A numbered period with at most one leader. A member that sees a later term joins it as a follower.',
   'Time out': 'Stop waiting for a leader, and become a candidate: ask for votes in the next term.',
   RequestVote: 'A member grants one vote in each term, and none if its own log is more up to date.',
@@ -20,29 +23,19 @@ const definitions = {
   'Commit, apply': 'A committed entry is final. Each member then applies it, which here sets x.',
   'Current-term rule':
     'A leader commits only when a majority has an entry of its own term. That commits the earlier entries too.',
-  'timer, vote': 'The clock ticks until the member times out, and its vote in this term.',
+  'timer, vote': 'The number of clock ticks until the member times out, and its vote in this term.',
   'match, next': 'The last entry that the leader knows this member to share, and the next to send.',
+  'Receive all': 'Deliver the pending messages to this member.',
+  'Wait for a timer': 'Let time pass until a member times out or a heartbeat is due.',
   'Run until quiet': 'Deliver all messages, and those that they cause, until none are left.',
 };
 
 export function Guide({ controls }: ControlsProps) {
-  const { experiment, step, commands } = controls.position.value;
-  const next = experiment.steps[step];
-  const hasLeftScript = experiment.steps.length > 0 && commands.length > 0;
+  const { experiment, step } = controls.position.value;
   return (
     <aside aria-label="Guide">
       <div class="lab-script" aria-live="polite">
-        {hasLeftScript ? (
-          <>
-            <p>
-              You have left the script, with {pluralize(commands.length, 'command')} of your own.
-            </p>
-            {next && <p>Its next step was: {next.action}</p>}
-            <Button onPress={controls.returnToScript}>Back to the script</Button>
-          </>
-        ) : (
-          <Script controls={controls} />
-        )}
+        <Script controls={controls} />
       </div>
       <Goal experiment={experiment} step={step} />
       <details open={experiment.steps.length === 0}>
@@ -63,15 +56,23 @@ export function Guide({ controls }: ControlsProps) {
 }
 
 function Script({ controls }: ControlsProps) {
-  const { experiment, step } = controls.position.value;
-  const { steps, introduction, recap } = experiment;
-  const [last, next] = [steps[step - 1], steps[step]];
+  const position = controls.position.value;
+  const { experiment, step } = position;
+  const { steps, recap } = experiment;
+  const next = steps[step];
   const choices = controls.choices.value;
   return (
     <>
-      {last?.prediction && <small>{last.prediction.question}</small>}
-      {last?.prediction && <Answer prediction={last.prediction} choice={choices.get(last)} />}
-      <p>{last?.result ?? introduction}</p>
+      {hasLeftScript(position) ? (
+        <p>
+          You have run {pluralize(position.commands.length, 'command')} of your own.{' '}
+          {next &&
+            next.rewindsTo === undefined &&
+            'Finish the step by hand to continue the script, or try something else.'}
+        </p>
+      ) : (
+        <LastResult controls={controls} />
+      )}
       {next && (
         <p class="lab-next">
           <b>
@@ -87,18 +88,40 @@ function Script({ controls }: ControlsProps) {
           onChoose={controls.choose.bind(controls, next)}
         />
       )}
-      {next && (
-        <Button onPress={controls.runStep}>
-          Run this step <kbd>N</kbd>
-        </Button>
-      )}
       {!next && recap !== undefined && (
         <p class="lab-next">
           <b>Recap:</b> {recap}
         </p>
       )}
+      {steps.length > 0 && <ScriptButton controls={controls} />}
     </>
   );
+}
+
+function LastResult({ controls }: ControlsProps) {
+  const { experiment, step } = controls.position.value;
+  const last = experiment.steps[step - 1];
+  const choices = controls.choices.value;
+  return (
+    <>
+      {last?.prediction && <small>{last.prediction.question}</small>}
+      {last?.prediction && <Answer prediction={last.prediction} choice={choices.get(last)} />}
+      <p>{last?.result ?? experiment.introduction}</p>
+    </>
+  );
+}
+
+function ScriptButton({ controls }: ControlsProps) {
+  const position = controls.position.value;
+  const { experiment, step } = position;
+  if (hasLeftScript(position) || step < experiment.steps.length)
+    return (
+      <Button onPress={controls.followScript}>
+        {hasLeftScript(position) ? 'Back to the script' : 'Run this step'} <kbd>N</kbd>
+      </Button>
+    );
+  const next = experiments[experiments.indexOf(experiment) + 1] ?? experiments[0];
+  return <Button onPress={controls.start.bind(controls, next)}>Next experiment</Button>;
 }
 
 /** The picture comes from a replay of the script, so the two cannot disagree. */

@@ -4,6 +4,10 @@ import type { Experiment, ExperimentStep } from '../../lab/experiments/experimen
 import { experiments } from '../../lab/experiments/experiments.js';
 import { parseLink } from '../../lab/link.js';
 import { maxCommands, positionBefore, replay, startOf, type Position } from '../../lab/position.js';
+import { looksSame } from './looks-same.js';
+
+export const hasLeftScript = ({ experiment, commands }: Position): boolean =>
+  experiment.steps.length > 0 && commands.length > 0;
 
 export class LabControls {
   readonly position = signal(startOf(experiments[0]));
@@ -29,20 +33,26 @@ export class LabControls {
   run(command: string): void {
     const position = this.position.value;
     if (!this.lab.value.allows(command)) return;
-    if (position.commands.length < maxCommands)
-      this.goTo({ ...position, commands: [...position.commands, command] });
-    else
+    if (position.commands.length >= maxCommands) {
       this.notice.value = `The lab holds at most ${maxCommands} commands. Undo some, or start again.`;
+      return;
+    }
+    this.goTo({ ...position, commands: [...position.commands, command] });
+    // A step that the student has done by hand counts as run.
+    const next = this.#positionAfterStep();
+    if (next && looksSame(this.lab.value, replay(next))) this.goTo(next);
   }
 
   choose(step: ExperimentStep, choice: number): void {
     this.choices.value = new Map(this.choices.value).set(step, choice);
   }
 
-  readonly runStep = (): void => {
-    const { experiment, step, commands } = this.position.value;
-    if (commands.length === 0 && step < experiment.steps.length)
-      this.goTo({ experiment, step: step + 1, commands });
+  /** Takes back the student's own commands if there are any, and otherwise runs the next step. */
+  readonly followScript = (): void => {
+    const position = this.position.value;
+    const next = this.#positionAfterStep();
+    if (hasLeftScript(position)) this.#goBackTo({ ...position, commands: [] });
+    else if (next) this.goTo(next);
   };
 
   readonly undo = (): void => {
@@ -55,13 +65,16 @@ export class LabControls {
     if (next) this.goTo(next, later);
   };
 
-  readonly returnToScript = (): void => {
-    this.#goBackTo({ ...this.position.value, commands: [] });
-  };
-
   start(experiment: Experiment): void {
     this.choices.value = new Map();
     this.#goBackTo(startOf(experiment));
+  }
+
+  #positionAfterStep(): Position | undefined {
+    const { experiment, step } = this.position.value;
+    return step < experiment.steps.length
+      ? { experiment, step: step + 1, commands: [] }
+      : undefined;
   }
 
   /** Redo returns to the present position, so no button loses the student's commands. */

@@ -14,6 +14,9 @@ import { LastAction, PendingMessages } from './messages.js';
 /** Browsers limit how often a page may change its URL, and a held key would exceed that. */
 const urlDelayMs = 200;
 
+/** The guide's main button, or its list of words if there is no script. */
+const guideSelector = '.lab-script > button, aside summary';
+
 const controls = new LabControls();
 const container = document.createElement('div');
 
@@ -50,7 +53,7 @@ function onKeyDown(event: KeyboardEvent): void {
   // The console behind the dialog has shortcuts of its own.
   event.stopPropagation();
   if (event.ctrlKey || event.metaKey || event.altKey) return;
-  const action = { n: controls.runStep, u: controls.undo, r: controls.redo }[
+  const action = { n: controls.followScript, u: controls.undo, r: controls.redo }[
     event.key.toLowerCase()
   ];
   if (action === undefined) return;
@@ -60,14 +63,18 @@ function onKeyDown(event: KeyboardEvent): void {
 
 function LabDialog({ app }: { readonly app: AppState }) {
   const dialog = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    // The browser would focus the menu, where an arrow key leaves the experiment.
+    dialog.current?.querySelector<HTMLElement>(guideSelector)?.focus({ preventScroll: true });
+  }, []);
   useLayoutEffect(() => {
     const timer = window.setTimeout(updateUrl, urlDelayMs);
     // The focused button may have disappeared with its message or its step.
     const frame = requestAnimationFrame(() => {
       if (document.activeElement !== document.body) return;
       const isInScript = controls.position.value.commands.length === 0;
-      const selector = isInScript ? 'aside :is(button, summary)' : '.lab-pending button';
+      const selector = isInScript ? guideSelector : '.lab-pending button';
       dialog.current?.querySelector<HTMLElement>(selector)?.focus({ preventScroll: true });
     });
     return () => {

@@ -54,7 +54,7 @@ export function LastAction({ controls }: ControlsProps) {
   const { events } = controls.lab.value;
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {
-    list.current?.scrollTo({ top: list.current.scrollHeight });
+    list.current?.scrollTo({ top: 0 });
   }, [events]);
   return (
     <section class="lab-events" aria-label="What happened">

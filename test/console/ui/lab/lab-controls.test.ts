@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { formatLink } from '../../../../console/lab/link.js';
-import { maxCommands } from '../../../../console/lab/position.js';
+import { maxCommands, type Position } from '../../../../console/lab/position.js';
 import { LabControls } from '../../../../console/ui/lab/lab-controls.js';
 import { positionAt } from '../../lab/positions.js';
 
@@ -17,11 +17,39 @@ it('Undo leads from a link back to the start, and Redo returns', () => {
 it('the next step runs only after a return to the script', () => {
   const controls = new LabControls();
   controls.run('crash 1');
-  controls.runStep();
-  expect(controls.position.value).toEqual(positionAt('split-vote', 0, 'crash 1'));
-  controls.returnToScript();
-  controls.runStep();
+  controls.followScript();
+  expect(controls.position.value).toEqual(positionAt('split-vote'));
+  controls.followScript();
   expect(controls.position.value).toEqual(positionAt('split-vote', 1));
+});
+
+function runByHand(start: Position, commands: readonly string[]): Position {
+  const controls = new LabControls();
+  controls.goTo(start);
+  for (const command of commands) controls.run(command);
+  return controls.position.value;
+}
+
+it.each(['split-vote', 'figure-7', 'figure-8', 'empty-entry'])(
+  'each step of %s that does not rewind can be done by hand',
+  (name) => {
+    for (const [n, { commands, rewindsTo }] of positionAt(name).experiment.steps.entries())
+      if (rewindsTo === undefined)
+        expect(runByHand(positionAt(name, n), commands)).toEqual(positionAt(name, n + 1));
+  },
+);
+
+it('a step counts in another order, and with a message left for a member that is down', () => {
+  const deliveries = [4, 3, 2, 5].map((member) => `deliver ->${member}`);
+  const position = runByHand(positionAt('figure-8', 1), ['timeout 5', 'crash 1', ...deliveries]);
+  expect(position).toEqual(positionAt('figure-8', 2));
+});
+
+it('a step does not count if the wrong member gets the write', () => {
+  const commands = ['write 1', 'deliver ->3', 'drop'];
+  expect(runByHand(positionAt('figure-8'), commands)).toEqual(
+    positionAt('figure-8', 0, ...commands),
+  );
 });
 
 it('a command that a link could not hold is refused with a notice', () => {
