@@ -3,6 +3,7 @@ import { effect, signal, type Signal } from '@preact/signals';
 import { lessons as allLessons } from '../../console/lessons/lessons.js';
 import { startConsole, type ConsoleState } from '../../console/ui/start-console.js';
 import { embedder, requestedLesson } from '../../console/ui/state/embedder.js';
+import { isLabLink } from '../../console/ui/state/open-lab.js';
 import { setServerConnection } from '../../console/ui/state/server-connection.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import type { Assets, MemberCount } from '../cluster/protocol.js';
@@ -50,6 +51,8 @@ export class PlaygroundState {
   readonly notice = signal('');
   readonly #assets: Assets;
   readonly #cluster: Signal<ClusterConnection>;
+  /** The last link that was followed or copied, other than those of the Raft lab. */
+  #lastFragment = '';
 
   constructor(assets: Assets, cluster: ClusterConnection) {
     this.#assets = assets;
@@ -89,7 +92,7 @@ export class PlaygroundState {
     effect(() => {
       for (const tab of this.terminals.value.tabs.value) tab.setLargeText(app.isProjector.value);
     });
-    this.followLink();
+    this.#followLink();
     void this.#waitForCluster(cluster);
   }
 
@@ -129,8 +132,15 @@ export class PlaygroundState {
     void this.#waitForCluster(cluster);
   }
 
+  onFragmentChange(previous: string): void {
+    // Going back from the Raft lab must not restart the lesson or replace the editor's text.
+    const isBackFromLab = isLabLink(previous) && location.hash === this.#lastFragment;
+    if (!isBackFromLab && !isLabLink(location.hash)) this.#followLink();
+  }
+
   /** Opens the lesson or shows the text that the URL's fragment has. */
-  followLink(): void {
+  #followLink(): void {
+    this.#lastFragment = location.hash;
     const link = parseLink(location.hash);
     const { lessons } = this.console;
     if (link.type === 'invalid') this.notice.value = link.reason;
@@ -158,6 +168,7 @@ export class PlaygroundState {
       return;
     }
     history.replaceState(undefined, '', fragment);
+    this.#lastFragment = location.hash;
     try {
       await navigator.clipboard.writeText(location.href);
       this.notice.value = `Copied a link to ${subject}.`;

@@ -7,8 +7,8 @@ import { Playground } from './playground.js';
 
 export function showPlayground(assets: Assets, cluster: ClusterConnection): void {
   const state = new PlaygroundState(assets, cluster);
-  addEventListener('hashchange', () => {
-    state.followLink();
+  addEventListener('hashchange', ({ oldURL }) => {
+    state.onFragmentChange(new URL(oldURL).hash);
   });
   render(<Playground state={state} />, document.body);
 }

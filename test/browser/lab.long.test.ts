@@ -63,4 +63,18 @@ describeWithBrowser('the Raft lab', (executablePath) => {
     await lab().getByRole('group', { name: 'S7' }).waitFor();
     expect(await findScrollingPanes()).toEqual([]);
   });
+
+  it('returns to the finished lesson with Back, from its link and from the tab', async () => {
+    await ui.page.evaluate(() => (location.hash = 'lesson=6'));
+    do await ui.button('Skip').click();
+    while (await ui.button('Skip').isVisible());
+    const link = ui.page.getByRole('link', { name: 'A split vote' });
+    for (const opener of [link, ui.page.getByRole('tab', { name: 'Raft lab' })]) {
+      await opener.click();
+      await lab().waitFor();
+      await ui.page.goBack();
+      await lab().waitFor({ state: 'detached' });
+      expect(await link.isVisible()).toBe(true);
+    }
+  });
 });

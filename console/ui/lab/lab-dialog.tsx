@@ -21,7 +21,9 @@ const controls = new LabControls();
 const container = document.createElement('div');
 
 export function showLab(app: AppState, link: string | undefined): void {
-  if (link !== undefined) controls.followLink(link);
+  // Like a link, the tab adds a history entry, so that Back closes the lab and not the page.
+  if (link === undefined) history.pushState(undefined, '', formatLink(controls.position.value));
+  else controls.followLink(link);
   if (!container.isConnected) document.body.append(container);
   render(<LabDialog app={app} />, container);
 }
