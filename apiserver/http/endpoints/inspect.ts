@@ -22,6 +22,7 @@ import { isEncrypted, type DecryptingStore } from '../../storage/decryption-stat
 import type { RequestContext, Output, Reply } from '../request-context.js';
 import { ChunkBuilder } from '../response/chunk-builder.js';
 import { indentChunks, jsonReply, prefersPretty } from '../response/json-body.js';
+import { replayKey } from './replay-key.js';
 
 const maxKeys = 10_000;
 const encryptionPrefix = /^k8s:enc:\w+:v\d+:[^:]*/;
@@ -153,18 +154,10 @@ async function historyReply(
   const { store } = deps;
   const { compactRevision, revision } = await store.status();
   const events: HistoryEvent[] = [];
-  // With everything compacted, a watch would report nothing until the next write.
-  if (compactRevision < revision) {
-    const stop = new AbortController();
-    const watch = store.watch(
-      { key, startRevision: compactRevision + 1, progress: true },
-      AbortSignal.any([context.signal, stop.signal]),
-    );
-    for await (const batch of watch) {
-      for (const event of batch.events) events.push({ ...event, revision: batch.revision });
-      if (batch.revision >= revision || events.length >= maxKeys) break;
-    }
-    stop.abort();
+  const range = { after: compactRevision, until: revision };
+  for await (const batch of replayKey(store, key, range, context.signal)) {
+    for (const event of batch.events) events.push({ ...event, revision: batch.revision });
+    if (events.length >= maxKeys) break;
   }
   const fields = { key: decodeUtf8(key), revision, compactRevision };
   return streamList(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));

@@ -16,6 +16,7 @@ import { checkResourceScope } from './resource-routes.js';
 import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import { jsonReply } from '../response/json-body.js';
+import { replayKey } from './replay-key.js';
 
 export interface ObjectHistoryDeps {
   readonly deps: ApiDeps;
@@ -95,9 +96,8 @@ async function streamHistory(
   try {
     await write({ revision, oldest: oldestRevision }, oldestValue);
     const key = encodeUtf8(location.key);
-    const query = { key, startRevision: oldestRevision + 1, progress: true };
-    for await (const batch of deps.store.watch(query, stop.signal)) {
-      if (batch.revision > revision) break;
+    const range = { after: oldestRevision, until: revision };
+    for await (const batch of replayKey(deps.store, key, range, stop.signal)) {
       for (const { type, kv } of batch.events) {
         const author = timeline.authorOf(batch.revision);
         const atMs = author?.atMs ?? timeline.timeOf(batch.revision);
@@ -105,7 +105,6 @@ async function streamHistory(
         const user = author?.user;
         await write({ type, revision: batch.revision, user, at }, type === 'put' ? kv : undefined);
       }
-      if (batch.revision === revision) break;
     }
     await write({ ended: true });
   } catch (error) {
@@ -114,7 +113,6 @@ async function streamHistory(
     if (error instanceof ApiError)
       output.write(encodeUtf8(`${JSON.stringify({ failure: error.message })}\n`));
   } finally {
-    stop.abort();
     output.end();
   }
 }

@@ -61,7 +61,7 @@ it.each(['podz web', '--history podz web', 'podz/web --history -n default'])(
   },
 );
 
-it('inspect --history returns if the store is compacted up to its current revision', async () => {
+it('inspect --history, log and blame return if the store is compacted up to its current revision', async () => {
   const running = await TestServer.start();
   onTestFinished(() => running.stop());
   const { recorderSource, kubeconfigs } = running.server;
@@ -71,6 +71,8 @@ it('inspect --history returns if the store is compacted up to its current revisi
   await store.compact(revision);
   const { stdout } = await runCli(['inspect', 'ns/default', '--history', '-ojson']);
   expect(JSON.parse(stdout)).toMatchObject({ compactRevision: revision, events: [] });
+  expect(await runCli(['log', 'ns/default'])).toMatchObject({ code: 0 });
+  expect((await runCli(['blame', 'ns/default'])).stdout).toContain('kind: Namespace');
 });
 
 it('after a compaction, inspect --history tells an unchanged key from a missing one', async () => {
