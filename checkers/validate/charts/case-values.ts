@@ -57,7 +57,7 @@ export const isUnknown = (it: ChartValue | undefined): boolean =>
 export class CaseValues {
   readonly #run: HelmRun;
   readonly #findInline: (path: FieldPath) => SourceField | undefined;
-  readonly #isGivenElsewhere: (path: FieldPath) => boolean;
+  readonly #isSetByAnyCase: (path: FieldPath) => boolean;
   readonly #scopes: readonly Scope[];
   /** The sources in order of precedence, the highest first. */
   readonly #sources: readonly ValuesSource[];
@@ -70,29 +70,13 @@ export class CaseValues {
   ) {
     this.#run = run;
     this.#findInline = findInline;
-    this.#isGivenElsewhere = (path) =>
+    this.#isSetByAnyCase = (path) =>
       knownValuesFiles
         .flatMap((file) => files.documentsOf(file))
         .some((content) => fieldAt(content, ...path).value !== undefined);
-    const texts = [
-      ...run.values.map(({ file, content }) => ({ file, text: decodeText(content) })),
-      { file: undefined, text: stringifyJson(parseSetFlags(run.args)) },
-    ];
-    const given = texts.flatMap(({ file, text }) =>
-      parseFields(file ?? '', text).map((content) => ({
-        content,
-        prefix: [],
-        isDefault: false,
-        isInline: file === undefined,
-      })),
-    );
     this.#scopes = listScopes(run.chart, []);
-    const defaults = this.#scopes.flatMap(({ directory, prefix }) =>
-      files
-        .documentsOf(realPathOf(join(directory, 'values.yaml')))
-        .map((content) => ({ content, prefix, isDefault: true, isInline: false })),
-    );
-    this.#sources = [...given.toReversed(), ...defaults];
+    const defaults = this.#scopes.flatMap((scope) => readDefaults(scope, files));
+    this.#sources = [...parseGivenValues(run).toReversed(), ...defaults];
   }
 
   /**
@@ -100,10 +84,11 @@ export class CaseValues {
    * gives `redis.port`.
    */
   listPathsIn(text: string, template: TemplateText): FieldPath[] {
-    const { prefix = [] } =
-      this.#scopes.findLast(({ directory }) =>
-        isInside(join(directory, 'templates'), template.file),
-      ) ?? {};
+    const scope = this.#scopes.findLast(({ directory }) =>
+      isInside(join(directory, 'templates'), template.file),
+    );
+    const prefix = scope?.prefix ?? [];
+    // All subcharts share the `global` values of the top chart.
     return listValuePaths(text).map((path) =>
       path[0] === 'global' && this.find(path) !== undefined ? path : [...prefix, ...path],
     );
@@ -114,7 +99,10 @@ export class CaseValues {
     return this.#sources.filter(({ isInline }) => !isInline).map(({ content }) => content);
   }
 
-  /** Returns the value at a path from the source with the highest precedence. */
+  /**
+   * Returns the value at a path from the source with the highest precedence. With `isDefault`, only
+   * the defaults are searched.
+   */
   find(path: FieldPath, { isDefault = false } = {}): ChartValue | undefined {
     for (const source of this.#sources) {
       if ((isDefault && !source.isDefault) || !isWithin(path, source.prefix)) continue;
@@ -164,24 +152,28 @@ export class CaseValues {
     const base = listIndex < 0 ? {} : withValueAt({}, listPath, this.find(listPath)?.value ?? []);
     const content = Buffer.from(stringifyJson(withValueAt(base, path, value)));
     const { args, values } = this.#run;
-    const isSameValue = (flag: string): boolean => isSamePath(parseSetFlag(flag)?.path ?? [], path);
+    const setsSamePath = (flag: string): boolean =>
+      isSamePath(parseSetFlag(flag)?.path ?? [], path);
     return {
       ...this.#run,
-      args: args.filter((it) => !isSameValue(it)),
+      // A `--set` flag would override the added values file.
+      args: args.filter((it) => !setsSamePath(it)),
       values: [...values, { content }],
     };
   }
 
   /** Returns the existing key that a path misspells, as `image` for `imgae.tag`. */
   findIntended(path: FieldPath): ChartValue | undefined {
-    const depth = path.findIndex((_, end) => this.find(path.slice(0, end + 1)) === undefined);
-    if (depth < 0 || this.#isGivenElsewhere(path)) return undefined;
-    const parent = path.slice(0, depth);
+    const missingKeyIndex = path.findIndex(
+      (_, end) => this.find(path.slice(0, end + 1)) === undefined,
+    );
+    if (missingKeyIndex < 0 || this.#isSetByAnyCase(path)) return undefined;
+    const parent = path.slice(0, missingKeyIndex);
     const siblings = this.list().filter(
-      (it) => it.path.length === depth + 1 && isWithin(it.path, parent),
+      (it) => it.path.length === missingKeyIndex + 1 && isWithin(it.path, parent),
     );
     const intended = findMisspelled(
-      String(path[depth]),
+      String(path[missingKeyIndex]),
       siblings.map((it) => String(it.path.at(-1))),
     );
     return siblings.find((it) => it.path.at(-1) === intended);
@@ -195,14 +187,35 @@ export class CaseValues {
     for (const end of path.keys()) {
       const value = this.find(path.slice(0, end + 1));
       const byDefault = this.find(path.slice(0, end + 1), { isDefault: true })?.value ?? null;
-      const isScalarOnTheWay = end < path.length - 1 && !isJsonObject(value?.value ?? {});
+      const isNonMapAncestor = end < path.length - 1 && !isJsonObject(value?.value ?? {});
       const hasOtherType = byDefault !== null && jsonKind(value?.value) !== jsonKind(byDefault);
       const deletesMap = value?.value === null && isJsonObject(byDefault);
-      if (isScalarOnTheWay || hasOtherType || deletesMap) return value;
+      if (isNonMapAncestor || hasOtherType || deletesMap) return value;
     }
     return undefined;
   }
 }
+
+/** Returns the values files and `--set` flags of a run, the lowest precedence first. */
+function parseGivenValues(run: HelmRun): ValuesSource[] {
+  const texts = [
+    ...run.values.map(({ file, content }) => ({ file, text: decodeText(content) })),
+    { file: undefined, text: stringifyJson(parseSetFlags(run.args)) },
+  ];
+  return texts.flatMap(({ file, text }) =>
+    parseFields(file ?? '', text).map((content) => ({
+      content,
+      prefix: [],
+      isDefault: false,
+      isInline: file === undefined,
+    })),
+  );
+}
+
+const readDefaults = ({ directory, prefix }: Scope, files: SourceFiles): ValuesSource[] =>
+  files
+    .documentsOf(realPathOf(join(directory, 'values.yaml')))
+    .map((content) => ({ content, prefix, isDefault: true, isInline: false }));
 
 /** A chart or a subchart, and the path of its values below those of the top chart. */
 interface Scope {

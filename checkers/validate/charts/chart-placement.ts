@@ -86,38 +86,54 @@ export class ChartPlacement {
   }
 
   async findCause(mistake: OutputMistake): Promise<Cause> {
-    const { written, problem } = mistake;
-    const built = problem && memberAt(written.value, problem.path);
-    const { chart, documents } = isArchive(this.#run.path)
-      ? { chart: undefined, documents: [] }
-      : await this.renderMarked();
-    const output = findOutputLine(documents, written, mistake.line);
-    // A packed chart cannot be marked, so the template's line may be unknown.
-    if (chart === undefined || output === undefined)
-      return {
-        line: undefined,
-        value: problem && this.#findCopiedValue(problem.path, built),
-        input: problem !== undefined && looksEmpty(built) ? 'empty' : undefined,
-      };
+    // A packed chart cannot be marked, so the template's line is unknown.
+    if (isArchive(this.#run.path)) return this.#guessCauseFromField(mistake);
+    const { chart, documents } = await this.renderMarked();
+    const output = findOutputLine(documents, mistake.written, mistake.line);
+    if (output === undefined) return this.#guessCauseFromField(mistake);
+
     // A line of the output has its key either from a line of the template, or from an action such
     // as `toYaml`, which inserts whole lines.
     const keyLine = output.document.sources[output.index];
     const action = findInsertingAction(output);
-    if (action !== undefined && isMisindented(action, output, problem)) return { line: action };
+    if (action !== undefined && isMisindented(action, output, mistake.problem))
+      return { line: action };
     const line = keyLine ?? action;
-    if (line === undefined)
-      return { line, value: problem && this.#findCopiedValue(problem.path, built) };
-    const suspected = this.#classifyInput(line, keyLine === undefined, mistake);
-    const isRefuted =
-      suspected === 'empty' && (await this.#persistsWithSamples(line, output, mistake));
-    const input = isRefuted ? undefined : suspected;
+    if (line === undefined) return { line: undefined, value: this.#findCopiedValue(mistake) };
+
+    const input = await this.#findMissingInput(mistake, output, line);
     const value = this.#findRetyped(line) ?? (await this.#findCausingValue(mistake, output, line));
-    if (value !== undefined || keyLine === undefined) return { line, value, input };
-    return { line: findCausingHelper(keyLine, built, chart.templates) ?? keyLine, input };
+    if (value !== undefined || isInsertedLine(output)) return { line, value, input };
+
+    // No value is at fault, so the mistake is in the line or in a helper that it includes.
+    const helperLine = findCausingHelper(line, faultyContentOf(mistake), chart.templates);
+    return { line: helperLine ?? line, input };
   }
 
-  /** Returns the only value with a field's key and content. It serves if the line is unknown, as in a packed chart. */
-  #findCopiedValue(path: FieldPath, built: Json | undefined): ChartValue | undefined {
+  #guessCauseFromField(mistake: OutputMistake): Cause {
+    return {
+      line: undefined,
+      value: this.#findCopiedValue(mistake),
+      input: isInEmptyField(mistake) ? 'empty' : undefined,
+    };
+  }
+
+  /** Like `#classifyInput`, but rules out an empty value if filling it in changes nothing. */
+  async #findMissingInput(
+    mistake: OutputMistake,
+    output: OutputLine,
+    line: TemplateLine,
+  ): Promise<Cause['input']> {
+    const suspected = this.#classifyInput(line, isInsertedLine(output), mistake);
+    if (suspected !== 'empty') return suspected;
+    return (await this.#persistsWithSamples(line, output, mistake)) ? undefined : 'empty';
+  }
+
+  /** Returns the value with the faulty field's key and content, if there is exactly one. */
+  #findCopiedValue(mistake: OutputMistake): ChartValue | undefined {
+    if (mistake.problem === undefined) return undefined;
+    const { path } = mistake.problem;
+    const built = faultyContentOf(mistake);
     const equal = this.values
       .list()
       .filter((it) => it.path.at(-1) === path.at(-1) && equalJson(it.value, built));
@@ -131,11 +147,11 @@ export class ChartPlacement {
   async #persistsWithSamples(
     line: TemplateLine,
     { document, index }: OutputLine,
-    { written, problem }: OutputMistake,
+    mistake: OutputMistake,
   ): Promise<boolean> {
     // An empty field cannot be tested this way, because its content may appear on the lines below
     // it.
-    if (problem !== undefined && looksEmpty(memberAt(written.value, problem.path))) return false;
+    if (isInEmptyField(mistake)) return false;
     if (++this.#trialCount > maxTrialsPerCase) return false;
     const supplied = this.values
       .listPathsIn(textOf(line), line.template)
@@ -186,7 +202,7 @@ export class ChartPlacement {
     output: OutputLine,
     line: TemplateLine,
   ): Promise<ChartValue | undefined> {
-    const isInserted = output.document.sources[output.index] === undefined;
+    const isInserted = isInsertedLine(output);
     if (problem === undefined || !textOf(line).includes('{{')) return undefined;
     const suspects = listSuspects(written.value, problem, this.values.list(), {
       text: textOf(line),
@@ -217,6 +233,16 @@ export class ChartPlacement {
     return changed.length > 0 && count(changed) < count(linesOf(documents));
   }
 }
+
+const faultyContentOf = ({ written, problem }: OutputMistake): Json | undefined =>
+  problem && memberAt(written.value, problem.path);
+
+const isInEmptyField = (mistake: OutputMistake): boolean =>
+  mistake.problem !== undefined && looksEmpty(faultyContentOf(mistake));
+
+/** Whether an action such as `toYaml` has printed the whole line, including its key. */
+const isInsertedLine = ({ document, index }: OutputLine): boolean =>
+  document.sources[index] === undefined;
 
 /** Whether a field's content points to an empty value, which the line may read through a helper or a variable. */
 function suggestsEmptyValue(

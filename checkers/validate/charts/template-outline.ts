@@ -12,11 +12,11 @@ import {
   type TemplateText,
 } from './template-text.js';
 
-/** A document, a list item, a key with its value, or an action that prints whole lines. */
+/** A document, a list item, a key with its value, or an insertion: an action that prints whole lines. */
 interface OutlineNode<Line> {
   /**
-   * The text of the line: `---` for a document, and `-` for a list item. In a template, `\0` stands
-   * for each action.
+   * The text of the line: `---` for a document, and `-` for a list item. In a template, `actionMask`
+   * stands for each action.
    */
   readonly text: string;
   readonly indent: number;
@@ -34,7 +34,17 @@ export interface PrintingLine {
   readonly isInserted: boolean;
 }
 
-/** Limits how deeply `include` is followed, because helpers may be recursive. */
+/** The character that replaces actions in `TemplateText.literals`. */
+const actionMask = '\0';
+/** A document is the parent even of the keys in column 0. */
+const documentIndent = -1;
+/** Half a column makes an item a child of the key above it, even if both start in the same column. */
+const itemIndentAt = (column: number): number => column + 0.5;
+
+/** Returns the lines of a named template, or none if it is unknown. */
+type HelperFinder = (name: string) => readonly TemplateLine[];
+
+/** Limits how many times `include` is followed, because helpers may be recursive. */
 const maxIncludes = 200;
 /** Deeper levels rarely help to choose between two lines, and comparing them takes time. */
 const maxComparedDepth = 6;
@@ -45,25 +55,8 @@ const printingAction = /\{\{(?!-?\s*(?:(?:if|else|end|with|range|define)\b|\/\*|
 export class TemplateOutline {
   readonly #documents: readonly TemplateNode[];
 
-  /** @param findHelper Returns the lines of a named template, or none if it is unknown. */
-  constructor(template: TemplateText, findHelper: (name: string) => readonly TemplateLine[]) {
-    const outline = new OutlineBuilder(template.at(1));
-    let includeCount = 0;
-    const add = (line: TemplateLine, shift: number): void => {
-      const literal = (line.template.literals[line.line - 1] ?? '').replaceAll(/\0+/g, '\0');
-      const hasOnlyActions = line.template.hasOnlyActions(line.line);
-      if (!hasOnlyActions) outline.add(' '.repeat(shift) + literal, line);
-      const width = insertedIndentOf(line) ?? (hasOnlyActions ? indentOf(literal) : undefined);
-      if (width === undefined || !printingAction.test(textOf(line))) return;
-      const [name] = listIncludedNames(textOf(line));
-      const helper = name === undefined || ++includeCount > maxIncludes ? [] : findHelper(name);
-      // A helper without text of its own only passes on its argument, so its caller says more.
-      if (helper.every((it) => it.template.hasOnlyActions(it.line)))
-        outline.addInsertion(shift + width, line);
-      else for (const each of helper) add(each, shift + width);
-    };
-    for (const index of template.lines.keys()) add(template.at(index + 1), 0);
-    this.#documents = outline.documents;
+  constructor(template: TemplateText, findHelper: HelperFinder) {
+    this.#documents = outlineTemplate(template, findHelper);
   }
 
   /**
@@ -73,23 +66,71 @@ export class TemplateOutline {
   find(output: readonly string[], index: number): PrintingLine | undefined {
     const outline = new OutlineBuilder(0);
     for (const [at, text] of output.entries()) outline.add(text, at);
-    let printed: readonly OutputNode[] = outline.documents.slice(-1);
-    let candidates = this.#documents;
-    let found: TemplateNode | undefined;
-    for (;;) {
-      // The last of these siblings is the wanted line, or one of its ancestors.
-      const siblings = printed.filter(({ line }) => line <= index);
-      const wanted = siblings.at(-1);
-      if (wanted === undefined) return found && { line: found.line, isInserted: false };
-      const match = matchLast(siblings, candidates);
-      if (match === undefined) return found && { line: found.line, isInserted: true };
-      if (isInsertion(match)) return { line: match.line, isInserted: true };
-      [found, printed, candidates] = [match, wanted.children, match.children];
-    }
+    return traceLine(index, outline.documents.slice(-1), this.#documents);
   }
 }
 
-const isInsertion = ({ text }: OutlineNode<unknown>): boolean => text === '\0';
+/** Returns the documents of a template, with the lines of each helper in place of its `include`. */
+function outlineTemplate(template: TemplateText, findHelper: HelperFinder): TemplateNode[] {
+  const outline = new OutlineBuilder(template.at(1));
+  let includeCount = 0;
+
+  /** @param outerIndent The indentation that the callers of a helper add, as with `nindent`. */
+  function addLine(line: TemplateLine, outerIndent: number): void {
+    const masked = (line.template.literals[line.line - 1] ?? '').replaceAll(/\0+/g, actionMask);
+    const insertedIndent = insertedIndentOf(line);
+    if (hasOnlyActions(line)) {
+      addAction(line, outerIndent + (insertedIndent ?? indentOf(masked)));
+      return;
+    }
+    outline.add(' '.repeat(outerIndent) + masked, line);
+    // `labels: {{ toYaml . | nindent 4 }}` has a key of its own, and also inserts lines.
+    if (insertedIndent !== undefined) addAction(line, outerIndent + insertedIndent);
+  }
+
+  function addAction(line: TemplateLine, indent: number): void {
+    if (!printingAction.test(textOf(line))) return;
+    const helperLines = followInclude(line);
+    // A helper without text of its own only passes on its argument, so its caller is reported.
+    if (helperLines.every(hasOnlyActions)) outline.addInsertion(indent, line);
+    else for (const each of helperLines) addLine(each, indent);
+  }
+
+  function followInclude(line: TemplateLine): readonly TemplateLine[] {
+    const [name] = listIncludedNames(textOf(line));
+    if (name === undefined || includeCount >= maxIncludes) return [];
+    includeCount++;
+    return findHelper(name);
+  }
+
+  for (const index of template.lines.keys()) addLine(template.at(index + 1), 0);
+  return outline.documents;
+}
+
+const hasOnlyActions = ({ template, line }: TemplateLine): boolean => template.hasOnlyActions(line);
+
+/**
+ * Descends both outlines, one level in each call, to the output line at `index`.
+ * @param parent The template node that has matched on the level above.
+ */
+function traceLine(
+  index: number,
+  outputNodes: readonly OutputNode[],
+  templateNodes: readonly TemplateNode[],
+  parent?: TemplateNode,
+): PrintingLine | undefined {
+  const siblings = outputNodes.filter(({ line }) => line <= index);
+  const lineOrAncestor = siblings.at(-1);
+  // If no child starts at or before the wanted line, the parent is that line.
+  if (lineOrAncestor === undefined) return parent && { line: parent.line, isInserted: false };
+  const match = matchLast(siblings, templateNodes);
+  // A child that the template lacks is attributed to an action on the parent's line.
+  if (match === undefined) return parent && { line: parent.line, isInserted: true };
+  if (isInsertion(match)) return { line: match.line, isInserted: true };
+  return traceLine(index, lineOrAncestor.children, match.children, match);
+}
+
+const isInsertion = ({ text }: OutlineNode<unknown>): boolean => text === actionMask;
 
 /**
  * Returns the template node that has printed the last of some siblings. It matches the earlier ones
@@ -125,7 +166,8 @@ function findMostSimilar(
 /** Counts the characters of literal text that a node and its descendants share with the output. */
 function similarityOf(node: TemplateNode, output: OutputNode, depth: number): number {
   let total = node.text.length;
-  for (const child of depth < maxComparedDepth ? output.children : [])
+  if (depth >= maxComparedDepth) return total;
+  for (const child of output.children)
     total += node.children
       .filter((it) => canPrint(it, child))
       .reduce((best, it) => Math.max(best, similarityOf(it, child, depth + 1)), 0);
@@ -141,7 +183,7 @@ function canPrint(node: TemplateNode, output: OutputNode): boolean {
       (it, index) => canPrint(it, first) || (index === 0 && isInsertion(it)),
     );
   // Only the text before the first action is certain, because the rest may be inside an `if`.
-  const [start = '', ...rest] = node.text.split('\0');
+  const [start = '', ...rest] = node.text.split(actionMask);
   return rest.length === 0 ? output.text === start : output.text.startsWith(start.trimEnd());
 }
 
@@ -157,23 +199,22 @@ class OutlineBuilder<Line> {
   add(text: string, line: Line): void {
     if (/^\s*(?:#|$)/.test(text)) return;
     if (text.startsWith('---')) {
-      this.#addNode('---', -1, line);
+      this.#addNode('---', documentIndent, line);
       return;
     }
     const indent = indentOf(text);
     const dash = /^ *-(?: +|$)/.exec(text)?.[0];
-    // An item belongs to the key above it even if both start in the same column.
-    if (dash !== undefined) this.#addNode('-', indent + 0.5, line);
+    if (dash !== undefined) this.#addNode('-', itemIndentAt(indent), line);
     const start = dash?.length ?? indent;
     if (start < text.length) this.#addNode(text.slice(start).trimEnd(), start, line);
   }
 
-  /** Adds an action that prints lines. Below an empty key or an item in its column, those are items. */
+  /** The inserted lines count as list items if they follow an empty key or an item in the same column. */
   addInsertion(indent: number, line: Line): void {
     const last = this.#open.at(-1);
     const followsEmptyKey = last?.indent === indent && last.text.endsWith(':');
-    const followsItem = this.#open.some((it) => it.indent === indent + 0.5);
-    this.#addNode('\0', followsEmptyKey || followsItem ? indent + 0.5 : indent, line);
+    const followsItem = this.#open.some((it) => it.indent === itemIndentAt(indent));
+    this.#addNode(actionMask, followsEmptyKey || followsItem ? itemIndentAt(indent) : indent, line);
   }
 
   #addNode(text: string, indent: number, line: Line): void {

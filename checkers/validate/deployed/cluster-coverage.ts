@@ -19,7 +19,7 @@ export class ClusterCoverage {
   /** The paths that an ArtifactGenerator copies for a delivery that was not rendered. */
   readonly #copiedPaths = new Set<string>();
   /** For each file that defines deliveries, whether all of them were rendered. */
-  readonly #followed = new Map<string, boolean>();
+  readonly #isRenderedByFile = new Map<string, boolean>();
 
   constructor(survey: Survey) {
     this.#survey = survey;
@@ -32,19 +32,19 @@ export class ClusterCoverage {
         for (const root of this.#survey.gitOps.sourceRoots) this.#copiedPaths.add(join(root, path));
   }
 
-  addDelivery(file: string, { isFollowed }: { isFollowed: boolean }): void {
-    this.#followed.set(file, isFollowed && this.#followed.get(file) !== false);
+  addDelivery(file: string, { isRendered }: { isRendered: boolean }): void {
+    this.#isRenderedByFile.set(file, isRendered && this.#isRenderedByFile.get(file) !== false);
   }
 
   /**
    * Whether all deliveries that a file defines were rendered. That also holds for a deployed patch
    * of a delivery, which defines none itself.
    */
-  hasFollowed(file: string): boolean {
-    return this.#followed.get(file) ?? this.#isFollowedPatch(file);
+  hasRenderedDeliveriesOf(file: string): boolean {
+    return this.#isRenderedByFile.get(file) ?? this.#isDeployedPatch(file);
   }
 
-  #isFollowedPatch(file: string): boolean {
+  #isDeployedPatch(file: string): boolean {
     const trees = this.#survey.index?.treesByFile.get(file) ?? [];
     return (
       this.#deployed.has(file) &&
@@ -57,8 +57,11 @@ export class ClusterCoverage {
   isUndeployed(file: string): boolean {
     const { gitOps, repository } = this.#survey;
     if (!isInside(repository.root, file) || this.#deployed.has(file)) return false;
-    const mayDeliver = (it: string): boolean => this.#deployed.has(it) && !this.hasFollowed(it);
-    if (gitOps.listFilesNaming(file, { includesRoot: false }).some(mayDeliver)) return false;
+    // A delivery that was not rendered may deploy any file below a path that it names or copies.
+    const hasUnrenderedDelivery = (it: string): boolean =>
+      this.#deployed.has(it) && !this.hasRenderedDeliveriesOf(it);
+    if (gitOps.listFilesNaming(file, { includesRoot: false }).some(hasUnrenderedDelivery))
+      return false;
     if ([...this.#copiedPaths].some((path) => isInside(path, file))) return false;
     if (gitOps.bootstrap.isBootstrapped) return true;
     // Without a bootstrapped cluster, only `.sourceignore` shows that a file is undeployed. Flux's
@@ -77,12 +80,15 @@ export class ClusterCoverage {
     const { gitOps, repository } = this.#survey;
     const objects = manifests.map(({ object }) => object);
     if (objects.some(isBootstrapKustomization) || type === 'synced') return 'bootstrapped';
-    const mayBeApplied =
-      // The bootstrap files are also recognized by their paths, because a failed build has no
-      // objects.
-      files.some((it) => gitOps.bootstrap.startFiles.has(it)) ||
-      /(?:^|\/)clusters?(?:\/|$)/.test(portablePath(repository.root, directory)) ||
-      objects.some((it) => groupKindOf(it).group === 'argoproj.io' && gitOpsKindOf(it));
+    // The bootstrap files are also recognized by their paths, because a failed build has no objects.
+    const hasBootstrapFile = files.some((it) => gitOps.bootstrap.startFiles.has(it));
+    const isBelowClusters = /(?:^|\/)clusters?(?:\/|$)/.test(
+      portablePath(repository.root, directory),
+    );
+    const usesArgoCd = objects.some(
+      (it) => groupKindOf(it).group === 'argoproj.io' && gitOpsKindOf(it),
+    );
+    const mayBeApplied = hasBootstrapFile || isBelowClusters || usesArgoCd;
     return mayBeApplied || !this.isUndeployed(mainFile) ? 'partial' : 'undeployed';
   }
 }

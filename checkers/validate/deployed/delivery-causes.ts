@@ -23,8 +23,20 @@ export interface Variable {
 }
 
 /** The settings with which a delivery changes objects, apart from its patches. */
-const editingField =
-  /^(?:targetNamespace|namePrefix|nameSuffix|images|commonMetadata|kustomize|destination|postRenderers)$/;
+const editingFields = new Set([
+  'targetNamespace',
+  'namePrefix',
+  'nameSuffix',
+  'images',
+  'commonMetadata',
+  'kustomize',
+  'destination',
+  'postRenderers',
+]);
+
+const variableReference = /\$\{[^}]*\}/g;
+const variableName = /(?<=\$\{)\w+/g;
+const optionalUnit = /^(?:[KMGT]i?|m|%)?$/;
 
 /** Whether a text can make a name or a label invalid, by its characters or by its length. */
 export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
@@ -41,9 +53,8 @@ export function findFaultyVariable(
   // Missing quotes are reported at the use, because the same variable may be valid elsewhere.
   if (problem.isAtKey === true || needsQuotes(problem)) return undefined;
   const text = stringOrEmpty(at.value);
-  const rest = text.replaceAll(/\$\{[^}]*\}/g, '');
-  const isWholeValue = /^(?:[KMGT]i?|m|%)?$/.test(rest);
-  return (text.match(/(?<=\$\{)\w+/g) ?? [])
+  const isWholeValue = optionalUnit.test(text.replaceAll(variableReference, ''));
+  return (text.match(variableName) ?? [])
     .flatMap((name) => findVariable(name) ?? [])
     .find(({ value }) => isWholeValue || mayBreakName(value))?.at;
 }
@@ -57,11 +68,13 @@ export function findFaultySetting(
 ): FieldPath | undefined {
   const built = memberAt(object, path);
   if (typeof built !== 'string' || built === trace.at.value) return undefined;
-  const setsValue = (value: Json | undefined, at: FieldPath): boolean =>
-    typeof value === 'string' &&
-    value !== '' &&
-    at.some((key) => editingField.test(String(key))) &&
-    !at.includes('patches') &&
-    (value === built || (built.includes(value) && mayBreakName(value)));
+  const setsValue = (value: Json | undefined, at: FieldPath): boolean => {
+    if (typeof value !== 'string' || value === '' || !isEditingSetting(at)) return false;
+    const isInvalidPart = built.includes(value) && mayBreakName(value);
+    return value === built || isInvalidPart;
+  };
   return findPaths(owner['spec'], ['spec'], setsValue)[0];
 }
+
+const isEditingSetting = (path: FieldPath): boolean =>
+  path.some((key) => editingFields.has(String(key))) && !path.includes('patches');

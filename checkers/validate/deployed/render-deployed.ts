@@ -204,7 +204,7 @@ class RepositoryRenderer {
     for (const delivery of cluster.deliveries) {
       if (delivery.manifest.kind !== 'HelmRelease')
         coverage.addDelivery(this.#provenance.fileOf(delivery.manifest), {
-          isFollowed: !isUnrendered(delivery),
+          isRendered: !isUnrendered(delivery),
         });
       this.#addDelivery(delivery, cluster);
     }

@@ -87,7 +87,7 @@ export function createCompletingDeliveryFinder(
   deployed: readonly { readonly coverage: ClusterCoverage }[],
 ): CompletingDeliveryFinder | undefined {
   const isRendered = (file: string): boolean =>
-    deployed.some((it) => it.coverage.hasFollowed(file));
+    deployed.some((it) => it.coverage.hasRenderedDeliveriesOf(file));
   // A delivery with `path: ./` is left out, because it usually means another repository.
   if (survey.gitOps.listFilesNaming(path, { includesRoot: false }).every(isRendered))
     return undefined;

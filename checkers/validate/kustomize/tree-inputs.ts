@@ -77,8 +77,8 @@ export class TreeInputs {
   ) {
     this.#givenNames = givenNames;
     this.lacksProgram = [...outcomes.values()].some(({ type }) => type === 'no-program');
-    const checked = [...outcomes].filter(([, { type }]) => type === 'built' || type === 'listed');
-    this.rootCount = new Set(checked.map(([{ tree }]) => tree.top.file)).size;
+    const covered = [...outcomes].filter(([, outcome]) => isBuiltOrListed(outcome));
+    this.rootCount = new Set(covered.map(([{ tree }]) => tree.top.file)).size;
     for (const [selected, outcome] of outcomes) this.#addTree(selected, outcome);
     for (const [file, uses] of this.#usesByFile) this.#addFile(file, uses);
   }
@@ -89,7 +89,7 @@ export class TreeInputs {
 
   isInUnbuiltTree(file: string): boolean {
     const uses = this.#usesByFile.get(file) ?? [];
-    return uses.some(({ checked }) => !['built', 'listed'].includes(checked.outcome.type));
+    return uses.some(({ checked }) => !isBuiltOrListed(checked.outcome));
   }
 
   /** Returns the roles of a file in the trees that an editor has not built yet. */
@@ -126,7 +126,7 @@ export class TreeInputs {
   }
 
   #addTree(selected: SelectedTree, outcome: TreeOutcome): void {
-    const { tree, requestedAs } = selected;
+    const { tree } = selected;
     const nameOf = (file: string): string => this.#nameOf(file, selected);
     const name = dirname(nameOf(tree.top.file)).split(sep).join('/');
     const placement = new Placement(selected, nameOf);
@@ -134,16 +134,24 @@ export class TreeInputs {
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
     if (outcome.type === 'built') this.#addBuild(outcome.objects, checked);
     this.#addEnvFiles(checked);
-    const problems = listBuildProblems(selected, outcome);
-    // A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the
-    // run.
-    if (requestedAs !== undefined && outcome.type === 'no-program')
-      this.errors.push(describeMissingProgram(requestedAs));
+    this.#addArgumentErrors(checked);
+    this.#addTreeProblems(checked);
+  }
+
+  /** A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the run. */
+  #addArgumentErrors({ requestedAs, tree, outcome }: CheckedTree): void {
+    if (requestedAs === undefined) return;
+    if (outcome.type === 'no-program') this.errors.push(describeMissingProgram(requestedAs));
     const blocker = tree.buildBlockers.find(({ failsPlainBuild }) => failsPlainBuild === true);
-    if (requestedAs !== undefined && blocker !== undefined)
+    if (blocker !== undefined)
       this.errors.push(`cannot build ${requestedAs}, because ${blocker.reason}`);
+  }
+
+  #addTreeProblems(checked: CheckedTree): void {
+    const { tree, outcome, name } = checked;
+    const nameOf = (file: string): string => this.#nameOf(file, checked);
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
-    for (const problem of problems) {
+    for (const problem of listBuildProblems(checked, outcome)) {
       const diagnostic = placeProblem(problem, nameOf);
       const input = findingInput(diagnostic, name);
       this.#add(outcome.type === 'failed' ? { ...input, explainedBy } : input, [checked]);
@@ -203,7 +211,7 @@ export class TreeInputs {
     );
     const mayBeCompleted = completingDelivery !== undefined;
     const applying = applyingOf([checked]);
-    const key = [applying.isServerSide, applying.needsNamespace, document.text].join();
+    const cacheKey = [applying.isServerSide, applying.needsNamespace, document.text].join();
     const locate: FileOptions['locate'] = (problem, { fixes = [] }) =>
       withPlaceholderFact(problem, placement.atBuiltField(problem, fixes, built));
     const name = this.#nameOf(origin.file, checked);
@@ -218,7 +226,7 @@ export class TreeInputs {
       isExternal,
       writtenName: writtenNameOf(built),
       check: (catalog, options) => {
-        const known = this.#validObjects.get(key);
+        const known = this.#validObjects.get(cacheKey);
         if (known !== undefined) return known;
         // If a CRD has several copies, the catalog uses the one nearest to the checked file. Passing
         // the root's kustomization as that file selects the root's own copy.
@@ -235,11 +243,8 @@ export class TreeInputs {
             !isUnresolvedSubject(problem, built, checked),
           locate,
         });
-        const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
-        const dependsOnRoot =
-          'subjects' in built.object || mayBeCompleted || result.unknownValues > 0;
-        if (isBuiltIn && !dependsOnRoot && result.invalidObjects === 0)
-          this.#validObjects.set(key, result);
+        if (!mayBeCompleted && isValidInEveryRoot(built, result))
+          this.#validObjects.set(cacheKey, result);
         return result;
       },
       checkOrigin: (catalog, options) => checkDocument(name, origin.document, catalog, options),
@@ -256,82 +261,94 @@ export class TreeInputs {
     if (first === undefined) return;
     const name = this.#nameOf(file, first.checked);
     const trees = uses.map(({ checked }) => checked);
-    // A delivery is built without its remote bases. A patch for such a base was then never applied,
-    // so it counts as unbuilt too.
-    const unbuilt = uses.filter(
-      ({ role, checked: { outcome, delivery, tree } }) =>
-        outcome.type !== 'built' ||
-        (role === 'patch' && delivery !== undefined && tree.buildBlockers.length > 0),
-    );
-    const treesWith = (role: TreeRole): CheckedTree[] =>
-      unbuilt.filter((use) => use.role === role).map(({ checked }) => checked);
-    const checkAlone = (completeness: Completeness, among: readonly CheckedTree[]): void => {
+    const unbuilt = uses.filter(isUnbuiltUse);
+    const check = chooseStandaloneCheck(file, unbuilt);
+    if (check !== undefined) {
       const unsavedText = first.checked.index.sources.unsavedTexts.get(file);
-      const options = optionsAlone(file, completeness, among);
-      const [completingDelivery] =
-        completeness === 'partial' ? among.flatMap((it) => listCompletingDeliveries(it, file)) : [];
-      const incompleteReason = explainIncomplete(among[0] ?? first.checked);
-      const listBuiltNames: Input['listBuiltNames'] = (written) =>
-        trees.flatMap((it) =>
-          isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
-        );
-      const input = fileInput(name, options, unsavedText);
-      this.#add(
-        {
-          ...input,
-          deployedAs: listTops(among),
-          completingDelivery,
-          incompleteReason,
-          listBuiltNames,
-        },
-        trees,
-      );
-    };
-    const asResource = treesWith('resource');
-    const asComplete = asResource.filter((it) => isCompleteFile(it, file));
-    const asPatch = treesWith('patch');
-    if (asComplete.length > 0) checkAlone('complete', asComplete);
-    else if (asResource.length > 0) checkAlone('partial', asResource);
-    else if (asPatch.length > 0) checkAlone('patch', asPatch);
-    else if (uses.every(({ role }) => role === 'data'))
+      const input: Input = {
+        ...fileInput(name, standaloneOptions(file, check), unsavedText),
+        deployedAs: listTops(check.trees),
+        completingDelivery: findFirstCompletingDelivery(file, check),
+        incompleteReason: explainIncomplete(check.trees[0] ?? first.checked),
+        listBuiltNames: (written) =>
+          trees.flatMap((it) =>
+            isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
+          ),
+      };
+      this.#add(input, trees);
+    } else if (uses.every(({ role }) => role === 'data')) {
       this.#add(skippedInput(name, 'other'), trees);
-    else
-      this.#add(
-        textInput(
-          name,
-          file,
-          first,
-          unbuilt.some(({ role }) => role !== 'data'),
-        ),
-        trees,
-      );
+    } else {
+      const isUnbuilt = unbuilt.some(({ role }) => role !== 'data');
+      this.#add(textInput(name, file, first, isUnbuilt), trees);
+    }
   }
 }
 
-/** Returns how to check a file by itself, in place of the builds of these trees. */
-function optionsAlone(
-  file: string,
-  completeness: Completeness,
-  among: readonly CheckedTree[],
-): FileOptions {
+const isBuiltOrListed = ({ type }: TreeOutcome): boolean => type === 'built' || type === 'listed';
+
+/** CRDs, variables and the namespaces of a binding's subjects may differ between roots. */
+function isValidInEveryRoot({ object }: BuiltObject, result: FileResult): boolean {
+  const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
+  const dependsOnRoot = 'subjects' in object || result.unknownValues > 0;
+  return isBuiltIn && !dependsOnRoot && result.invalidObjects === 0;
+}
+
+function isUnbuiltUse({ role, checked: { outcome, delivery, tree } }: Use): boolean {
+  if (outcome.type !== 'built') return true;
+  // A delivery is built without its remote bases. A patch for such a base was then never applied,
+  // so it counts as unbuilt too.
+  return role === 'patch' && delivery !== undefined && tree.buildBlockers.length > 0;
+}
+
+/** A check of a file as it is written, in place of the builds of some trees. */
+interface StandaloneCheck {
+  readonly completeness: Completeness;
+  readonly trees: readonly CheckedTree[];
+}
+
+/** Returns the strictest check that any use calls for. Only resources and patches get one. */
+function chooseStandaloneCheck(file: string, unbuilt: readonly Use[]): StandaloneCheck | undefined {
+  const treesWith = (role: TreeRole): CheckedTree[] =>
+    unbuilt.filter((use) => use.role === role).map(({ checked }) => checked);
+  const asResource = treesWith('resource');
+  const checks: StandaloneCheck[] = [
+    { completeness: 'complete', trees: asResource.filter((it) => isCompleteFile(it, file)) },
+    { completeness: 'partial', trees: asResource },
+    { completeness: 'patch', trees: treesWith('patch') },
+  ];
+  return checks.find(({ trees }) => trees.length > 0);
+}
+
+function standaloneOptions(file: string, { completeness, trees }: StandaloneCheck): FileOptions {
   const isOverridden: FileOptions['isOverridden'] = (problem, object) =>
-    among.every(
+    trees.every(
       (checked) =>
         checked.placement.mayBeOverridden(problem, object, file) ||
-        (awaitsBuild(checked) && checked.placement.mayBeSuppliedByLabels(problem, object, file)) ||
+        (isPostponedWithKnownEdits(checked) &&
+          checked.placement.mayBeSuppliedByLabels(problem, object, file)) ||
         isCompletedByFlux(problem, object, checked),
     );
   const isComplete: FileOptions['isComplete'] = (object) =>
     completeness === 'partial' &&
-    among.some(
+    trees.some(
       (it) =>
-        isCompleteIn(it, object, file) ||
-        (awaitsBuild(it) && !it.placement.mayComplete(object, file)),
+        isCompleteObject(it, object, file) ||
+        (isPostponedWithKnownEdits(it) && !it.placement.mayComplete(object, file)),
     );
-  const applying = completeness === 'complete' && applyingOf(among);
+  const applying = completeness === 'complete' && applyingOf(trees);
   return { completeness, isComplete, isListed: true, isOverridden, ...applying };
 }
 
+function findFirstCompletingDelivery(
+  file: string,
+  { completeness, trees }: StandaloneCheck,
+): string | undefined {
+  if (completeness !== 'partial') return undefined;
+  return trees.flatMap((it) => listCompletingDeliveries(it, file))[0];
+}
+
+/** Returns the unrendered deliveries whose patches may add fields to the objects of a file. */
 const listCompletingDeliveries = (
   { index, tree, findCompletingDelivery }: CheckedTree,
   file: string,
@@ -347,7 +364,7 @@ const listCompletingDeliveries = (
 const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
   hasCompleteFiles(checked) && listCompletingDeliveries(checked, file).length === 0;
 
-const isCompleteIn = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
+const isCompleteObject = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
   hasCompleteFiles(checked) &&
   checked.findCompletingDelivery?.(toCandidate(object, { file, value: object }, checked.tree)) ===
     undefined;
@@ -368,13 +385,14 @@ function explainIncomplete({ outcome: { type }, tree }: CheckedTree): string {
   return `${portableNameOf(tree.top.file)} ${type === 'built' ? 'was built only in part' : 'was not built'}`;
 }
 
+/** Whether an editor has not yet built the tree, or not yet rendered its deliveries. */
 const isPostponed = ({ outcome: { type }, deliveryEdits }: CheckedTree): boolean =>
   type === 'postponed' ||
   type === 'untrusted' ||
   (type === 'listed' && deliveryEdits !== undefined);
 
 /** Whether an editor has postponed a root whose edits are all known. */
-const awaitsBuild = (checked: CheckedTree): boolean =>
+const isPostponedWithKnownEdits = (checked: CheckedTree): boolean =>
   isPostponed(checked) &&
   !checked.tree.top.isComponent &&
   checked.deliveryEdits?.hasUnknownEdits !== true;
