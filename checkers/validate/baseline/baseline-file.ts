@@ -1,4 +1,8 @@
-// Finds, reads and writes .frontdesk-baseline.yaml.
+// Finds, reads and writes .frontdesk-baseline.yaml, the file of the findings that a repository has
+// accepted. Each line of its list is an `Entry`:
+//
+//   accepted:
+//     - {file: "web.yaml", code: "unknown-field", severity: "error", object: "Pod/web", count: 1}
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -41,18 +45,28 @@ export const createBaseline = (file: string, entries: readonly Entry[] = []): Ba
 });
 
 /**
- * Returns the place of the baseline, which need not exist.
- * @param checked The absolute directory of the first checked path.
+ * Returns the path at which a baseline is written: beside the settings file, or else at the root of
+ * the repository. The file need not exist.
+ * @param checkedDirectory The absolute directory of the first checked path.
  */
-export function locateBaseline(settingsFile: string | undefined, checked: string): string {
+export function locateBaseline(settingsFile: string | undefined, checkedDirectory: string): string {
   const directory =
     settingsFile === undefined
-      ? (findRepositoryRoot(checked) ?? findRootWithoutGit(checked))
+      ? (findRepositoryRoot(checkedDirectory) ?? findRootWithoutGit(checkedDirectory))
       : dirname(settingsFile);
   return pathNameOf(resolve(directory, baselineFileName));
 }
 
-/** If a directory with settings has no baseline, the nearest one above it in the repository is read. */
+/** Without git, the root is the nearest directory with a baseline, or else where the user works. */
+const findRootWithoutGit = (checkedDirectory: string): string =>
+  withParents(checkedDirectory).find((it) => existsSync(join(it, baselineFileName))) ??
+  (isInside(workingDirectory(), checkedDirectory) ? workingDirectory() : checkedDirectory);
+
+/**
+ * Returns the path of the baseline to read. A subdirectory may have its own settings but no baseline,
+ * and then uses the nearest one above it in the repository.
+ * @param file The result of `locateBaseline`, which is returned if no baseline exists.
+ */
 export function findNearestBaseline(file: string): string {
   const directory = resolve(dirname(file));
   const root = findRepositoryRoot(directory) ?? directory;
@@ -62,11 +76,8 @@ export function findNearestBaseline(file: string): string {
   return candidates.find((it) => existsSync(it)) ?? file;
 }
 
-const findRootWithoutGit = (checked: string): string =>
-  withParents(checked).find((it) => existsSync(join(it, baselineFileName))) ??
-  (isInside(workingDirectory(), checked) ? workingDirectory() : checked);
-
 interface EntryField {
+  /** Completes the error message `"count" must be …`. */
   readonly expected: string;
   readonly isValid: (value: Json | undefined) => boolean;
 }
@@ -78,7 +89,7 @@ const optionalString: EntryField = {
   isValid: (it) => it === undefined || typeof it === 'string',
 };
 
-/** The fields are written in this order. */
+/** The fields of an entry, in the order in which they are written. */
 const entryFields = new Map<keyof Entry, EntryField>([
   ['file', optionalString],
   [
@@ -101,7 +112,7 @@ const entryFields = new Map<keyof Entry, EntryField>([
 const fieldNames: readonly string[] = [...entryFields.keys()];
 
 /**
- * A file that does not exist has no entries.
+ * Reads and validates a baseline. A file that does not exist has no entries.
  * @throws UsageError with the line of the first mistake.
  */
 export function readBaseline(file: string): Baseline {
@@ -109,11 +120,10 @@ export function readBaseline(file: string): Baseline {
   const source = openBaseline(file);
   const value = source.readValue();
   const { keys } = source;
-  if (!isJsonObject(value) || keys.join() !== 'accepted')
-    throw source.errorAt(
-      keys.filter((it) => it !== 'accepted').slice(0, 1),
-      'expected a map with only the key "accepted"',
-    );
+  if (!isJsonObject(value) || keys.join() !== 'accepted') {
+    const firstUnknownKey = keys.filter((it) => it !== 'accepted').slice(0, 1);
+    throw source.errorAt(firstUnknownKey, 'expected a map with only the key "accepted"');
+  }
   const items = value['accepted'] ?? [];
   if (!Array.isArray(items)) throw source.errorAt(['accepted'], '"accepted" must be a list');
   return createBaseline(
@@ -122,16 +132,17 @@ export function readBaseline(file: string): Baseline {
   );
 }
 
+/** Parses the file. If a merge conflict is why that fails, the error says how to resolve it. */
 function openBaseline(file: string): SettingsFile {
   try {
     return new SettingsFile(file);
   } catch (error) {
     if (!(error instanceof SettingsError)) throw error;
-    const line =
-      readText(file)
-        .split('\n')
-        .findIndex((it) => it.startsWith('<<<<<<<')) + 1;
-    if (line === 0) throw error;
+    const markerIndex = readText(file)
+      .split('\n')
+      .findIndex((it) => it.startsWith('<<<<<<<'));
+    if (markerIndex === -1) throw error;
+    const line = markerIndex + 1;
     const remedy =
       'remove the markers, keep the entries of both sides, and run validate with --prune-baseline';
     throw new SettingsError(`${file}, line ${line}: unresolved merge conflict; ${remedy}`, line);
@@ -169,7 +180,7 @@ const formatValue = (value: string | number | boolean): string =>
     (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-/** An entry has one line, so that a merge cannot mix the fields of two. */
+/** Writes an entry on one line, so that a git merge cannot mix the fields of two entries. */
 function formatEntry(entry: Entry): string {
   const fields = [...entryFields.keys()].flatMap((name) => {
     const value = entry[name];
@@ -178,10 +189,13 @@ function formatEntry(entry: Entry): string {
   return `  - {${fields.join(', ')}}\n`;
 }
 
-/** Directories with different settings are checked separately, so one file may get several updates. */
-export function applyUpdates(all: readonly BaselineUpdate[]): Baseline[] {
+/**
+ * Returns the new content of each updated baseline. Directories with different settings are checked
+ * separately, and may share a baseline, so one file may get several updates.
+ */
+export function applyUpdates(allUpdates: readonly BaselineUpdate[]): Baseline[] {
   return Array.from(
-    groupBy(all, ({ baseline }) => baseline.file),
+    groupBy(allUpdates, ({ baseline }) => baseline.file),
     ([file, updates]) => {
       const removedKeys = new Set(updates.flatMap(({ removed }) => removed.map(keyOf)));
       const kept = updates
@@ -192,7 +206,10 @@ export function applyUpdates(all: readonly BaselineUpdate[]): Baseline[] {
   );
 }
 
-/** Writes temporary files and then renames them, so that a failed write changes no baseline. @throws Error */
+/**
+ * Writes temporary files and then renames them, so that a failed write changes no baseline.
+ * @throws Error if a file cannot be written.
+ */
 export function writeBaselines(baselines: readonly Baseline[]): void {
   const temporaryOf = (file: string): string => `${file}.${process.pid}.tmp`;
   try {

@@ -1,6 +1,15 @@
-// Decides which findings the baseline accepts. A finding belongs to the entry with its own name, or
-// else to an entry whose object has moved to the finding's file. An entry accepts its findings
-// unless they exceed its count.
+// Decides which findings the baseline accepts. Findings are grouped by their entry name, which is
+// the file, code, severity, object and field (see entry.ts). Each group then looks for an entry:
+//
+// 1. The entry with the group's own name.
+// 2. An entry that names another file, from which the object has moved (see move-finder.ts).
+// 3. The same two again, under the name that earlier releases gave the findings.
+//
+// An entry accepts its findings unless they exceed its counts. For example, an entry with `count: 1`
+// accepts `imag` in one container of a Pod, and nothing once a second container has that typo too.
+//
+// A run may select only some files, as a pre-commit hook does. To reach the same verdict as a run on
+// the whole repository, it also counts certain findings that it does not report.
 import { getOrCompute } from '../../../runtime/collections.js';
 import type { Inputs } from '../collect-inputs.js';
 import { asInTemplate, listFindings, type Finding } from '../findings/finding.js';
@@ -17,7 +26,7 @@ import {
   type FindingGroup,
 } from './entry.js';
 import type { Evidence } from './evidence.js';
-import { MoveFinder } from './move-finder.js';
+import { findMoves } from './move-finder.js';
 
 /** The findings that belong to one entry. */
 export interface Match {
@@ -29,15 +38,16 @@ export interface Match {
 
 /** The result of comparing a list of findings with the baseline. */
 export interface Comparison {
+  /** The findings that the run would report without a baseline. */
   readonly reported: readonly Finding[];
   /** The reported findings, and those in unselected files that count against the same entries. */
-  readonly findings: readonly Finding[];
+  readonly counted: readonly Finding[];
   readonly accepted: ReadonlySet<Finding>;
   /** An entry without any finding is absent. */
   readonly matches: ReadonlyMap<Entry, Match>;
 }
 
-/** How findings are named and counted. */
+/** How one release of frontdesk turns findings into the name and the counts of an entry. */
 interface EntryFormat {
   readonly nameOf: (finding: Finding) => EntryName;
   readonly count: typeof countFindings;
@@ -46,6 +56,7 @@ interface EntryFormat {
 export interface MatcherContext {
   readonly inputs: Inputs;
   readonly results: Results;
+  /** It is undefined in a run's first comparison, whose result shows whether any is needed. */
   readonly evidence: Evidence | undefined;
 }
 
@@ -54,7 +65,10 @@ export class BaselineMatcher {
   readonly #context: MatcherContext;
   readonly #namer: EntryNamer;
   readonly #currentFormat: EntryFormat;
-  /** Earlier releases recorded a chart's warning at its template, even if a value caused it. */
+  /**
+   * Earlier releases recorded a chart's warning at its template, even if a line of a values file
+   * caused it. The current format names the values file.
+   */
   readonly #legacyFormat: EntryFormat;
 
   constructor(baseline: Baseline, context: MatcherContext) {
@@ -70,20 +84,20 @@ export class BaselineMatcher {
   }
 
   compare(reported: readonly Finding[]): Comparison {
-    const findings = [
+    const counted = [
       ...reported,
       ...this.#listErrorsOfOtherBuilds(reported),
       ...this.#listUnselectedTemplateWarnings(reported),
     ];
     const matches = new Map<Entry, Match>();
-    const unmatched = this.#match(findings, this.#currentFormat, matches);
-    this.#match(unmatched, this.#legacyFormat, matches);
+    const unmatched = this.#addMatches(counted, this.#currentFormat, matches);
+    this.#addMatches(unmatched, this.#legacyFormat, matches);
     const accepted = new Set<Finding>();
     // If an entry has too many findings, it accepts none, because any of them may be the new one.
     for (const [entry, match] of matches)
       if (!exceeds(match.counts, entry))
         for (const finding of match.findings) accepted.add(finding);
-    return { reported, findings, accepted, matches };
+    return { reported, counted, accepted, matches };
   }
 
   /** Returns the entries that would accept exactly these findings. */
@@ -93,46 +107,60 @@ export class BaselineMatcher {
     return groups.map(({ name, counts }) => ({ ...name, ...counts }));
   }
 
-  /** A run on a new overlay builds only that one, but an entry counts all builds of the faulty base. */
+  /**
+   * Returns the same errors as the reported ones, from builds that this run has not selected. An
+   * entry limits how many overlays the error in a base may break. A run on a new overlay builds only
+   * that overlay, so without the others it would always stay within the limit.
+   */
   #listErrorsOfOtherBuilds(reported: readonly Finding[]): Finding[] {
-    const others = this.#context.evidence?.unselectedFindings ?? [];
-    if (others.length === 0) return [];
-    const keys = new Set(reported.map((it) => keyOf(this.#namer.nameOf(it))));
-    return others.filter(
-      (it) => it.diagnostic.severity === 'error' && keys.has(keyOf(this.#namer.nameOf(it))),
+    const unselected = this.#context.evidence?.unselectedFindings ?? [];
+    if (unselected.length === 0) return [];
+    const reportedKeys = new Set(reported.map((it) => keyOf(this.#namer.nameOf(it))));
+    return unselected.filter(
+      (it) => it.diagnostic.severity === 'error' && reportedKeys.has(keyOf(this.#namer.nameOf(it))),
     );
   }
 
   /**
-   * A run on a values file leaves out the warnings in the chart's templates. Their entries would
-   * then look unused, and accept a new faulty value in the legacy format. This returns those warnings.
+   * Returns the warnings in a chart's templates that a run on only its values file does not report.
+   *
+   * Suppose that the baseline accepts `memory: 1.2Gi` in `templates/pod.yaml`, and the user adds
+   * `memory: 1.3Gi` to `values.yaml`. In the legacy format, the new warning has the name of the
+   * template's entry. It would be accepted, unless the template's own warning uses up that entry.
    */
   #listUnselectedTemplateWarnings(reported: readonly Finding[]): Finding[] {
     const { inputs, results } = this.#context;
-    const keys = new Set(
+    const contestedKeys = new Set(
       reported
         .filter(isOutsideTemplate)
         .map((it) => keyOf(this.#legacyFormat.nameOf(it)))
-        .filter((it) => this.#baseline.entries.has(it)),
+        .filter((key) => this.#baseline.entries.has(key)),
     );
-    if (keys.size === 0) return [];
-    const covered = new Set([
+    if (contestedKeys.size === 0) return [];
+    const filesWithReportedWarnings = new Set([
       ...inputs.selectedNames,
       ...reported.filter(({ diagnostic }) => diagnostic.severity === 'warning').map(fileOf),
     ]);
     return listFindings(results).filter(
-      (it) => !covered.has(fileOf(it)) && keys.has(keyOf(this.#namer.nameOf(it))),
+      (it) =>
+        !filesWithReportedWarnings.has(fileOf(it)) &&
+        contestedKeys.has(keyOf(this.#namer.nameOf(it))),
     );
   }
 
   /** Adds each finding to the match of its entry, and returns the findings that have no entry. */
-  #match(findings: readonly Finding[], format: EntryFormat, matches: Map<Entry, Match>): Finding[] {
-    const add = (group: FindingGroup, entry: Entry): void => {
+  #addMatches(
+    findings: readonly Finding[],
+    format: EntryFormat,
+    matches: Map<Entry, Match>,
+  ): Finding[] {
+    const addMatch = (group: FindingGroup, entry: Entry): void => {
+      // An entry gets several groups if, for example, its file was split in two.
       const earlier = matches.get(entry);
-      const all = earlier?.findings.concat(group.findings) ?? group.findings;
+      const combined = earlier?.findings.concat(group.findings) ?? group.findings;
       matches.set(entry, {
-        findings: all,
-        counts: earlier === undefined ? group.counts : format.count(entry, all),
+        findings: combined,
+        counts: earlier === undefined ? group.counts : format.count(entry, combined),
         hasMoved: earlier?.hasMoved === true || group.name.file !== entry.file,
       });
     };
@@ -140,23 +168,35 @@ export class BaselineMatcher {
     const groups = groupByName(findings, format);
     for (const group of groups) {
       const entry = this.#findOwnEntry(group);
-      if (entry !== undefined) add(group, entry);
+      if (entry !== undefined) addMatch(group, entry);
       else withoutEntry.push({ ...group, name: this.#namer.redact(group.name) });
     }
     if (withoutEntry.length === 0) return [];
 
-    const unused = [...this.#baseline.entries.values()].filter((it) => !matches.has(it));
     const { inputs, evidence } = this.#context;
-    // A build also reports errors in unselected files, and those must not compete with themselves.
-    const keys = new Set(groups.map(({ key }) => key));
-    const unselected = groupByName(evidence?.unselectedFindings ?? [], format).filter(
-      (it) => !keys.has(it.key) && this.#findOwnEntry(it) === undefined,
+    const moves = findMoves(
+      // The first group wins a tie. A hook selects the changed files, so the unselected file is
+      // probably the moved original, and the selected one its new copy.
+      [...this.#listCompetingGroups(groups, format), ...withoutEntry],
+      [...this.#baseline.entries.values()].filter((it) => !matches.has(it)),
+      {
+        baselineDirectory: this.#baseline.directory,
+        inputs,
+        earlierFiles: evidence?.earlierFiles ?? new Set(),
+      },
     );
-    // If two files fit an entry equally well, the unselected one is the older copy.
-    const finder = new MoveFinder(this.#baseline, inputs, evidence?.earlierFiles);
-    const moves = finder.pair([...unselected, ...withoutEntry], unused);
-    for (const [group, entry] of moves) if (keys.has(group.key)) add(group, entry);
+    const ownGroups = new Set(withoutEntry);
+    for (const [group, entry] of moves) if (ownGroups.has(group)) addMatch(group, entry);
     return withoutEntry.filter((it) => !moves.has(it)).flatMap((it) => it.findings);
+  }
+
+  /** Returns the findings in unselected files that have no entry, and so may claim a moved one. */
+  #listCompetingGroups(ownGroups: readonly FindingGroup[], format: EntryFormat): FindingGroup[] {
+    // The evidence may repeat a finding of this run, which must not compete with itself.
+    const ownKeys = new Set(ownGroups.map(({ key }) => key));
+    return groupByName(this.#context.evidence?.unselectedFindings ?? [], format).filter(
+      (group) => !ownKeys.has(group.key) && this.#findOwnEntry(group) === undefined,
+    );
   }
 
   #findOwnEntry({ key, name }: FindingGroup): Entry | undefined {
@@ -164,20 +204,22 @@ export class BaselineMatcher {
     const exact = entries.get(key);
     if (exact !== undefined) return exact;
     const redacted = this.#namer.redact(name);
-    // An error's entry also accepts a warning, which the error becomes if no cluster deploys its
-    // file.
+    // An error becomes a warning when no cluster deploys its file any more. That is no new mistake,
+    // so the entry of an error also accepts the warning.
     return entries.get(keyOf(redacted)) ?? entries.get(keyOf({ ...redacted, severity: 'error' }));
   }
 }
 
 const fileOf = ({ diagnostic }: Finding): string => diagnostic.file;
 
+/** Whether a chart's warning is shown in a values file or a helper, and not in its object's template. */
 const isOutsideTemplate = ({ facts }: Finding): boolean =>
   facts.includes('placed-outside-template');
 
 /**
- * Earlier releases knew no line for a chart's warning, and counted its different messages. One line
- * may print several faulty values, so only that count shows whether one of them is new.
+ * Counts findings as earlier releases did, which had no line for a chart's warning, and counted its
+ * different messages. Two values files may send `0.2Gi` and `0.3Gi` through one line of a template.
+ * A count by line would see one mistake there, and let the entry of the first value accept the second.
  */
 function countLegacyFindings(name: EntryName, findings: readonly Finding[]): Counts {
   const counts = countFindings(name, findings);
@@ -189,9 +231,9 @@ function countLegacyFindings(name: EntryName, findings: readonly Finding[]): Cou
   return countFindings(name, withoutLines);
 }
 
-function groupByName(all: readonly Finding[], format: EntryFormat): FindingGroup[] {
+function groupByName(allFindings: readonly Finding[], format: EntryFormat): FindingGroup[] {
   const byKey = new Map<string, { name: EntryName; findings: Finding[] }>();
-  for (const finding of all) {
+  for (const finding of allFindings) {
     const name = format.nameOf(finding);
     getOrCompute(byKey, keyOf(name), () => ({ name, findings: [] })).findings.push(finding);
   }

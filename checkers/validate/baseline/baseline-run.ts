@@ -1,5 +1,7 @@
-// The baseline's part in one run: it accepts findings, advises the user, and works out what
-// --write-baseline or --prune-baseline changes in the file.
+// Applies the baseline, the file of accepted findings, to one run of `validate`. The report first
+// passes the run's findings to `accept`, which compares them with the entries (baseline-matcher.ts).
+// Each entry then has an `EntryState`, from which follow the warning about outdated entries, and the
+// change that --write-baseline or --prune-baseline makes to the file.
 import { resolve } from 'node:path';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { pluralize } from '../../../runtime/pluralize.js';
@@ -20,16 +22,17 @@ import { CheckedScope } from './checked-scope.js';
 import { exceeds, isGone, kindOf, type Counts, type Entry } from './entry.js';
 import type { TentativeMatch } from './evidence.js';
 
+/** How the findings of this run compare with the count of an entry. */
 type EntryState =
-  /** It has as many findings as its count. */
+  /** The entry has as many findings as its count. */
   | 'current'
-  /** It has as many findings as its count, but in another file. */
+  /** The entry has as many findings as its count, but they are in another file. */
   | 'moved'
-  /** It has more findings than its count. */
+  /** The entry has more findings than its count. */
   | 'exceeded'
-  /** It has fewer findings than its count, because a mistake was fixed or deleted. */
+  /** The entry has fewer findings than its count, because a mistake was fixed or deleted. */
   | 'outdated'
-  /** It has fewer findings than its count, but this run could not have found them all. */
+  /** The entry has fewer findings than its count, but this run could not have found them all. */
   | 'unchecked';
 
 interface BaselineContext extends MatcherContext {
@@ -46,6 +49,7 @@ export class BaselineRun {
   readonly #comparisons: Comparison[] = [];
   /** Explains for each finding of an exceeded entry why it is reported again. */
   readonly #advice = new Map<Finding, string>();
+  // These three are computed at their first use, because most runs have no missing finding.
   #scope: CheckedScope | undefined;
   #newErrors: readonly Finding[] | undefined;
   #hasStoppedCheck: boolean | undefined;
@@ -56,7 +60,10 @@ export class BaselineRun {
     this.#matcher = new BaselineMatcher(baseline, context);
   }
 
-  /** Returns the findings that are accepted. Each call has the full counts of the entries. */
+  /**
+   * Returns the findings that are accepted. Calls are independent: findings of one call do not use
+   * up an entry's count for the next.
+   */
   accept(findings: readonly Finding[]): ReadonlySet<Finding> {
     const comparison = this.#matcher.compare(findings);
     this.#comparisons.push(comparison);
@@ -73,15 +80,17 @@ export class BaselineRun {
     );
   }
 
+  /** Returns the matches that other files or git could still disprove. See evidence.ts. */
   listTentativeMatches(): TentativeMatch[] {
     const { repositories } = this.#context.inputs;
     const selected = new Set(repositories.flatMap(({ selectedFiles }) => selectedFiles));
     const tentative: TentativeMatch[] = [];
     for (const [entry, match] of this.#comparisons.flatMap(({ matches }) => [...matches]))
       for (const finding of match.findings) {
-        const isShared = isError(finding.diagnostic) && !selected.has(finding.diagnostic.file);
+        const isUnselectedError =
+          isError(finding.diagnostic) && !selected.has(finding.diagnostic.file);
         if (match.hasMoved) tentative.push({ reason: 'moved', entry, finding });
-        else if (isShared) tentative.push({ reason: 'shared', entry, finding });
+        else if (isUnselectedError) tentative.push({ reason: 'shared', entry, finding });
       }
     return tentative;
   }
@@ -116,16 +125,19 @@ export class BaselineRun {
     return pruneBaseline ? this.#planPrune() : undefined;
   }
 
-  /** Returns the update that accepts each finding of the run. */
+  /** Returns the update that accepts each finding of the run. Only `unchecked` entries are kept. */
   #planWrite(): BaselineUpdate {
     return {
       baseline: this.#baseline,
       removed: this.#listEntries('current', 'moved', 'exceeded', 'outdated'),
-      added: this.#comparisons.flatMap(({ findings }) => this.#matcher.toEntries(findings)),
+      added: this.#comparisons.flatMap(({ counted }) => this.#matcher.toEntries(counted)),
     };
   }
 
-  /** Returns the update that rewrites entries to fit the findings which they already accept. */
+  /**
+   * Returns the update that rewrites entries to fit the findings which they already accept. An
+   * `exceeded` entry is kept as it is, because a higher count would accept a new mistake.
+   */
   #planPrune(): BaselineUpdate {
     const removed = this.#listEntries('current', 'moved', 'outdated');
     const findings = removed.flatMap((it) => this.#findMatch(it)?.findings ?? []);
@@ -144,22 +156,24 @@ export class BaselineRun {
     const match = this.#findMatch(entry);
     if (match !== undefined) {
       if (exceeds(match.counts, entry)) return 'exceeded';
-      if (!exceeds(entry, match.counts)) return match.hasMoved ? 'moved' : 'current';
+      const hasFewerFindings = exceeds(entry, match.counts);
+      if (!hasFewerFindings) return match.hasMoved ? 'moved' : 'current';
     }
     const { run, inputs, results } = this.#context;
     this.#scope ??= new CheckedScope(this.#baseline.directory, run, inputs, results);
-    return this.#scope.wouldFind(entry) && !this.#mayReturn(entry) ? 'outdated' : 'unchecked';
+    const isFixed = this.#scope.wouldFind(entry) && !this.#mayBeHiddenByNewError(entry);
+    return isFixed ? 'outdated' : 'unchecked';
   }
 
   /** Whether an entry's finding may come back once this run's new errors are fixed. */
-  #mayReturn(entry: Entry): boolean {
+  #mayBeHiddenByNewError(entry: Entry): boolean {
     if (this.#context.acceptsAll || entry.file === undefined) return false;
     this.#newErrors ??= this.listNew().filter(({ diagnostic }) => isError(diagnostic));
     // The API server gives no warnings for an object that it rejects.
-    const isRejected = ({ diagnostic }: Finding): boolean =>
+    const isAboutSameKind = ({ diagnostic }: Finding): boolean =>
       diagnostic.object?.kind === kindOf(entry);
-    if (entry.code === 'server-warning' && this.#newErrors.some(isRejected)) return true;
-    // A file that is gone may have moved into a chart or a root that cannot be rendered now.
+    if (entry.code === 'server-warning' && this.#newErrors.some(isAboutSameKind)) return true;
+    // A file that is gone may have moved into a chart or a kustomization that cannot be rendered now.
     this.#hasStoppedCheck ??=
       this.#newErrors.some(stopsCheck) || listMissingPrograms(this.#context.inputs).length > 0;
     return this.#hasStoppedCheck && isGone(resolve(this.#baseline.directory, entry.file));

@@ -1,5 +1,8 @@
-// An entry without a finding is not always outdated: the run may have skipped its file, or failed to
-// render its chart. This file decides whether the run would have found the entry's mistake.
+// Decides whether a run would have found the mistake that a baseline entry records. Only then does
+// a missing finding mean that the mistake was fixed, so that --prune-baseline may drop the entry.
+//
+// For example, `validate web.yaml` says nothing about the entries of `db.yaml`, and a run in which
+// Helm fails says nothing about the entries of that chart. Dropping them would fail the next run.
 import { basename, dirname, join, resolve } from 'node:path';
 import { isYamlOrJson } from '../../repository/files/find-files.js';
 import { isInside, withParents } from '../../repository/files/root.js';
@@ -20,7 +23,7 @@ interface IncompleteChecks {
   /** Files whose text was checked, but not the result of rendering them. */
   readonly unrenderedFiles: ReadonlySet<string>;
   readonly kindsWithoutSchema: ReadonlySet<string>;
-  /** Whether any chart or delivery was not rendered. */
+  /** Whether any chart, or the source of any Flux or Argo CD object, was not rendered. */
   readonly hasUnrenderedSource: boolean;
 }
 
@@ -56,8 +59,8 @@ export class CheckedScope {
   }
 
   /**
-   * A `missing-schema` entry has no file. It stays until its kind has a schema, or no object has
-   * that kind.
+   * A `missing-schema` entry has no file, and its object is a kind such as `example.com/v1/Widget`.
+   * It is outdated if the kind now has a schema, or if a complete run finds no object of that kind.
    */
   #wouldFindMissingSchema({ object: qualifiedKind = '' }: Entry): boolean {
     if (!this.#isInSearchedDirectory(this.#baselineDirectory)) return false;
@@ -70,7 +73,8 @@ export class CheckedScope {
   #mayHaveMissedObjects(): boolean {
     const { settings, directories } = this.#run;
     const { uncheckedPaths, hasUnrenderedSource } = this.#incomplete;
-    // Unlike the setting, the flag excludes files that the next run may check.
+    // The `exclude` of a settings file applies to every run, but --exclude hides files that the next
+    // run may check. Only patterns from a settings file have a directory.
     const hasExcludeFlag = settings.exclude.length > 0 && directories.exclude === undefined;
     return (
       hasExcludeFlag || settings.skip.length > 0 || uncheckedPaths.size > 0 || hasUnrenderedSource
@@ -104,6 +108,8 @@ export class CheckedScope {
     const showsInText = textCodes.includes(entry.code);
     if (withParents(file).some((it) => uncheckedPaths.has(it))) return false;
     if (!showsInText && kindsWithoutSchema.has(kindOf(entry))) return false;
+    // An entry with a kind but no name is about a chart's output. Unless its file is a template, the
+    // mistake is in values, and shows only when a chart is rendered with them.
     const isAboutChart = entry.object !== undefined && !hasObjectName(entry);
     if (isAboutChart && host.roles.of(file) !== 'chart-template')
       return this.#areValuesRendered(file);
@@ -120,6 +126,7 @@ export class CheckedScope {
   }
 }
 
+/** Collects the gaps from three sources: the renderings, the inputs, and the findings. */
 function findIncompleteChecks(
   { deployed, unusedValuesFiles }: Inputs,
   results: Results,
@@ -137,13 +144,14 @@ function findIncompleteChecks(
     else unrenderedFiles.add(realPathOf(file));
   }
   for (const [{ name, role, completingDelivery }, { unknownKinds }] of results) {
-    // An input has this role only if Helm has not rendered it.
+    // A template is an input of its own only if Helm has not rendered it.
     if (role === 'chart-template') uncheckedPaths.add(realPathOf(name));
+    // A Flux or Argo CD object patches this file, but could not be rendered.
     if (completingDelivery !== undefined) unrenderedFiles.add(realPathOf(name));
     for (const { kind } of unknownKinds) kindsWithoutSchema.add(kind);
   }
   for (const { diagnostic } of listFindings(results).filter(stopsCheck)) {
-    // These two leave the rest of their file checked.
+    // After a finding with one of these codes, the rest of the file is still checked.
     if (diagnostic.code === 'unknown-kind' || diagnostic.code === 'not-built') continue;
     // One broken file keeps Helm from rendering any part of the outermost chart.
     const file = realPathOf(diagnostic.file);

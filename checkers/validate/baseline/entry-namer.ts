@@ -1,4 +1,9 @@
-// Gives a finding the name under which the baseline records it.
+// Gives a finding the name under which the baseline records it. The name must survive unrelated
+// edits, so it has no line, message or list index. For example, an unknown field at web.yaml:12 gets
+//
+//   {file: web.yaml, code: unknown-field, severity: error, object: Pod/web, field: spec.containers[].imag}
+//
+// The baseline is committed, so a name must also be free of the values of Secrets: see `redact`.
 import { hiddenValue } from '../../../client/diagnostics/locator.js';
 import { getOrCompute } from '../../../runtime/collections.js';
 import { matchesParts } from '../../repository/clusters/gitops-files.js';
@@ -16,8 +21,8 @@ export class EntryNamer {
   readonly #inputs: Inputs;
   /** The entries that have `<hidden>` in place of the value of a Secret. */
   readonly #redactedEntries: readonly Entry[];
-  /** Maps a file's name in the report to its name in an entry. */
-  readonly #files = new Map([[stdinName, stdinName]]);
+  /** Caches each file's path relative to the baseline, because resolving links is slow. */
+  readonly #entryFilesByReportName = new Map([[stdinName, stdinName]]);
 
   constructor({ directory, entries }: Baseline, inputs: Inputs) {
     this.#directory = directory;
@@ -30,12 +35,13 @@ export class EntryNamer {
   /** The result may contain the value of a Secret, so it must pass `redact` before it is written. */
   nameOf(finding: Finding): EntryName {
     const { file, code, severity, object, field } = finding.diagnostic;
-    // A `missing-schema` entry has no file, because the warning is in whichever file comes first.
+    // A kind without a schema is reported once, in the first file that has it. Which file that is
+    // depends on the run, so the entry has none.
     if (code === 'missing-schema' && object !== undefined)
       return { code, severity, object: qualifiedKindOf(object) };
     return {
       file: getOrCompute(
-        this.#files,
+        this.#entryFilesByReportName,
         file,
         () => portablePath(this.#directory, realPathOf(file)) || '.',
       ),
@@ -53,24 +59,31 @@ export class EntryNamer {
     return finding.diagnostic.object === undefined ? { ...name, object: undefined } : name;
   }
 
-  /** Hides the values of Secrets, which a substitution may have put into the object's name or a key. */
+  /**
+   * Replaces the values of Secrets with `<hidden>`. Flux can substitute such a value for `${KEY}` in
+   * an object's name or in a key, from where it would get into the entry's `object` or `field`.
+   */
   redact(name: EntryName): EntryName {
-    // A run on a few files may not have read the Secret, and so cannot recognize its value. An
-    // existing entry that matches apart from its `<hidden>` shows which part to hide.
-    const known = this.#redactedEntries.find(
+    // A run on a few files may not have read the Secret, and so cannot recognize its value. If an
+    // entry equals the name apart from its `<hidden>` parts, that entry's redacted texts are used.
+    const redactedEntry = this.#redactedEntries.find(
       (it) => it.file === name.file && matchesParts(keyOf(name), keyOf(it).split(hiddenValue)),
     );
-    const { object, field } = known ?? name;
+    const { object, field } = redactedEntry ?? name;
     const { redact } = this.#inputs.secrets;
     return { ...name, object: object && redact(object), field: field && redact(field) };
   }
 
-  /** A rendered name may have a hash, a version or a random part, so only a written one is used. */
+  /**
+   * Returns `KIND/NAME` with the name that the object has in its file, because a rendered name may
+   * have a hash, a version or a random part. A chart has no such name, so only `KIND` is returned.
+   */
   #objectOf({ diagnostic, input }: Finding): string | undefined {
     const { object, code } = diagnostic;
     if (input.isChartOutput === true) return object?.kind;
     if (object !== undefined) return `${object.kind}/${input.writtenName ?? object.name}`;
     if (code !== 'syntax' && code !== 'repeated-key') return undefined;
+    // These two mistakes are found in the text, so their diagnostics do not name an object.
     const document = findDocumentOf(diagnostic, this.#inputs.host.sources);
     return document && identifyObject(document);
   }

@@ -1,11 +1,13 @@
-// An entry of the baseline names a mistake in terms that do not change when its file is edited.
+// An `Entry` is one line of the baseline, the file of accepted findings. It has a name, which says
+// what the mistake is, and counts, which say how often it is accepted. The name has no line number or
+// message, so that it stays the same when the file is edited. This file compares and counts entries.
 import { existsSync } from 'node:fs';
 import { groupByMistake, type Finding } from '../findings/finding.js';
 import { realPathOf } from '../survey.js';
 import type { Diagnostic, DiagnosticCode } from '../types.js';
 
 export interface Entry {
-  /** Relative to the baseline, with forward slashes. A kind without a schema has no file. */
+  /** The path from the baseline, with forward slashes. A `missing-schema` entry has no file. */
   readonly file?: string | undefined;
   readonly code: DiagnosticCode;
   /** A warning that turns into an error, as when its file gets deployed, is a new finding. */
@@ -16,11 +18,14 @@ export interface Entry {
    * The field without list indexes, as in `spec.containers[].image`, so that items may be inserted.
    */
   readonly field?: string | undefined;
-  /** Whether only a run with `allTemplates` finds the mistake. */
+  /** Whether only --all-templates finds the mistake, because the chart's own values disable it. */
   readonly allTemplates?: boolean | undefined;
-  /** The number of mistakes. */
+  /** The number of mistakes with this name, such as 2 for the same typo in two containers. */
   readonly count: number;
-  /** The number of roots and cases that an error breaks, if there are several. */
+  /**
+   * The number of builds that an error breaks, if there are several. A build is a kustomize root,
+   * such as an overlay, or a chart with one set of values.
+   */
   readonly builds?: number | undefined;
 }
 
@@ -30,7 +35,7 @@ export type EntryName = Omit<Entry, keyof Counts>;
 /** The findings that have the same name, and therefore belong to one entry. */
 export interface FindingGroup {
   readonly name: EntryName;
-  /** The `keyOf` the name. */
+  /** The result of `keyOf(name)`. */
   readonly key: string;
   readonly findings: readonly Finding[];
   readonly counts: Counts;
@@ -42,7 +47,10 @@ export const exceeds = (counts: Counts, limit: Counts): boolean =>
 /** Returns `Service` for the object `Service/web`. */
 export const kindOf = ({ object = '' }: EntryName): string => object.replace(/\/.*/s, '');
 
-/** An entry for a chart's output has only a kind, and one for a failed build has no object at all. */
+/**
+ * Whether the entry's object is `KIND/NAME`. An entry for a chart's output has only a kind, and an
+ * entry for a failed build has no object at all.
+ */
 export const hasObjectName = ({ object = '' }: Pick<Entry, 'object'>): boolean =>
   object.includes('/');
 
@@ -60,7 +68,7 @@ const toCounts = (count: number, builds: number): Counts => ({
 export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 
-/** If two entries have the same name, as after a merge, the higher counts apply. */
+/** Indexes entries by `keyOf`. If two have the same name, as after a merge, the higher counts apply. */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {
   const byKey = new Map<string, Entry>();
   for (const entry of entries) {
@@ -77,7 +85,7 @@ const maxCounts = (a: Counts, b: Counts): Counts =>
 /** Counts the findings of one entry. A kind without a schema counts once, however many objects have it. */
 export function countFindings({ file, severity }: EntryName, findings: readonly Finding[]): Counts {
   if (file === undefined || findings.length === 1) return toCounts(1, 1);
-  // An error that reaches a further root or case breaks one more deployment. A warning does not.
+  // Only errors count their builds: each further overlay with an error is one more failed deployment.
   const builds = new Set(findings.map(({ input }) => input.root ?? input.chartCase));
   return toCounts(groupByMistake(findings).length, severity === 'error' ? builds.size : 1);
 }

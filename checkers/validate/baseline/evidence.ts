@@ -1,5 +1,10 @@
-// A run's own findings do not always show whether an entry applies. This file gathers the evidence
-// from other files and from git. A run without a tentative match does none of this work.
+// A run's own findings do not always show whether a baseline entry applies, above all if the run
+// selects only the changed files, as a pre-commit hook does.
+//
+// For example, one commit moves a faulty `a.yaml` to `b.yaml`, and the next copies it to `c.yaml`.
+// The hook checks only `c.yaml`, which looks like the new place of the entry of `a.yaml`. Such a match
+// is "tentative". This file finds `b.yaml` and checks it too, and the run then matches its findings
+// again, with this evidence. A run without a tentative match does none of this work.
 import { basename } from 'node:path';
 import { readText } from '../../repository/files/source-files.js';
 import type { Inputs } from '../collect-inputs.js';
@@ -9,10 +14,12 @@ import type { Baseline } from './baseline-file.js';
 import { hasObjectName, type Entry } from './entry.js';
 import { identifyObject } from './written-objects.js';
 
+/** A finding that has an entry, but may lose it to the findings of other files. */
 export interface TentativeMatch {
   /**
    * - `moved`: the entry names another file, so the finding may be in a copy or an unrelated file.
-   * - `shared`: the error is in an unselected file, so other builds may have used up the entry.
+   * - `shared`: the error is in an unselected file, such as the base of a selected overlay. Other
+   *   overlays may already use up the number of builds that the entry accepts.
    */
   readonly reason: 'moved' | 'shared';
   readonly entry: Entry;
@@ -20,10 +27,7 @@ export interface TentativeMatch {
 }
 
 export interface Evidence {
-  /**
-   * The findings of related files that the run has not selected. If one commit moves a file and the
-   * next one copies it, a hook names only the copy, but the entry belongs to the moved file.
-   */
+  /** The findings of the unselected files that may have the same mistakes as the matches. */
   readonly unselectedFindings: readonly Finding[];
   /** The real paths of the files that existed when the baseline was last committed. */
   readonly earlierFiles: ReadonlySet<string>;
@@ -32,6 +36,7 @@ export interface Evidence {
 /** Checks further files without the baseline, and resolves to their findings. */
 export type FileChecker = (files: readonly string[]) => Promise<readonly Finding[]>;
 
+/** @param checkFiles Without it, the evidence has only what git knows. */
 export async function gatherEvidence(
   matches: readonly TentativeMatch[],
   baseline: Baseline,
@@ -39,6 +44,7 @@ export async function gatherEvidence(
   checkFiles: FileChecker | undefined,
 ): Promise<Evidence> {
   const moves = matches.filter(({ reason }) => reason === 'moved');
+  // move-finder.ts asks for the earlier files only if an entry has no object name.
   const needsHistory = inputs.host.mayRunGit && moves.some(({ entry }) => !hasObjectName(entry));
   const { listFilesAtLastChange } = await import('../../repository/programs/git.js');
   const earlierFiles = new Set(
@@ -57,30 +63,35 @@ function findRelatedFiles(matches: readonly TentativeMatch[], inputs: Inputs): s
     return files.filter((it) => !selected.has(realPathOf(it)));
   });
   if (unselected.length === 0) return [];
-  const ownFiles = new Set(matches.map(({ finding }) => realPathOf(finding.diagnostic.file)));
-  const tests = matches
+  const filesOfMatches = new Set(matches.map(({ finding }) => realPathOf(finding.diagnostic.file)));
+  const similarityTests = matches
     .filter(({ reason }) => reason === 'moved')
     .map((it) => createSimilarityTest(it, inputs));
   return unselected.filter((file) => {
-    if (ownFiles.has(realPathOf(file))) return true;
-    if (tests.length === 0) return false;
+    // Checking a base also builds all its other overlays.
+    if (filesOfMatches.has(realPathOf(file))) return true;
+    if (similarityTests.length === 0) return false;
     const text = readText(file);
-    return tests.some((isSimilar) => isSimilar(file, text));
+    return similarityTests.some((isSimilar) => isSimilar(file, text));
   });
 }
 
-/** A file is similar if it has the entry's object, or else the same file name and faulty line. */
+/**
+ * Returns a cheap test of whether a file may be another copy of a moved one. If the entry names an
+ * object, the file must have that object. Otherwise it must have the old or the new file's name, and
+ * contain the faulty line.
+ */
 function createSimilarityTest(
   { entry, finding: { diagnostic } }: TentativeMatch,
   { host: { sources } }: Inputs,
 ): (file: string, text: string) => boolean {
   if (hasObjectName(entry)) {
-    const name = basename(entry.object ?? '');
+    const objectName = basename(entry.object ?? '');
     return (file, text) =>
-      text.includes(name) &&
+      text.includes(objectName) &&
       sources.objectsOf(realPathOf(file)).some((it) => identifyObject(it) === entry.object);
   }
   const fileNames = new Set([basename(diagnostic.file), basename(entry.file ?? '')]);
-  const line = readText(diagnostic.file).split('\n')[(diagnostic.range?.line ?? 0) - 1] ?? '';
-  return (file, text) => fileNames.has(basename(file)) && text.includes(line.trim());
+  const faultyLine = readText(diagnostic.file).split('\n')[(diagnostic.range?.line ?? 0) - 1] ?? '';
+  return (file, text) => fileNames.has(basename(file)) && text.includes(faultyLine.trim());
 }

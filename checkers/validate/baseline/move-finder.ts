@@ -1,6 +1,16 @@
-// Lets an entry follow its object to another file, as after `git mv` or after a file was split.
-// Findings may take an entry with the same code, object and field if the entry's file no longer has
-// the object. They use up the entry's count, so a second copy of the object is still new.
+// Lets a baseline entry follow its object to another file, as after `git mv` or after a file was
+// split. It gets the findings that have no entry and the entries that have no finding, and pairs them.
+//
+// For example, the baseline accepts a typo of the Service `web` in both `k8s/dev/web.yaml` and
+// `k8s/prod/web.yaml`, and the user renames `k8s` to `deploy`:
+//
+// 1. Findings and entries are grouped by mistake: the code, the object and the field, but not the file.
+// 2. An entry is a candidate if its file no longer has the object. Here, both files are gone.
+// 3. Similar paths are paired first, so `deploy/dev/web.yaml` gets the entry of `k8s/dev/web.yaml`.
+// 4. Each pairing uses up the entry's count, so a third copy of the Service gets no entry, and fails.
+//
+// An entry is "nameless" if it has no object name. That is so for a chart's output, of which only the
+// kind is recorded, and for a failed build. Such an entry fits many files, so it has stricter rules.
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../../runtime/collections.js';
 import { isInWorkTree } from '../../repository/files/root.js';
@@ -8,7 +18,6 @@ import { readText } from '../../repository/files/source-files.js';
 import type { Inputs } from '../collect-inputs.js';
 import { listChartsAround } from '../file-roles.js';
 import { stdinName } from '../input.js';
-import type { Baseline } from './baseline-file.js';
 import {
   hasObjectName,
   isGone,
@@ -20,132 +29,151 @@ import {
 } from './entry.js';
 import { identifyObject } from './written-objects.js';
 
-/** Returns the part of a name that stays the same in one type of move, such as the file's name. */
-type PartOfName = (name: EntryName) => string | undefined;
+export interface MoveContext {
+  /** The directory to which the files of entries are relative. */
+  readonly baselineDirectory: string;
+  readonly inputs: Inputs;
+  /** The real paths of the files that existed when the baseline was last committed. */
+  readonly earlierFiles: ReadonlySet<string>;
+}
 
-/** Paths are compared by at most this many of their last segments. */
-const maxSegments = 6;
+/** An entry whose object has left its file. */
+interface Candidate {
+  readonly entry: Entry;
+  /** The part of the entry's count that no findings have used yet. */
+  remainingCount: number;
+}
 
-/** Identifies a mistake regardless of its file and its severity. */
+/** One way in which an object can move. A finding fits an entry if both have the same `keptPart`. */
+interface MoveType {
+  /** Returns what this type of move leaves unchanged, such as the name of the file. */
+  readonly keptPart: (name: EntryName, context: MoveContext) => string | undefined;
+  readonly allowsNamelessEntry: boolean;
+}
+
+/** The types of moves, in the order in which they are tried. */
+const moveTypes: readonly MoveType[] = [
+  // A directory has moved, which keeps the end of each path. A longer common end is a better fit.
+  ...[6, 5, 4, 3, 2, 1].map((segmentCount): MoveType => ({
+    keptPart: ({ file = '' }) => file.split('/').slice(-segmentCount).join('/'),
+    allowsNamelessEntry: true,
+  })),
+  // A file was renamed or split within its chart or directory.
+  { keptPart: chartOrDirectoryOf, allowsNamelessEntry: true },
+  // The object has moved to any other file, so only its kind and name identify it.
+  { keptPart: ({ object }) => object, allowsNamelessEntry: false },
+];
+
+/**
+ * Returns the entry of each group of findings that has moved.
+ * @param groups The findings without an entry. If two groups fit equally well, the first one wins.
+ * @param unusedEntries The entries without a finding.
+ */
+export function findMoves(
+  groups: readonly FindingGroup[],
+  unusedEntries: readonly Entry[],
+  context: MoveContext,
+): Map<FindingGroup, Entry> {
+  const entriesByMistake = groupBy(unusedEntries.filter(isInFile), mistakeKeyOf);
+  const groupsByMistake = groupBy(
+    groups.filter(({ name }) => isInFile(name)),
+    ({ name }) => mistakeKeyOf(name),
+  );
+  const moves = new Map<FindingGroup, Entry>();
+  for (const [mistake, groupsOfMistake] of groupsByMistake) {
+    const candidates = (entriesByMistake.get(mistake) ?? [])
+      .filter((entry) => hasObjectLeftFile(entry, context))
+      .map((entry) => ({ entry, remainingCount: entry.count }));
+    for (const [group, entry] of pairBySimilarPath(groupsOfMistake, candidates, context))
+      moves.set(group, entry);
+  }
+  return moves;
+}
+
+/** Neither standard input nor a kind without a schema has a file that could move. */
+const isInFile = ({ file }: EntryName): boolean => file !== undefined && file !== stdinName;
+
+/** Returns a key that is equal for the same mistake in any file, as an error or as a warning. */
 const mistakeKeyOf = (name: EntryName): string =>
   keyOf({ ...name, file: undefined, severity: 'error' });
 
-const lastSegmentsOf = ({ file = '' }: EntryName, count: number): string =>
-  file.split('/').slice(-count).join('/');
-
-const isInFile = ({ file }: EntryName): boolean => file !== undefined && file !== stdinName;
-
-/** An instance serves one call of `pair`. */
-export class MoveFinder {
-  readonly #baseline: Baseline;
-  readonly #inputs: Inputs;
-  /** How much of each entry's count has been given to findings. */
-  readonly #usedCounts = new Map<Entry, number>();
-  readonly #earlierFiles: ReadonlySet<string>;
-
-  /** @param earlierFiles The files that existed when the baseline was last committed. */
-  constructor(baseline: Baseline, inputs: Inputs, earlierFiles: ReadonlySet<string> = new Set()) {
-    this.#earlierFiles = earlierFiles;
-    this.#baseline = baseline;
-    this.#inputs = inputs;
-  }
-
-  /** Pairs findings that have no entry with entries that have no findings. Earlier groups win a tie. */
-  pair(groups: readonly FindingGroup[], unused: readonly Entry[]): Map<FindingGroup, Entry> {
-    const moves = new Map<FindingGroup, Entry>();
-    const entriesByMistake = groupBy(unused.filter(isInFile), mistakeKeyOf);
-    const movable = groups.filter(({ name }) => isInFile(name));
-    for (const [key, same] of groupBy(movable, ({ name }) => mistakeKeyOf(name))) {
-      const entries = (entriesByMistake.get(key) ?? []).filter((it) => this.#hasLostObject(it));
-      if (entries.length === 0) continue;
-      for (const [group, entry] of this.#pairByPath(same, entries)) moves.set(group, entry);
-    }
-    return moves;
-  }
-
-  /** Several files may have the same mistake in a Service `web`, so the most similar paths pair first. */
-  #pairByPath(
-    groups: readonly FindingGroup[],
-    entries: readonly Entry[],
-  ): Map<FindingGroup, Entry> {
-    const pairs = new Map<FindingGroup, Entry>();
-    for (const keptPartOf of this.#listKeptParts(entries.every(hasObjectName))) {
-      if (pairs.size === groups.length) break;
-      const entriesByPart = groupBy(entries, keptPartOf);
-      for (const group of groups.filter((it) => !pairs.has(it))) {
-        const entry = this.#take(group, entriesByPart.get(keptPartOf(group.name)) ?? []);
-        if (entry !== undefined) pairs.set(group, entry);
-      }
-    }
-    return pairs;
-  }
-
-  /** Lists what an entry and a finding must have in common, from the most to the least. */
-  #listKeptParts(isNamedObject: boolean): PartOfName[] {
-    const parts: PartOfName[] = [];
-    // Moving `k8s/shop` to `deploy/shop` keeps the last two segments of `k8s/shop/web.yaml`.
-    for (let count = maxSegments; count > 0; count--) parts.push((it) => lastSegmentsOf(it, count));
-    parts.push((it) => this.#chartOrDirectoryOf(it));
-    // A named object may move to any file. The entry of a failed build would fit unrelated ones.
-    if (isNamedObject) parts.push(({ object }) => object);
-    return parts;
-  }
-
-  /** Chooses one of the entries for a group, and deducts the group's count from it. */
-  #take({ name, counts: { count } }: FindingGroup, entries: readonly Entry[]): Entry | undefined {
-    const usedCountOf = (it: Entry): number => this.#usedCounts.get(it) ?? 0;
-    const eligible = entries
-      .filter((it) => it.severity === 'error' || name.severity === 'warning')
-      .filter((it) => !this.#areUnrelated(it, name));
-    const entry =
-      eligible.find((it) => usedCountOf(it) + count === it.count) ??
-      eligible.find((it) => usedCountOf(it) + count < it.count) ??
-      // The object has moved and gained a mistake. Its entry accepts nothing, but is not outdated.
-      eligible.find((it) => usedCountOf(it) === 0);
-    if (entry !== undefined) this.#usedCounts.set(entry, usedCountOf(entry) + count);
-    return entry;
-  }
-
-  /** Whether the entry's file certainly no longer has the object. The run need not have checked it. */
-  #hasLostObject(entry: Entry): boolean {
-    const path = this.#pathOf(entry);
-    if (isGone(path)) return true;
-    const { host, repositories } = this.#inputs;
-    // A pull request can put any path into the baseline.
-    const mayRead = repositories.some(({ repository }) => isInWorkTree(repository.root, path));
-    if (entry.object === undefined || !mayRead) return false;
-    if (host.roles.of(path) === 'chart-template')
-      return hasOnlyOtherKinds(readText(path), kindOf(entry));
-    if (!hasObjectName(entry)) return false;
-    // A document without a name, such as a JSON patch, may still cause the mistake in the object.
-    const objects = host.sources.objectsOf(path).map(identifyObject);
-    return objects.every((it) => it !== undefined && it !== entry.object);
-  }
-
-  /**
-   * Many files are called `values.yaml` or `kustomization.yaml`. If two of them have existed at the
-   * same time, the entry of the deleted one does not go to the other, unless it names an object.
-   */
-  #areUnrelated(entry: Entry, name: EntryName): boolean {
-    return (
-      !hasObjectName(entry) &&
-      [entry, name].every((it) => this.#earlierFiles.has(this.#pathOf(it))) &&
-      this.#chartOrDirectoryOf(entry) !== this.#chartOrDirectoryOf(name)
-    );
-  }
-
-  #chartOrDirectoryOf(name: EntryName): string {
-    const directory = dirname(this.#pathOf(name));
-    return listChartsAround(directory)[0] ?? directory;
-  }
-
-  #pathOf({ file = '' }: EntryName): string {
-    return resolve(this.#baseline.directory, file);
-  }
+/** Whether the entry's file certainly no longer has the object. The run need not have checked it. */
+function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
+  const path = pathOf(entry, context);
+  if (isGone(path)) return true;
+  const { host, repositories } = context.inputs;
+  // A pull request can put any path into the baseline, so no file outside the repository is read.
+  const mayRead = repositories.some(({ repository }) => isInWorkTree(repository.root, path));
+  if (entry.object === undefined || !mayRead) return false;
+  if (host.roles.of(path) === 'chart-template')
+    return hasOnlyOtherKinds(readText(path), kindOf(entry));
+  if (!hasObjectName(entry)) return false;
+  // A document without a name, such as a JSON patch, may still cause the mistake in the object.
+  const objects = host.sources.objectsOf(path).map(identifyObject);
+  return objects.every((object) => object !== undefined && object !== entry.object);
 }
 
-/** Whether a template spells out the kind of each of its objects, and none is the given one. */
+/** Whether a template cannot render a kind. With `kind: {{ .Values.kind }}`, it could render any. */
 function hasOnlyOtherKinds(template: string, kind: string): boolean {
-  const kinds = Array.from(template.matchAll(/^kind: *["']?(\w*)/gm), ([, it]) => it);
-  return kinds.length > 0 && kinds.every((it) => it !== '' && it !== kind);
+  const literalKinds = Array.from(template.matchAll(/^kind: *["']?(\w*)/gm), ([, word]) => word);
+  return literalKinds.length > 0 && literalKinds.every((it) => it !== '' && it !== kind);
 }
+
+/** Pairs the groups and the candidates of one mistake, with one pass for each type of move. */
+function pairBySimilarPath(
+  groups: readonly FindingGroup[],
+  candidates: readonly Candidate[],
+  context: MoveContext,
+): Map<FindingGroup, Entry> {
+  const pairs = new Map<FindingGroup, Entry>();
+  const isNameless = candidates.some(({ entry }) => !hasObjectName(entry));
+  for (const { keptPart, allowsNamelessEntry } of moveTypes) {
+    if (candidates.length === 0 || pairs.size === groups.length) break;
+    if (isNameless && !allowsNamelessEntry) continue;
+    const candidatesByKeptPart = groupBy(candidates, ({ entry }) => keptPart(entry, context));
+    for (const group of groups.filter((it) => !pairs.has(it))) {
+      const fitting = (candidatesByKeptPart.get(keptPart(group.name, context)) ?? []).filter(
+        ({ entry }) => mayFollow(entry, group.name, context),
+      );
+      const chosen = chooseByCount(fitting, group.counts.count);
+      if (chosen === undefined) continue;
+      chosen.remainingCount -= group.counts.count;
+      pairs.set(group, chosen.entry);
+    }
+  }
+  return pairs;
+}
+
+/** Whether an entry may go to a finding of the same mistake in another file. */
+function mayFollow(entry: Entry, finding: EntryName, context: MoveContext): boolean {
+  if (entry.severity === 'warning' && finding.severity === 'error') return false;
+  if (hasObjectName(entry)) return true;
+  // Deleting `old/kustomization.yaml` and breaking `web/kustomization.yaml` looks like a move, because
+  // the file names are equal. It is not one if git shows that both files have existed side by side.
+  const haveCoexisted =
+    context.earlierFiles.has(pathOf(entry, context)) &&
+    context.earlierFiles.has(pathOf(finding, context));
+  return (
+    !haveCoexisted || chartOrDirectoryOf(entry, context) === chartOrDirectoryOf(finding, context)
+  );
+}
+
+/** Prefers the candidate that the findings use up exactly, and then one with a count to spare. */
+const chooseByCount = (
+  candidates: readonly Candidate[],
+  findingCount: number,
+): Candidate | undefined =>
+  candidates.find(({ remainingCount }) => remainingCount === findingCount) ??
+  candidates.find(({ remainingCount }) => remainingCount > findingCount) ??
+  // The object may have moved and gained a mistake. Its entry then accepts nothing, but the pairing
+  // keeps --prune-baseline from dropping the entry before the new mistake is fixed.
+  candidates.find(({ entry, remainingCount }) => remainingCount === entry.count);
+
+/** Returns the nearest chart around a file, or else the file's directory. */
+function chartOrDirectoryOf(name: EntryName, context: MoveContext): string {
+  const directory = dirname(pathOf(name, context));
+  return listChartsAround(directory)[0] ?? directory;
+}
+
+const pathOf = ({ file = '' }: EntryName, { baselineDirectory }: MoveContext): string =>
+  resolve(baselineDirectory, file);

@@ -1,4 +1,6 @@
-// Identifies the objects in a file as the baseline does, also if their YAML is broken.
+// Finds the `KIND/NAME` of an object as it is written in its file, which is how a baseline entry
+// names it. This also works for broken YAML, so that an accepted syntax error can follow its object
+// to another file.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { SourceField, SourceFiles } from '../../repository/files/source-files.js';
 import { realPathOf } from '../survey.js';
@@ -15,7 +17,10 @@ export function findDocumentOf(
     .findLast((it) => it.document.firstLine <= range.line);
 }
 
-/** Returns `KIND/NAME`, unless the document lacks one of them, as a values file does. */
+/**
+ * Returns `KIND/NAME`, unless the document lacks one of them, as a values file does. If the document
+ * does not parse, both are searched for in its text.
+ */
 export function identifyObject({ value, document }: SourceField): string | undefined {
   const [kind, name] =
     document.error === undefined
@@ -25,5 +30,8 @@ export function identifyObject({ value, document }: SourceField): string | undef
 }
 
 const kindLine = /^kind: +["']?(\w+)/m;
-/** The first group is the indentation of the fields of `metadata`, which rules out a label called `name`. */
+/**
+ * Matches `name:` within 100 lines below `metadata:`, and has the name in group 2. Group 1 is the
+ * indentation of the first field. `name:` must have the same, which rules out a label called `name`.
+ */
 const nameInMetadata = /^metadata: *\n(?=( +))(?: .*\n){0,100}?\1name: +["']?([\w.:-]+)/m;
