@@ -1,5 +1,8 @@
-// Downloads schemas in the background, so that a slow server delays no diagnostic in the editor. A
-// download continues when the check that started it is canceled.
+// Downloads schemas in the background, so that a slow server delays no diagnostic in the editor.
+//
+// The first `get` of a URL starts the download and rejects at once, so the check goes on without that
+// schema. When the download ends, `onResult` has the open files checked again, and their `get` then
+// returns the result. A download continues when the check that started it is canceled.
 import { systemClock, type Clock } from '../../../runtime/clock.js';
 import { download } from '../../../runtime/net/download.js';
 import { DownloadPendingError, isOutage } from '../download-cache.js';
@@ -10,6 +13,7 @@ const maxResultAgeMs = 60_000;
 interface Result {
   /** A promise that is already fulfilled or rejected. */
   readonly body: Promise<Buffer>;
+  /** Whether the server was unavailable, as opposed to answering that it has no such file. */
   readonly isOutage: boolean;
   readonly endedAtMs: number;
 }
@@ -27,13 +31,14 @@ export class BackgroundDownloads {
     this.#clock = clock;
   }
 
-  /** Never waits. It rejects with DownloadPendingError if there is no result yet. */
+  /** Returns the last result without waiting, or rejects with DownloadPendingError if there is none. */
   get(url: string): Promise<Buffer> {
     const last = this.#results.get(url);
     if (last !== undefined && this.#clock.monotonic() - last.endedAtMs < maxResultAgeMs)
       return last.body;
     if (!this.#running.has(url)) void this.#download(url);
-    // During a retry, the last failure is returned again, so that the editor shows it only once.
+    // During the retry after an outage, the last failure is returned again. Otherwise the editor's
+    // message would alternate between "pending" and the failure.
     return last?.isOutage === true ? last.body : Promise.reject(new DownloadPendingError());
   }
 
@@ -49,6 +54,8 @@ export class BackgroundDownloads {
     const isDown = await body.then(() => false, isOutage);
     this.#running.delete(url);
     this.#results.set(url, { body, isOutage: isDown, endedAtMs: this.#clock.monotonic() });
-    if (!signal.aborted && !(wasOutage && isDown)) this.#onResult();
+    // An outage that continues changes no diagnostic, so the files need no new check.
+    const isStillDown = wasOutage && isDown;
+    if (!signal.aborted && !isStillDown) this.#onResult();
   }
 }

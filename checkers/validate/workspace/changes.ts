@@ -1,4 +1,6 @@
-// Decides which changes on the disk concern an editor's checks.
+// An editor reports every change on the disk, including thousands in `node_modules` or a compiler's
+// output. These helpers let `Workspace.dependsOn` pick the few that can change a diagnostic: changes
+// to files that a search for manifests would find, and to files that a chart or a kustomization reads.
 import { basename, dirname, resolve } from 'node:path';
 import { LRUCache } from 'lru-cache';
 import { readGitignores } from '../../repository/files/find-files.js';
@@ -8,9 +10,10 @@ import type { Survey } from '../host.js';
 /** `existence` means that a file was created or deleted. */
 export type DiskChange = 'content' | 'existence';
 
+/** Matches the files that a search lists, and those that tell it what to skip. */
 const searchedName = /\.(?:ya?ml|json)$|^(?:Kustomization|\.gitignore|\.sourceignore)$/i;
 
-/** Caches the patterns of `.gitignore` files, so it must be replaced when one of those changes. */
+/** An instance caches the patterns of `.gitignore` files, so it must be replaced when one changes. */
 export class SearchFilter {
   readonly #ignoresByDirectory = new LRUCache<string, (name: string) => boolean>({
     max: 100,
@@ -20,8 +23,10 @@ export class SearchFilter {
   /** Whether a change concerns a file that a search of the repository would find. */
   isAffected(path: string, change: DiskChange): boolean {
     const name = basename(path);
+    // A created or deleted path may be a directory of manifests, so its name rules nothing out.
     if (change === 'content' && !searchedName.test(name)) return false;
-    return !this.#ignoresByDirectory.memo(dirname(path))(name);
+    const isIgnored = this.#ignoresByDirectory.memo(dirname(path));
+    return !isIgnored(name);
   }
 }
 
@@ -31,16 +36,16 @@ export class SearchFilter {
  */
 export class PathSet {
   readonly #paths: ReadonlySet<string>;
-  readonly #withParents: ReadonlySet<string>;
+  readonly #pathsAndParents: ReadonlySet<string>;
 
   constructor(paths: readonly string[]) {
     this.#paths = new Set(paths);
-    this.#withParents = new Set(paths.flatMap(withParents));
+    this.#pathsAndParents = new Set(paths.flatMap(withParents));
   }
 
   /** Whether a path is in the set, or is above or below one that is. */
   overlaps(path: string): boolean {
-    return this.#withParents.has(path) || withParents(path).some((it) => this.#paths.has(it));
+    return this.#pathsAndParents.has(path) || withParents(path).some((it) => this.#paths.has(it));
   }
 }
 
@@ -51,17 +56,17 @@ export class PathSet {
 const sourcesBySurvey = new WeakMap<Survey, PathSet>();
 
 /**
- * Returns the charts, and the files that kustomizations name. A change to one of them matters even
- * if git ignores it.
+ * Returns a repository's chart directories, and the files that its kustomizations name, such as the
+ * `app.env` of a generator. A change to one of them matters whatever its name, even if git ignores it.
  */
 export function findSources(survey: Survey): PathSet {
   const known = sourcesBySurvey.get(survey);
   if (known !== undefined) return known;
-  const named = (survey.index?.listTrees() ?? [])
+  const namedFiles = (survey.index?.listTrees() ?? [])
     .flatMap(({ references }) => references)
     .filter(({ target }) => target.type !== 'kustomization' && target.type !== 'inline')
     .map(({ directory, name }) => resolve(directory, name));
-  const sources = new PathSet([...survey.charts, ...named]);
+  const sources = new PathSet([...survey.charts, ...namedFiles]);
   sourcesBySurvey.set(survey, sources);
   return sources;
 }

@@ -1,12 +1,14 @@
-// The result of an editor's check. Its paths are relative to the editor's folder, as they would be
-// in the output of `validate`.
+// Turns the report of `validate` into the result that the language server shows for an open file.
+// An editor checks files by their absolute paths. Here, each path is made relative to the editor's
+// folder, also inside messages, so that they read as on the command line: `base/web.yaml` instead of
+// `/home/me/shop/base/web.yaml`.
 import { isAbsolute, sep } from 'node:path';
 import { portablePath } from '../../repository/files/root.js';
 import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.js';
 import type { Diagnostic, ValidateReport } from '../types.js';
 
 export interface EditorDiagnostic extends Diagnostic {
-  /** Whether the baseline accepts it. */
+  /** Whether the baseline accepts the finding, which the editor then shows only as a hint. */
   readonly isAccepted?: boolean;
 }
 
@@ -18,7 +20,7 @@ export interface FileReport extends Pick<ValidateReport, 'errors' | 'warnings'> 
   readonly skipped: readonly string[];
 }
 
-/** Call this inside the check's `runInDirectory`, whose directory the paths become relative to. */
+/** The paths become relative to `workingDirectory()`, so call this inside `runInDirectory`. */
 export function toFileReport(
   { diagnostics, accepted = [], errors, warnings = [] }: ValidateReport,
   skipped: readonly string[],
@@ -50,14 +52,18 @@ function withShortNames(diagnostic: Diagnostic): Diagnostic {
 }
 
 /**
- * Makes a path relative. Other names, such as the case `HelmRelease shop/web`, stay as they are.
+ * Makes a path relative. Names that are no paths, such as `HelmRelease shop/web`, stay as they are.
  */
 const shortenName = (name: string): string =>
   isAbsolute(name) ? portablePath(workingDirectory(), name) || '.' : name;
 
-/** Only a path that starts a word is shortened, so a quoted value such as a `mountPath` is kept. */
+/**
+ * Makes the paths in a message relative. A path must follow a space or start the text, so that a
+ * quoted value of the manifest, such as a `mountPath`, is not changed.
+ */
 function shortenPathsIn(text: string): string {
   const directory = workingDirectory();
+  // The added space lets a path at the start match too.
   return ` ${text}`
     .replaceAll(` ${directory}${sep}`, ' ')
     .replaceAll(` ${portableNameOf(directory)}/`, ' ')

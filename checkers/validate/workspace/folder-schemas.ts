@@ -1,5 +1,7 @@
-// Loads the CRDs and schemas that an open file needs, from its folder and from the sources in the
-// settings. The file then gets the same verdict as in a run on the whole folder.
+// Loads the schemas of the custom resources in an editor's open file, so that the file gets the same
+// verdict as in a run on its whole folder. They come from the CRDs in that folder, and from the
+// settings `crds` and `schemaLocation`. Each is loaded into the run's catalog when a check first needs
+// it, and stays there until the workspace replaces this instance.
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
 import type { Download } from '../download-cache.js';
@@ -23,7 +25,8 @@ export class FolderSchemas {
   readonly #download: Download;
   readonly #builtInGroups: ReadonlySet<string>;
   /** The kinds that were looked up in the sources that the settings name. */
-  readonly #askedKinds = new Set<string>();
+  readonly #requestedKinds = new Set<string>();
+  /** The problems of all loads so far. */
   #result: LoadResult | undefined;
 
   /** @param directory The real path below which CRDs are searched for. */
@@ -38,23 +41,24 @@ export class FolderSchemas {
 
   /**
    * Loads the schemas for one check, and returns the problems of all loads so far.
-   * @param text The checked file. The CRDs of all its groups are loaded, because even a known kind
-   *   may have another copy of its CRD nearer to this file.
+   * @param unknown The kinds for which the check has found no schema.
+   * @param text The checked file. The CRDs of all its API groups are loaded, even for a known kind:
+   *   the folder may have several copies of a CRD, and the one nearest to the file applies.
    */
   async load(unknown: readonly KindName[], text: string): Promise<LoadResult> {
-    const used = Array.from(text.matchAll(usedGroup), ([, group = '']) => group);
+    const usedGroups = Array.from(text.matchAll(usedGroup), ([, group = '']) => group);
     const groups = new Set([
-      ...used.filter((group) => !this.#builtInGroups.has(group)),
+      ...usedGroups.filter((group) => !this.#builtInGroups.has(group)),
       ...unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group),
     ]);
     await this.#crds?.load([...groups], this.#run.catalog);
 
-    const wanted = unknown.filter((name) => !this.#askedKinds.has(qualifiedKindOf(name)));
-    if (wanted.length === 0 && this.#result !== undefined) return this.#result;
+    const newKinds = unknown.filter((name) => !this.#requestedKinds.has(qualifiedKindOf(name)));
+    if (newKinds.length === 0 && this.#result !== undefined) return this.#result;
     const { mayRunGit } = this.#host;
     const download = this.#download;
-    const added = await loadNamedSchemas(wanted, this.#run, { mayRunGit, download });
-    for (const name of wanted) this.#askedKinds.add(qualifiedKindOf(name));
+    const added = await loadNamedSchemas(newKinds, this.#run, { mayRunGit, download });
+    for (const name of newKinds) this.#requestedKinds.add(qualifiedKindOf(name));
     const { errors = [], warnings = [], hasPendingDownloads = false } = this.#result ?? {};
     const problems = {
       errors: [...new Set([...errors, ...added.errors])],

@@ -1,5 +1,9 @@
-// Lists the checks that were skipped for an open file. The command prints them under "Not checked".
-// An editor needs a message for each, because a file without diagnostics looks correct.
+// Lists the checks that were skipped for an editor's open file, with one message for each, such as
+// "the chart is not rendered while this file is unsaved". The command prints such gaps under "Not
+// checked". An editor needs them too, because a file without diagnostics looks correct.
+//
+// In the messages, a "delivery" is a Flux or Argo CD object with what it applies, and a "root" is a
+// kustomization that no other includes.
 import { dirname, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -24,23 +28,25 @@ interface CheckedFile {
   readonly isTrusted: boolean;
 }
 
-const messages: Readonly<Record<UncheckedFile['cause'], string>> = {
+const messagesByCause: Readonly<Record<UncheckedFile['cause'], string>> = {
   template: 'documents with template syntax are not checked, because this file is preprocessed',
   placeholder: 'values with a placeholder are not checked, because this file is preprocessed',
   accepted: 'this file is not fully checked, because of a finding that the baseline accepts',
 };
 
-/** Returns messages such as `the chart is not rendered while this file is unsaved`. */
 export function listSkippedChecks(checked: CheckedFile): string[] {
-  if (checked.inputs.isExcluded(checked.file) || isMarkedAlready(checked)) return [];
+  if (checked.inputs.isExcluded(checked.file) || hasErrorThatStopsBuild(checked)) return [];
   const { uncheckedFiles = [] } = checked.report;
   return [
-    ...uncheckedFiles.filter((it) => it.file === checked.file).map((it) => messages[it.cause]),
+    ...uncheckedFiles
+      .filter((it) => it.file === checked.file)
+      .map((it) => messagesByCause[it.cause]),
     ...listSkippedRenderings(checked),
     ...listMissingSchemas(checked),
   ];
 }
 
+/** Names the file's kinds that have no schema, unless a `missing-schema` warning already does. */
 function listMissingSchemas({ file, report, sources, catalog }: CheckedFile): string[] {
   if (report.counts.objectsWithoutSchema === 0) return [];
   const hasWarning = (kind: string): boolean =>
@@ -60,6 +66,7 @@ function listMissingSchemas({ file, report, sources, catalog }: CheckedFile): st
   );
 }
 
+/** Prefers the report's own reasons why the file or its chart was not rendered. */
 function listSkippedRenderings(checked: CheckedFile): string[] {
   const { file, report } = checked;
   const notRendered = (report.notRendered ?? [])
@@ -67,16 +74,17 @@ function listSkippedRenderings(checked: CheckedFile): string[] {
     .map(({ name, reason }) => `${name} is not rendered, because ${reason}`);
   if (notRendered.length > 0) return notRendered;
   const skipped = findSkippedCheck(checked);
-  return skipped === undefined ? [] : [skipped + explain(checked)];
+  return skipped === undefined ? [] : [skipped + describeReason(checked)];
 }
 
 /**
- * Whether the file has an error and its root a `not-built` warning, so a further note adds nothing.
+ * Whether the file has an error, and a `not-built` warning already says that a build was skipped.
  */
-const isMarkedAlready = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
+const hasErrorThatStopsBuild = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
   diagnostics.some(({ code }) => code === 'not-built') &&
   diagnostics.some((it) => it.file === file && it.severity === 'error');
 
+/** Whether `chartFile` is a Chart.yaml, and `file` is in its directory or below. */
 const isInChart = (file: string, chartFile: string): boolean =>
   chartFile.endsWith('Chart.yaml') && isInside(dirname(chartFile), file);
 
@@ -89,48 +97,53 @@ function findSkippedCheck({
   isUnsaved,
   isTrusted,
 }: CheckedFile): string | undefined {
+  // Helm and kustomize read the disk, so they do not run for unsaved text.
   const isWithoutPrograms = isUnsaved || !isTrusted;
-  const isOfChart = role === 'chart-template' || role === 'chart-values' || isInChart(file, file);
-  if (isOfChart && isWithoutPrograms) return 'the chart is not rendered';
+  const isPartOfChart =
+    role === 'chart-template' || role === 'chart-values' || file.endsWith('Chart.yaml');
+  if (isPartOfChart && isWithoutPrograms) return 'the chart is not rendered';
   if (report.unrenderedTemplates?.includes(file) === true) return 'this template is not checked';
   if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';
-  if (inputs.trees.listPostponedRoles(file).some((it) => it !== 'resource'))
-    return 'the kustomization is not built';
+  // These are the file's uses in kustomizations that were not built. A resource is still checked as
+  // it is written, but a patch or a generator's data means little without the build.
+  const unbuiltRoles = inputs.trees.listPostponedRoles(file);
+  if (unbuiltRoles.some((it) => it !== 'resource')) return 'the kustomization is not built';
   const isDelivery = inputs.repositories.some(
     ({ gitOps }) => gitOps.deliveries.has(file) || gitOps.releases.has(file),
   );
   if (isDelivery && isWithoutPrograms) return 'the delivery is not rendered';
+  // An error in a value is not reported if a patch that was not applied may replace that value.
   const hidesErrors = inputs.all.some(
     (it) => it.name === file && it.hasOverriddenErrors?.() === true,
   );
-  if (findIncomplete(file, inputs) !== undefined)
+  if (findIncompleteInput(file, inputs) !== undefined)
     return `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`;
-  if (hidesErrors && inputs.trees.listPostponedRoles(file).length > 0)
-    return 'errors in overridden values are not reported';
-  if (report.counts.unknownValues > 0 && (isWithoutPrograms || lacksDelivery(file, inputs)))
+  if (hidesErrors && unbuiltRoles.length > 0) return 'errors in overridden values are not reported';
+  if (report.counts.unknownValues > 0 && (isWithoutPrograms || hasUnrenderedDelivery(file, inputs)))
     return 'values with ${NAME} or ENC[...] are not checked';
   return undefined;
 }
 
-/** Whether a delivery names the file, but has not been rendered to give its variables their values. */
-const lacksDelivery = (file: string, { repositories, deployed }: Inputs): boolean =>
+/** Whether a delivery applies the file but was not rendered, so that `${NAME}` has no value. */
+const hasUnrenderedDelivery = (file: string, { repositories, deployed }: Inputs): boolean =>
   repositories.some(
     ({ gitOps }) => gitOps.listFilesNaming(file, { includesRoot: false }).length > 0,
   ) && !deployed.some((it) => it.hasRendered(file));
 
-const findIncomplete = (file: string, { all }: Inputs): Input | undefined =>
+/** Returns the file's input if its objects may lack fields that an unapplied patch would add. */
+const findIncompleteInput = (file: string, { all }: Inputs): Input | undefined =>
   all.find(
     (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
   );
 
 /** Returns the end of the message, which says why the check was skipped. */
-function explain({ file, inputs, report, isUnsaved, isTrusted }: CheckedFile): string {
+function describeReason({ file, inputs, report, isUnsaved, isTrusted }: CheckedFile): string {
   if (!isTrusted) return ', because the workspace is not trusted';
   if (isUnsaved) return ' while this file is unsaved';
   if (inputs.trees.listPostponedRoles(file).length > 0)
     return ' while a file of its root is unsaved';
   if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
   if (report.unrenderedTemplates?.includes(file) === true) return ', because no case enables it';
-  const reason = findIncomplete(file, inputs)?.incompleteReason;
+  const reason = findIncompleteInput(file, inputs)?.incompleteReason;
   return `, because ${reason ?? 'the delivery of this file is not rendered'}`;
 }

@@ -1,5 +1,13 @@
 // Runs `validate` on the files that an editor has open. The results are those of `validate
 // --ignore-missing-schemas` in the file's folder, with unsaved text in place of the disk's.
+//
+// The language server passes each new text to `update`, and then asks for up to two checks:
+//
+// - `checkAlone` runs no Helm or kustomize, and is fast enough for each keystroke.
+// - `checkRoots` follows for a saved file. It also builds the kustomizations and renders the charts
+//   and the Flux or Argo CD objects that use the file.
+//
+// The settings, kustomizations and CRDs of each folder are cached until `refresh`.
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
@@ -42,16 +50,20 @@ export interface OpenFile {
   readonly text: string;
 }
 
+/** `file` stands for `checkAlone`, and `roots` for `checkRoots`. */
+type CheckScope = 'file' | 'roots';
+
 /** The settings, kustomizations and schemas of one folder, which are kept until `refresh`. */
 interface Folder {
   readonly run: Run;
   readonly host: Host;
   readonly schemas: FolderSchemas;
+  /** The files and directories that the setting `crds` names. */
   readonly crdPaths: PathSet;
   /**
-   * The errors in the settings file or the baseline. The files are then checked without that one.
+   * The errors in the settings file or the baseline. Checks go on without the faulty file.
    */
-  readonly mistakes: readonly Diagnostic[];
+  readonly configErrors: readonly Diagnostic[];
 }
 
 /**
@@ -62,11 +74,12 @@ export class Workspace {
   readonly #isTrusted: boolean;
   readonly #builds = new BuildCache();
   readonly #downloads: BackgroundDownloads;
+  /** The editor's text of each open file. */
   readonly #texts = new Map<string, string>();
   readonly #unsavedTexts = new Map<string, string>();
   /** The files whose text has been compared with the disk since the last `refresh`. */
   readonly #comparedFiles = new Set<string>();
-  readonly #caches = new Map<string, DocumentCache>();
+  readonly #documentCaches = new Map<string, DocumentCache>();
   readonly #startDirectory = process.cwd();
   #editorFolders: readonly string[] = [];
   #folders = new Map<string, Folder>();
@@ -106,35 +119,35 @@ export class Workspace {
     if (text === previous && this.#comparedFiles.has(file)) return { affectsOthers: false };
     this.#comparedFiles.add(file);
     this.#texts.set(file, text);
-    if (previous === undefined) this.#caches.set(file, new DocumentCache());
-    const isCurrent = isOnDisk(file, text);
-    // If the disk has changed under an unmodified buffer, as after `git pull`, the disk's text is
-    // checked.
-    const isOutdated = !isCurrent && text === previous && !this.isUnsaved(file) && existsSync(file);
-    if (isCurrent || isOutdated) this.#unsavedTexts.delete(file);
+    if (previous === undefined) this.#documentCaches.set(file, new DocumentCache());
+    const isUnchanged = text === previous;
+    const equalsDisk = isOnDisk(file, text);
+    // After `git pull`, an unmodified buffer may differ from the disk until the editor reloads it.
+    // Such a buffer does not count as unsaved, so the disk's newer text is checked.
+    const isStaleBuffer = !equalsDisk && isUnchanged && !this.isUnsaved(file) && existsSync(file);
+    if (equalsDisk || isStaleBuffer) this.#unsavedTexts.delete(file);
     else this.#unsavedTexts.set(file, text);
-    if (text === previous) return { affectsOthers: false };
-    // Other files depend on kustomizations and CRDs. New text that equals the disk's may come from
-    // a checkout, which can have changed any file.
-    const isShared =
-      !this.isUnsaved(file) ||
-      isKustomizationFile(file) ||
-      [text, previous ?? ''].some(mentionsCrd);
-    if (isShared) this.refresh();
-    return { affectsOthers: isShared && previous !== undefined };
+    if (isUnchanged) return { affectsOthers: false };
+    // New text that equals the disk's may come from a checkout, which can have changed any file.
+    const mayFollowCheckout = !this.isUnsaved(file);
+    const invalidatesFolders =
+      mayFollowCheckout || isKustomizationFile(file) || [text, previous ?? ''].some(mentionsCrd);
+    if (invalidatesFolders) this.refresh();
+    return { affectsOthers: invalidatesFolders && previous !== undefined };
   }
 
   /**
-   * Records a save. Comparing with the disk is not enough, because a formatter may rewrite the
-   * file.
+   * Records a save. `update` cannot always detect one, because a formatter may rewrite the file on
+   * the disk, which then differs from the editor's text.
    */
   markSaved(file: string): void {
     this.#unsavedTexts.delete(file);
   }
 
+  /** Forgets a closed file. If it had unsaved text, other files now see the disk's text again. */
   close(file: string): { readonly affectsOthers: boolean } {
     this.#texts.delete(file);
-    this.#caches.delete(file);
+    this.#documentCaches.delete(file);
     const wasUnsaved = this.#unsavedTexts.delete(file);
     if (wasUnsaved) this.refresh();
     return { affectsOthers: wasUnsaved };
@@ -158,35 +171,36 @@ export class Workspace {
     return this.#unsavedTexts.has(file);
   }
 
-  /** Checks only the file, in the role that its kustomizations give it, and builds nothing. */
+  /** Checks only the file, as the resource or patch that its kustomizations take it for. */
   checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'file', signal));
   }
 
   /**
-   * Checks the roots, deliveries and charts that use the file. A diagnostic may be in another file.
+   * Checks the builds and renderings that use the file. A diagnostic may be in another file.
    */
   checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'roots', signal));
   }
 
-  async #check(open: OpenFile, scope: 'file' | 'roots', signal: AbortSignal): Promise<FileReport> {
+  async #check(open: OpenFile, scope: CheckScope, signal: AbortSignal): Promise<FileReport> {
     const { file, text } = open;
-    const known = this.#foldersByFile;
-    const folder = known.get(file) ?? (await this.#findFolder(file));
-    known.set(file, folder);
+    // `refresh` may replace the map during the `await`. The folder then goes into the discarded one.
+    const foldersByFile = this.#foldersByFile;
+    const folder = foldersByFile.get(file) ?? (await this.#findFolder(file));
+    foldersByFile.set(file, folder);
     const isUnsaved = this.isUnsaved(file);
     const isWithoutPrograms = scope === 'file' || !this.#isTrusted || isUnsaved;
-    const inputs = await collect(open, folder, {
+    const inputs = await collectInputsOf(open, folder, {
       postpone: (tree) => this.#postpone(tree, scope),
       builds: this.#builds,
       isWithoutPrograms,
       signal,
     });
-    const own = inputs.all.filter(({ name }) => resolve(name) === file);
-    const all = scope === 'file' ? own : inputs.all;
-    const result = await report({ ...inputs, all }, open, folder, signal);
-    const isOutdated = !isUnsaved && !isOnDisk(file, text);
+    const ownInputs = inputs.all.filter(({ name }) => resolve(name) === file);
+    const all = scope === 'file' ? ownInputs : inputs.all;
+    const result = await reportOnInputs({ ...inputs, all }, open, folder, signal);
+    const isStaleBuffer = !isUnsaved && !isOnDisk(file, text);
     // For a saved file, `checkRoots` follows at once, so `checkAlone` lists nothing as skipped.
     const skipped =
       scope === 'file' && !isUnsaved
@@ -201,11 +215,14 @@ export class Workspace {
             isUnsaved,
             isTrusted: this.#isTrusted,
           });
-    return toFileReport(isOutdated ? withoutFixes(result) : result, skipped);
+    return toFileReport(isStaleBuffer ? withoutFixes(result) : result, skipped);
   }
 
-  /** Kustomize reads the disk, so a tree with an unsaved file is not built. */
-  #postpone({ roles }: Tree, scope: 'file' | 'roots'): TreeOutcome | undefined {
+  /**
+   * Returns why a kustomization must not be built now, or undefined to build it. Kustomize reads the
+   * disk, so the build waits while any file that it includes is unsaved.
+   */
+  #postpone({ roles }: Tree, scope: CheckScope): TreeOutcome | undefined {
     if (!this.#isTrusted) return { type: 'untrusted' };
     const mustWait = scope === 'file' || [...this.#unsavedTexts.keys()].some((it) => roles.has(it));
     return mustWait ? { type: 'postponed' } : undefined;
@@ -222,21 +239,35 @@ export class Workspace {
 
   /** A file belongs to the nearest repository or editor's folder around it. */
   async #findFolder(file: string): Promise<Folder> {
-    const directory = [...this.#editorFolders, findRepositoryRoot(dirname(file)) ?? []]
-      .flat()
+    const repositoryRoot = findRepositoryRoot(dirname(file));
+    const [directory] = this.#editorFolders
+      .concat(repositoryRoot ?? [])
       .filter((it) => isInside(it, file))
-      .sort((a, b) => b.length - a.length)[0];
+      .sort((a, b) => b.length - a.length);
     const settingsFile =
       findNearestFile(directory ?? dirname(file)) ?? findNearestFile(dirname(file));
-    const [folders, key] = [this.#folders, JSON.stringify([directory, settingsFile])];
-    const known = folders.get(key);
-    if (known !== undefined) return known;
-    const given = { ignoreMissingSchemas: true };
-    const mistakes: Diagnostic[] = [];
-    const combined = await applySettingsOf(settingsFile, given).catch((error: unknown) => {
+    const key = JSON.stringify([directory, settingsFile]);
+    const folders = this.#folders;
+    const folder = folders.get(key) ?? (await this.#loadFolder(file, directory, settingsFile));
+    folders.set(key, folder);
+    return folder;
+  }
+
+  /**
+   * @param directory It is undefined for a file outside every repository and editor's folder. No CRDs
+   *   are searched for then, because the file's own directory may be a huge home directory.
+   */
+  async #loadFolder(
+    file: string,
+    directory: string | undefined,
+    settingsFile: string | undefined,
+  ): Promise<Folder> {
+    const editorOptions = { ignoreMissingSchemas: true };
+    const configErrors: Diagnostic[] = [];
+    const combined = await applySettingsOf(settingsFile, editorOptions).catch((error: unknown) => {
       if (!(error instanceof UsageError) || settingsFile === undefined) throw error;
-      mistakes.push(toMistake(settingsFile, error, 'settings'));
-      return applySettingsOf(undefined, given);
+      configErrors.push(toConfigError(settingsFile, error, 'settings'));
+      return applySettingsOf(undefined, editorOptions);
     });
     const baselineFile = findNearestBaseline(
       locateBaseline(combined.settingsFile, directory ?? dirname(file)),
@@ -246,27 +277,17 @@ export class Workspace {
       baseline = readBaseline(baselineFile);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      mistakes.push(toMistake(baselineFile, error, 'a baseline'));
+      configErrors.push(toConfigError(baselineFile, error, 'a baseline'));
     }
     const run: Run = {
       ...prepareRun(combined, (option) => option),
       baseline,
-      cacheOf: (name) => this.#caches.get(resolve(name)),
+      cacheOf: (name) => this.#documentCaches.get(resolve(name)),
     };
     const sources = new SourceFiles(this.#unsavedTexts);
     const host: Host = { ...createDiskHost(), sources, mayRunGit: this.#isTrusted };
-    // A file outside every folder has no `directory` to search for CRDs. Its own may be a home
-    // directory.
     const schemas = new FolderSchemas(directory, run, host, (url) => this.#downloads.get(url));
-    const folder = {
-      run,
-      host,
-      schemas,
-      crdPaths: new PathSet(run.settings.crds),
-      mistakes,
-    };
-    folders.set(key, folder);
-    return folder;
+    return { run, host, schemas, crdPaths: new PathSet(run.settings.crds), configErrors };
   }
 }
 
@@ -277,17 +298,17 @@ function isOnDisk(file: string, text: string): boolean {
   return existsSync(file) && normalize(readText(file)) === normalize(text);
 }
 
-const collect = (
+const collectInputsOf = (
   { file }: OpenFile,
   { run, host }: Folder,
   options: Pick<InputOptions, 'postpone' | 'builds' | 'isWithoutPrograms' | 'signal'>,
 ): Promise<Inputs> =>
   collectInputs({ ...options, paths: [file], namedPaths: [], kustomize: [], run, host });
 
-async function report(
+async function reportOnInputs(
   inputs: Inputs,
   { text }: OpenFile,
-  { run, schemas, mistakes }: Folder,
+  { run, schemas, configErrors }: Folder,
   signal: AbortSignal,
 ): Promise<ValidateReport> {
   const { report: result } = await reportOn(
@@ -298,8 +319,8 @@ async function report(
   );
   return {
     ...result,
-    diagnostics: [...result.diagnostics, ...mistakes],
-    errors: [...result.errors, ...mistakes.map(({ message }) => message)],
+    diagnostics: [...result.diagnostics, ...configErrors],
+    errors: [...result.errors, ...configErrors.map(({ message }) => message)],
   };
 }
 
@@ -313,7 +334,12 @@ const withoutFixes = (result: ValidateReport): ValidateReport => ({
   accepted: (result.accepted ?? []).map((it) => ({ ...it, fixes: undefined })),
 });
 
-function toMistake(file: string, error: UsageError, lacking: string): Diagnostic {
+/** Marks the faulty line of a settings file or a baseline. */
+function toConfigError(
+  file: string,
+  error: UsageError,
+  lacking: 'settings' | 'a baseline',
+): Diagnostic {
   const { message } = error;
   const line = error instanceof SettingsError ? error.line : 1;
   const endColumn = (readText(file).split(/\r?\n/)[line - 1]?.length ?? 0) + 1;
