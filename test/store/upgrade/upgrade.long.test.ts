@@ -57,9 +57,8 @@ async function clusterFlags() {
 
 /** These read schemas that their own bundler generates, and a member can return to them. */
 const recentReleases = [
-  ...(process.env['TEST_ALL_UPGRADES']
-    ? ['f2188568', '31766d5b', '12faba05', '8d5ad49d', '2d926e4a']
-    : []),
+  ...(process.env['TEST_ALL_UPGRADES'] ? ['f2188568', '31766d5b', '12faba05', '8d5ad49d'] : []),
+  '2d926e4a',
   'f4a24f27',
 ];
 
