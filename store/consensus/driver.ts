@@ -32,8 +32,8 @@ export interface DriverOptions {
 const maxCommitDelayMs = 3;
 
 /**
- * A stopped driver takes no more input, but finishes the Ready in progress. A failed driver does
- * not even acknowledge that one. The status only moves from left to right.
+ * A stopped driver takes no more input, but a running loop continues until no Ready is left. A failed
+ * driver does not even acknowledge the Ready in progress. The status only moves from left to right.
  */
 type Status = 'active' | 'stopped' | 'failed';
 
@@ -173,6 +173,8 @@ export class Driver {
         // The input may have arrived after the loop's last iteration.
         if (wasWoken) this.wake();
       });
+    // This follows the call, so that a wake() before the loop's first `await` schedules another
+    // start, which sends the urgent messages during the save.
     this.#loopState = 'running';
   };
 
