@@ -1,5 +1,6 @@
 // Installs as much of the lockfile as an npm script needs. Everything goes to the one node_modules
-// at the top level, except those of playground/ and editors/vscode/, which have their own lockfiles.
+// at the top level, except those of playground/, site/ and editors/vscode/, which have their own
+// lockfiles.
 //
 //   The build    The packages of package.json except Jest. `npm start` also omits TypeScript.
 //   The tools    Jest, and the packages of the workspace test/tools. npm ignores that workspace by
