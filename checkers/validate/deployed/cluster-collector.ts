@@ -1,6 +1,14 @@
-// Renders the deliveries of one cluster. A run on a few files saves time by building only the
-// deliveries that those files affect, and those that may define an object to which an affected one
-// refers.
+// Renders all that one cluster deploys. The input is an entrypoint, such as `clusters/prod`. Each
+// Flux or Argo CD object there is a delivery: it applies a directory or a chart, which may contain
+// further deliveries. The result is a `Cluster` with all of them.
+//
+// A run on a few files, such as `validate apps/web/release.yaml`, saves time by building a
+// delivery's tree (its kustomization with all that it includes) only in three cases:
+// 1. A selected file affects the delivery.
+// 2. The tree contains further deliveries, or their sources, variables or values.
+// 3. The tree may define an object that an affected delivery refers to and that is still missing,
+//    such as the HelmRepository of that release. This shows only after the cluster is rendered, so
+//    the cluster is then rendered again with that tree.
 import { resolve } from 'node:path';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -36,18 +44,24 @@ export interface ClusterCollectorDeps extends ChartChecksDeps {
   readonly checks: DeliveryChecks;
 }
 
+/** The fields of a cluster that are known before its deliveries are rendered. */
 type ClusterStart = Pick<Cluster, 'type' | 'name' | 'entry' | 'impliedNames'>;
+
+type RenderedCluster = Omit<Cluster, 'fileNames'>;
 
 export class ClusterCollector {
   readonly dataFiles: DataFiles;
   /** The names in --source that have matched no source of any cluster so far. */
   unusedSources: readonly string[];
   readonly #deps: ClusterCollectorDeps;
+  /** Whether the run has any chart, local or remote, with which to render a HelmRelease. */
   readonly #rendersReleases: boolean;
+  /** The GitRepositories that each cluster is assumed to have. */
   readonly #sharedSources: readonly KubeObject[];
+  /** The directories of --source, by the `NAMESPACE/NAME` of their Flux source. */
   readonly #localSources: ReadonlyMap<string, string>;
-  /** The files that some delivery applies. Such a file cannot be an entrypoint. */
-  readonly #delivered = new Set<string>();
+  /** The files that a delivery of any cluster applies, and that therefore are no entrypoints. */
+  readonly #deliveredFiles = new Set<string>();
 
   constructor(deps: ClusterCollectorDeps) {
     const { survey, run, context } = deps;
@@ -62,61 +76,67 @@ export class ClusterCollector {
   }
 
   hasDelivered(file: string): boolean {
-    return this.#delivered.has(file);
+    return this.#deliveredFiles.has(file);
   }
 
   /**
-   * Follows the deliveries of an entrypoint.
+   * Renders the deliveries that follow from an entrypoint.
    * @param entry The rendered objects of the entrypoint itself.
    */
   async collect(entrypoint: Entrypoint, entry: Rendering): Promise<Cluster> {
-    const { results, selected, provenance, survey } = this.#deps;
+    const { results, selected, survey } = this.#deps;
     const type = results.coverage.classify(entrypoint, entry);
     // `flux bootstrap` writes to `clusters/prod/flux-system`, but the cluster is named
     // `clusters/prod`.
     const name = portableNameOf(entrypoint.directory).replace(/\/flux-system$/, '') || '.';
-    const ofFlux = survey.gitOps.bootstrap.syncNames.map((it) => `flux-system/${it}`);
-    const start = { type, entry, name, impliedNames: [...ofFlux, ...this.#localSources.keys()] };
-    // A skipped tree may define an object that now seems to be missing. The cluster is then
-    // rendered again with that tree, until no such tree is left.
-    const wanted = new Set<string>();
+    const createdByFlux = survey.gitOps.bootstrap.syncNames.map((it) => `flux-system/${it}`);
+    const impliedNames = [...createdByFlux, ...this.#localSources.keys()];
+    const cluster = await this.#renderWithSuppliers({ type, entry, name, impliedNames });
+
+    for (const file of cluster.files) this.#deliveredFiles.add(file);
+    // The files that a FluxInstance syncs count as delivered only if their build succeeds.
+    // Otherwise, they remain candidates for entrypoints of their own.
+    if (entrypoint.type === 'synced' && entry.errors.length === 0)
+      for (const { roles } of entry.trees ?? [])
+        for (const file of roles.keys()) this.#deliveredFiles.add(file);
+    const unusedHere = listUnusedSources(this.#localSources, cluster.context.manifests);
+    this.unusedSources = this.unusedSources.filter((it) => unusedHere.includes(it));
+    return {
+      ...cluster,
+      fileNames: new Set([...entrypoint.files, ...cluster.files].map(selected.nameOf)),
+    };
+  }
+
+  /**
+   * Renders a cluster until no skipped tree is a supplier, which is a tree that may define an
+   * object that an affected delivery misses. Without those trees, the object would be reported as
+   * missing.
+   */
+  async #renderWithSuppliers(start: ClusterStart): Promise<RenderedCluster> {
+    const supplierFiles = new Set<string>();
     for (;;) {
-      const cluster = await this.#follow(start, wanted);
-      const affected = cluster.deliveries.filter((it) =>
-        hasAffectedReferences(it, cluster, provenance),
+      const cluster = await this.#renderDeliveries(start, supplierFiles);
+      const affected = cluster.deliveries.filter((delivery) =>
+        hasAffectedReferences(delivery, cluster, this.#deps.provenance),
       );
       const suppliers = findSkippedSuppliers(cluster, affected);
-      for (const { top } of suppliers) wanted.add(top.file);
-      if (suppliers.length > 0) continue;
-      for (const file of cluster.files) this.#delivered.add(file);
-      // The files that a FluxInstance syncs count as delivered only if their build succeeds.
-      // Otherwise, they remain candidates for entrypoints of their own.
-      if (entrypoint.type === 'synced' && entry.errors.length === 0)
-        for (const { roles } of entry.trees ?? [])
-          for (const file of roles.keys()) this.#delivered.add(file);
-      const unused = listUnusedSources(this.#localSources, cluster.context.manifests);
-      this.unusedSources = this.unusedSources.filter((it) => unused.includes(it));
-      return {
-        ...cluster,
-        fileNames: new Set([...entrypoint.files, ...cluster.files].map(selected.nameOf)),
-      };
+      if (suppliers.length === 0) return cluster;
+      for (const { top } of suppliers) supplierFiles.add(top.file);
     }
   }
 
-  /** @param wanted The kustomizations to build even if no selected file affects them. */
-  async #follow(
+  /**
+   * @param supplierFiles The kustomization files to build even if no selected file affects them.
+   */
+  async #renderDeliveries(
     start: ClusterStart,
-    wanted: ReadonlySet<string>,
-  ): Promise<Omit<Cluster, 'fileNames'>> {
+    supplierFiles: ReadonlySet<string>,
+  ): Promise<RenderedCluster> {
     const { provenance, charts, checks, run, selected } = this.#deps;
-    const { entry } = start;
     const context = this.#createContext(start);
     const { manifests } = context;
     for (const source of this.#sharedSources) manifests.add(source, undefined, 'flux-system');
-    const firstIndex = manifests.count;
-    for (const { object, position } of entry.manifests) manifests.add(object, position);
-    const producer = { trees: entry.trees ?? [], owner: undefined };
-    provenance.add(manifests.listManifests(firstIndex), entry.manifests, producer, manifests);
+    const firstIndex = this.#addEntryObjects(start.entry, manifests);
 
     const deliveries = new Map<string, Delivery>();
     const skipped = new Map<string, Tree>();
@@ -124,13 +144,14 @@ export class ClusterCollector {
     await collectDeliveries(context, {
       firstIndex,
       omitsDigests: true,
-      requireBuildable: (tree, { manifest }) => {
+      // This runs before each build, and throws to skip it.
+      requireBuildable: (tree, { manifest: owner }) => {
         requireOnlyLocalWork(tree);
         for (const file of tree.roles.keys()) files.add(file);
         for (const { localPath } of listChartEntries(tree)) charts.markDeclared(localPath);
         const isNeeded =
-          wanted.has(tree.top.file) ||
-          this.isAffected(manifest, [tree]) ||
+          supplierFiles.has(tree.top.file) ||
+          this.isAffected(owner, [tree]) ||
           this.leadsToDeliveries(tree);
         if (!isNeeded) {
           skipped.set(tree.top.file, tree);
@@ -139,19 +160,21 @@ export class ClusterCollector {
         run.onProgress?.(`building ${selected.nameOf(tree.top.directory)}`);
       },
       previewRelease: (release) => charts.renderFluxRelease(release),
-      onDelivery: (delivery, preview) => {
+      onDelivery: (delivery, chartOutput) => {
         const { key, objects, trees = [], manifest: owner, release } = delivery;
         deliveries.set(key, delivery);
-        const all = [...delivery.manifests, ...preview];
-        provenance.add(objects, all, { trees, owner }, manifests);
+        const rendered = [...delivery.manifests, ...chartOutput];
+        provenance.add(objects, rendered, { trees, owner }, manifests);
         // The files are recorded here too, because `requireBuildable` is not called for a cached
         // build.
         for (const { roles } of trees) for (const file of roles.keys()) files.add(file);
-        for (const { position } of all) if (position) files.add(resolve(position.file));
+        for (const { position } of rendered) if (position) files.add(resolve(position.file));
         if (release !== undefined) this.#markChartDelivered(release);
         for (const chart of listPinnedCharts(delivery)) charts.markPinned(chart);
       },
     }).catch((error: unknown) => {
+      // A Kustomization may deliver itself under ever new names, until it exceeds the limit. That
+      // is a mistake of the user, and is reported at the Kustomization.
       const owner = error instanceof DeliveryLimitError ? error.parent?.manifest : undefined;
       if (owner === undefined) throw error;
       checks.addAtOwner(owner, ['spec'], { code: 'build-failed', message: errorMessage(error) });
@@ -165,12 +188,24 @@ export class ClusterCollector {
     };
   }
 
+  /**
+   * Adds the entrypoint's own objects to `manifests`, and returns the index of the first of them.
+   */
+  #addEntryObjects(entry: Rendering, manifests: KnownManifests): number {
+    const firstIndex = manifests.count;
+    for (const { object, position } of entry.manifests) manifests.add(object, position);
+    const added = manifests.listManifests(firstIndex);
+    const producer = { trees: entry.trees ?? [], owner: undefined };
+    this.#deps.provenance.add(added, entry.manifests, producer, manifests);
+    return firstIndex;
+  }
+
   #createContext({ type }: ClusterStart): DeliveryContext {
     const { context, survey, charts } = this.#deps;
     return {
       ...context,
-      // No charts are downloaded for a cluster that nothing applies, because their servers may be
-      // gone.
+      // No charts are downloaded for a cluster that nothing applies, such as a directory of retired
+      // apps, because the repositories of those charts may no longer exist.
       ...(type === 'undeployed' && { charts: noRemoteCharts }),
       manifests: new KnownManifests(),
       flux: findFluxInstallation([]),
@@ -189,12 +224,12 @@ export class ClusterCollector {
   }
 
   #markChartDelivered({ displayPath }: Release): void {
-    this.#delivered.add(resolve(displayPath, 'Chart.yaml'));
+    this.#deliveredFiles.add(resolve(displayPath, 'Chart.yaml'));
   }
 
   /**
-   * Whether a tree must be built to find further deliveries, or the sources and values that they
-   * use.
+   * Whether a tree contains deliveries, or the Flux sources, ConfigMaps or Secrets that deliveries
+   * use. Such a tree must be built even if no selected file affects it.
    */
   leadsToDeliveries({ roles }: Tree): boolean {
     const { gitOps } = this.#deps.survey;
@@ -207,7 +242,10 @@ export class ClusterCollector {
     );
   }
 
-  /** Whether a selected file is part of the trees or their charts, or can change their delivery. */
+  /**
+   * Whether a selected file is part of the trees or of their `helmCharts`, or can change the owner.
+   * @param owner The Flux or Argo CD object that applies the trees, if there is one.
+   */
   isAffected(owner: KubeObject | undefined, trees: readonly Tree[]): boolean {
     const { selected, charts, provenance } = this.#deps;
     const isSelected = (tree: Tree): boolean =>
@@ -223,15 +261,17 @@ const listPinnedCharts = ({ locations, omissions = [] }: Delivery): string[] => 
   ...omissions.flatMap((it) => (it instanceof Pinned ? (it.chart ?? []) : [])),
 ];
 
+/** Returns the entries of `helmCharts` in all kustomizations of a tree. */
 export const listChartEntries = ({ layers }: Tree): HelmChartEntry[] =>
   layers.flatMap(({ kustomization: { directory, content } }) =>
     isJsonObject(content.value) ? listHelmCharts(directory, content.value) : [],
   );
 
 /**
- * Checks that a tree can be built offline. Two build blockers are allowed: a remote base is left
- * out, and `helmCharts` are rendered separately.
- * @throws NotRendered for any other, such as a plugin, which could read any path.
+ * Checks that a tree can be built offline and without reading outside the repository. The tree's
+ * `buildBlockers` list the reasons not to run kustomize on it. Two of them are allowed here,
+ * because the build leaves out a remote base, and renders `helmCharts` separately.
+ * @throws NotRendered for any other reason, such as a plugin, which could read any path.
  */
 export function requireOnlyLocalWork({ buildBlockers, references }: Tree): void {
   const isRemote = (at: SourceField): boolean =>

@@ -1,5 +1,12 @@
-// Records which files the clusters of a repository deploy. A missing field in an undeployed file is
-// only a warning, so an uncertain case counts as deployed.
+// Records which files of a GitOps repository its clusters deploy.
+//
+// A repository often keeps files that nothing applies, such as the manifests of a retired app. A
+// missing field in such a file is only a warning. A wrong "undeployed" would thus hide an error, so
+// a file counts as deployed whenever that is uncertain.
+//
+// A delivery is a Flux or Argo CD object with the manifests that it applies. A cluster is an
+// entrypoint, such as `clusters/prod`, with all deliveries that follow from it. render-deployed.ts
+// adds each cluster here after rendering it.
 import { join } from 'node:path';
 import { groupKindOf } from '../../group-kind.js';
 import { isBootstrapKustomization } from '../../repository/clusters/bootstrap.js';
@@ -12,13 +19,16 @@ import type { Survey } from '../host.js';
 import { isUnrendered, type Cluster } from './cluster.js';
 import type { Entrypoint } from './entrypoints.js';
 
-/** All paths are real paths. */
+/** The methods take real paths, in which symbolic links are resolved. */
 export class ClusterCoverage {
   readonly #survey: Survey;
-  readonly #deployed = new Set<string>();
-  /** The paths that an ArtifactGenerator copies for a delivery that was not rendered. */
+  readonly #deployedFiles = new Set<string>();
+  /**
+   * The paths that a Flux ArtifactGenerator copies into the source of a delivery that could not be
+   * rendered. That delivery may deploy any file below them.
+   */
   readonly #copiedPaths = new Set<string>();
-  /** For each file that defines deliveries, whether all of them were rendered. */
+  /** For each file that defines deliveries, whether all of those deliveries were rendered. */
   readonly #isRenderedByFile = new Map<string, boolean>();
 
   constructor(survey: Survey) {
@@ -26,52 +36,72 @@ export class ClusterCoverage {
   }
 
   addCluster({ files, deliveries, context }: Cluster, entrypoint: Entrypoint): void {
-    for (const file of [...entrypoint.files, ...files]) this.#deployed.add(file);
+    for (const file of [...entrypoint.files, ...files]) this.#deployedFiles.add(file);
     for (const { manifest } of deliveries.filter(isUnrendered))
       for (const path of listCopiedPaths(manifest, context.manifests))
         for (const root of this.#survey.gitOps.sourceRoots) this.#copiedPaths.add(join(root, path));
   }
 
+  /** @param file The file that defines the delivery. */
   addDelivery(file: string, { isRendered }: { isRendered: boolean }): void {
-    this.#isRenderedByFile.set(file, isRendered && this.#isRenderedByFile.get(file) !== false);
+    const areEarlierOnesRendered = this.#isRenderedByFile.get(file) ?? true;
+    this.#isRenderedByFile.set(file, isRendered && areEarlierOnesRendered);
   }
 
   /**
-   * Whether all deliveries that a file defines were rendered. That also holds for a deployed patch
-   * of a delivery, which defines none itself.
+   * Whether all deliveries that a file defines were rendered. A kustomize patch of a Flux
+   * Kustomization looks like a delivery, but defines none, so the answer for a deployed patch is
+   * true.
    */
   hasRenderedDeliveriesOf(file: string): boolean {
     return this.#isRenderedByFile.get(file) ?? this.#isDeployedPatch(file);
   }
 
+  /** Whether a file is deployed, and each kustomization that includes it uses it as a patch. */
   #isDeployedPatch(file: string): boolean {
     const trees = this.#survey.index?.treesByFile.get(file) ?? [];
     return (
-      this.#deployed.has(file) &&
+      this.#deployedFiles.has(file) &&
       trees.length > 0 &&
       trees.every(({ roles }) => roles.get(file) === 'patch')
     );
   }
 
-  /** Whether it is certain that no cluster deploys a file. */
+  /** Whether no cluster deploys a file. The answer is false if that is uncertain. */
   isUndeployed(file: string): boolean {
     const { gitOps, repository } = this.#survey;
-    if (!isInside(repository.root, file) || this.#deployed.has(file)) return false;
-    // A delivery that was not rendered may deploy any file below a path that it names or copies.
-    const hasUnrenderedDelivery = (it: string): boolean =>
-      this.#deployed.has(it) && !this.hasRenderedDeliveriesOf(it);
-    if (gitOps.listFilesNaming(file, { includesRoot: false }).some(hasUnrenderedDelivery))
-      return false;
-    if ([...this.#copiedPaths].some((path) => isInside(path, file))) return false;
+    if (!isInside(repository.root, file) || this.#deployedFiles.has(file)) return false;
+    if (this.#mayBeInUnrenderedDelivery(file)) return false;
+    // If Flux is bootstrapped from this repository, the repository shows all that is deployed.
     if (gitOps.bootstrap.isBootstrapped) return true;
-    // Without a bootstrapped cluster, only `.sourceignore` shows that a file is undeployed. Flux's
-    // default exclusions do not, because a workflow may apply the manifests in `.github`.
+    // Otherwise, any tool may apply the file, and only `.sourceignore` shows that it is not meant
+    // for a cluster. Flux's default exclusions do not show that: Flux ignores `.github`, for
+    // example, but a workflow may apply the manifests there.
     return isExcluded(file, repository.root, '') && !isExcludedByDefault(file, repository.root);
   }
 
   /**
-   * Returns the type of an entrypoint's cluster. A tool such as Terraform may apply an entrypoint
-   * without leaving a trace in the repository, so one below `clusters/` is assumed to be applied.
+   * Whether a file is below the `path` of a deployed delivery that could not be rendered, or below
+   * a path that is copied for such a delivery.
+   */
+  #mayBeInUnrenderedDelivery(file: string): boolean {
+    const deliveryFiles = this.#survey.gitOps.listFilesNaming(file, { includesRoot: false });
+    const hasUnrenderedDelivery = (deliveryFile: string): boolean =>
+      this.#deployedFiles.has(deliveryFile) && !this.hasRenderedDeliveriesOf(deliveryFile);
+    return (
+      deliveryFiles.some(hasUnrenderedDelivery) ||
+      [...this.#copiedPaths].some((path) => isInside(path, file))
+    );
+  }
+
+  /**
+   * Returns the type of the cluster that starts at an entrypoint, given the entrypoint's own
+   * objects:
+   * - `bootstrapped` if Flux manages itself from there, after `flux bootstrap` or by a
+   *   FluxInstance.
+   * - `partial` if another tool may apply it. Terraform, for example, leaves no trace in the
+   *   repository, so this is assumed below `clusters/`, and for an entrypoint with Argo CD objects.
+   * - `undeployed` if it is certain that nothing applies it.
    */
   classify(
     { type, directory, mainFile, files }: Entrypoint,
@@ -80,7 +110,8 @@ export class ClusterCoverage {
     const { gitOps, repository } = this.#survey;
     const objects = manifests.map(({ object }) => object);
     if (objects.some(isBootstrapKustomization) || type === 'synced') return 'bootstrapped';
-    // The bootstrap files are also recognized by their paths, because a failed build has no objects.
+    // If the entrypoint's build has failed, `objects` is empty. The Kustomization of
+    // `flux bootstrap` is therefore also looked for in the entrypoint's files.
     const hasBootstrapFile = files.some((it) => gitOps.bootstrap.startFiles.has(it));
     const isBelowClusters = /(?:^|\/)clusters?(?:\/|$)/.test(
       portablePath(repository.root, directory),

@@ -1,6 +1,14 @@
-// Decides, without a build, whether a cluster can deliver a selected file. If not, a run on a few
-// files skips that cluster. It follows each path that the cluster's deliveries and patches name,
-// with each value of their variables. An uncertain case counts as delivered.
+// Decides, without a build, whether a cluster may deploy a file that the user has selected. If not,
+// the run skips that cluster. For example, `validate apps/staging/web.yaml` need not render
+// `clusters/prod` if the Flux and Argo CD objects of that cluster only lead to `apps/prod`.
+//
+// The search starts with the files of the cluster's entrypoint, such as `clusters/prod`:
+// 1. mentions.ts reads the directories that the files name, as in `path: ./apps/${ENV}`, and
+//    expands them with each known value of their variables.
+// 2. The files below those directories are added, with all that their kustomizations include.
+// 3. Both steps repeat until a selected file is found, or no file is added.
+//
+// A wrong "no" would hide mistakes, so the answer is "yes" whenever the search is uncertain.
 import { dirname, join } from 'node:path';
 import { getOrCompute } from '../../../runtime/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
@@ -21,9 +29,10 @@ export class ClusterReach {
   readonly #index: KustomizationIndex;
   readonly #mentionsByFile = new Map<string, Mentions>();
   readonly #filesByPath = new Map<string, readonly string[]>();
-  /** The files that a kustomization uses as anything but a resource, such as patches. */
-  readonly #edits = new Set<string>();
-  #searchedFiles: ReadonlySet<string> | undefined;
+  /** The files that a visited kustomization uses as anything but a resource, such as patches. */
+  readonly #nonResourceFiles = new Set<string>();
+  /** The real paths of the files that the initial search of the repository has classified. */
+  #surveyedFiles: ReadonlySet<string> | undefined;
 
   constructor(survey: SurveyedRepository, selected: SelectedFiles, index: KustomizationIndex) {
     this.#survey = survey;
@@ -32,13 +41,15 @@ export class ClusterReach {
   }
 
   mayReachSelection(entrypoint: Entrypoint): boolean {
+    // The paths in a chart's templates are not known until Helm has rendered them.
     if (this.#selected.hasAll || entrypoint.type === 'chart') return true;
     const files = new Set(entrypoint.files);
-    // This repeats until no file is added. A new file may define a variable of an earlier path, so
-    // each round expands all paths again.
-    for (let count = 0; count < files.size;) {
-      count = files.size;
+    let previousCount = 0;
+    while (files.size > previousCount) {
+      previousCount = files.size;
       if ([...files].some((file) => this.#selected.has(file))) return true;
+      // Each round looks at all files again, because a new file may define a variable that the path
+      // in an earlier file uses.
       const mentions = [...files].map((file) => this.#mentionsOf(file));
       if (mentions.some((it) => it.hasOtherPaths)) return true;
       for (const path of listDirectories(mentions))
@@ -47,54 +58,62 @@ export class ClusterReach {
     return false;
   }
 
-  /** Returns the files below a path of the repository, and all that its kustomizations include. */
+  /**
+   * Returns the files below the `path` of a Flux or Argo CD object, and all that the kustomizations
+   * among them include.
+   */
   #listFiles(path: string): readonly string[] {
     return getOrCompute(this.#filesByPath, path, () =>
-      this.#survey.gitOps.sourceRoots.flatMap((it) =>
-        this.#readDirectory(join(it, withinSource(path))),
+      this.#survey.gitOps.sourceRoots.flatMap((sourceRoot) =>
+        this.#readDirectory(join(sourceRoot, withinSource(path))),
       ),
     );
   }
 
   /**
-   * Lists a directory from the disk, because a delivery also applies the files that --exclude
-   * hides.
+   * Lists a directory from the disk. The survey's list of files is not enough, because it lacks the
+   * files that --exclude hides, and Flux and Argo CD apply those too.
    */
   #readDirectory(path: string): string[] {
     const { root } = this.#survey.repository;
     const directory = resolveInside(root, path);
     if (directory === undefined) return [];
-    // The directory has a selected file, so returning it is enough to end the search.
+    // A directory that contains a selected file counts as selected itself, so returning it ends the
+    // search without a listing.
     if (this.#selected.has(directory)) return [directory];
-    return fallBackOnError([], () => listEntries(directory, () => false))
+    const excludeNothing = (): boolean => false;
+    return fallBackOnError([], () => listEntries(directory, excludeNothing))
       .filter((file) => isKustomizationFile(file) || /\.(?:ya?ml|json)$/.test(file))
       .flatMap((file) => {
         if (leadsOut(root, file)) return [];
         const tree = isKustomizationFile(file) ? this.#index.findTree(dirname(file)) : undefined;
-        for (const [input, role] of tree?.roles ?? [])
-          if (role !== 'resource') this.#addEdit(input);
+        for (const [includedFile, role] of tree?.roles ?? [])
+          if (role !== 'resource') this.#addNonResourceFile(includedFile);
         return [realPathOf(file), ...(tree?.roles.keys() ?? [])];
       });
   }
 
-  #addEdit(file: string): void {
-    // `#mentionsOf` may have skipped the file before it was known to be a patch.
-    if (!this.#edits.has(file)) this.#mentionsByFile.delete(file);
-    this.#edits.add(file);
+  #addNonResourceFile(file: string): void {
+    // `#mentionsOf` may have taken the file for an ordinary resource, and cached an empty result.
+    if (!this.#nonResourceFiles.has(file)) this.#mentionsByFile.delete(file);
+    this.#nonResourceFiles.add(file);
   }
 
   #mentionsOf(file: string): Mentions {
     return getOrCompute(this.#mentionsByFile, file, () => {
       const { charts, gitOps, index } = this.#survey;
+      // These are the file's uses in the kustomizations that include it, such as `resource` or
+      // `patch`.
       const roles = (index?.treesByFile.get(file) ?? []).map((tree) => tree.roles.get(file));
-      this.#searchedFiles ??= new Set(this.#survey.files.map(realPathOf));
-      // For speed, a file is not read if the survey shows that it has only ordinary resources.
-      const isRelevant =
-        !this.#searchedFiles.has(file) ||
-        this.#edits.has(file) ||
-        roles.some((it) => it !== 'resource') ||
-        [gitOps.deliveries, gitOps.releases, gitOps.sources].some((it) => it.has(file));
-      return parseMentions(file, isRelevant ? readText(file) : '', {
+      this.#surveyedFiles ??= new Set(this.#survey.files.map(realPathOf));
+      // A file with only ordinary resources, such as a Deployment, names no directory. For speed,
+      // it is not read.
+      const hasOnlyOrdinaryResources =
+        this.#surveyedFiles.has(file) &&
+        !this.#nonResourceFiles.has(file) &&
+        roles.every((role) => role === 'resource') &&
+        ![gitOps.deliveries, gitOps.releases, gitOps.sources].some((files) => files.has(file));
+      return parseMentions(file, hasOnlyOrdinaryResources ? '' : readText(file), {
         isPatch: roles.length > 0 && !roles.includes('resource'),
         hasLocalCharts: charts.length > 0,
       });

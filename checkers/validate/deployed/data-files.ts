@@ -1,35 +1,48 @@
-// Finds the files that may define a ConfigMap or a Secret of a `substituteFrom` or a `valuesFrom`.
-// A run on a few files must build those too, to get a delivery's variables and values.
+// Finds the files that may define a ConfigMap or a Secret from which Flux reads variables
+// (`substituteFrom` of a Kustomization) or Helm values (`valuesFrom` of a HelmRelease).
+//
+// A run on a few files skips most builds, but it must build these "data files". For example, a
+// Kustomization with `substituteFrom: [{kind: ConfigMap, name: settings}]` cannot be rendered
+// without the file that defines `settings`. The search reads only text, so it may find too many
+// files.
 import { getOrCompute } from '../../../runtime/collections.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { Survey } from '../host.js';
 
+/** Matches a ConfigMap or a Secret in YAML or JSON, or a kustomize generator of one. */
+const configMapOrSecret =
+  /^kind:\s*["']?(?:ConfigMap|Secret)\b|"kind":\s*"(?:ConfigMap|Secret)"|^\w+Generator:/m;
+
+/** Matches `settings` in `name: settings`. */
+const nameValue = /(?<=\bname["']?:\s*["']?)[\w.-]+/g;
+
 export class DataFiles {
-  readonly #names: readonly string[];
-  readonly #results = new Map<string, boolean>();
+  /** The names that a `substituteFrom` or a `valuesFrom` may refer to. */
+  readonly #referencedNames: readonly string[];
+  readonly #isDataByFile = new Map<string, boolean>();
 
   /**
-   * @param rendersReleases Whether any chart is available. If not, `valuesFrom` does not matter.
+   * @param rendersReleases Whether the run has any chart with which to render a HelmRelease. If
+   *   not, the `valuesFrom` of HelmReleases does not matter.
    */
   constructor({ gitOps }: Survey, sources: SourceFiles, rendersReleases: boolean) {
-    const declaring = [...gitOps.deliveries, ...(rendersReleases ? gitOps.releases : [])];
-    const names = declaring
+    const gitOpsFiles = [...gitOps.deliveries, ...(rendersReleases ? gitOps.releases : [])];
+    const names = gitOpsFiles
       .filter((file) => /substituteFrom|valuesFrom/.test(readText(file)))
       .flatMap((file) => sources.documentsOf(file))
       // Each `name:` in the text counts, because the reference may be inside the string of a patch.
-      .flatMap(({ document }) => document.text.match(/(?<=\bname["']?:\s*["']?)[\w.-]+/g) ?? []);
-    this.#names = [...new Set(names)];
+      .flatMap(({ document }) => document.text.match(nameValue) ?? []);
+    this.#referencedNames = [...new Set(names)];
   }
 
+  /** Whether a file defines a ConfigMap or a Secret, and contains one of the referenced names. */
   has(file: string): boolean {
-    if (this.#names.length === 0) return false;
-    return getOrCompute(this.#results, file, () => {
+    const names = this.#referencedNames;
+    if (names.length === 0) return false;
+    return getOrCompute(this.#isDataByFile, file, () => {
       const text = readText(file);
-      return definesData.test(text) && this.#names.some((name) => text.includes(name));
+      return configMapOrSecret.test(text) && names.some((name) => text.includes(name));
     });
   }
 }
-
-const definesData =
-  /^kind:\s*["']?(?:ConfigMap|Secret)\b|"kind":\s*"(?:ConfigMap|Secret)"|^\w+Generator:/m;

@@ -1,5 +1,8 @@
-// Collects the results of rendering one repository's charts and deliveries. deployed.ts documents
-// the members that the rest of `validate` reads.
+// Collects the results while render-deployed.ts renders one repository's Helm charts and its Flux
+// and Argo CD objects (deliveries). The renderers add three things: kustomize builds, inputs
+// (objects to check, or ready findings), and the parts that they could not render. The rest of
+// `validate` reads the results through the interface `Deployed`, which documents those members in
+// deployed.ts.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -39,11 +42,12 @@ export class DeployedResults implements Deployed {
   readonly #root: string;
   readonly #selected: SelectedFiles;
   /** The files, and the directories of the charts, that a rendering has used. */
-  readonly #rendered = new Set<string>();
+  readonly #renderedPaths = new Set<string>();
+  /** The inputs that come from each file or chart directory. */
   readonly #inputsByPath = new Map<string, Input[]>();
   /**
-   * The key is the name and the file, so that a delivery which several clusters share is listed
-   * once.
+   * The parts that were not rendered, by their name and file. With that key, a delivery that
+   * several clusters share is listed once.
    */
   readonly #notRendered = new Map<string, NotRenderedSource>();
 
@@ -58,40 +62,47 @@ export class DeployedResults implements Deployed {
     return hasRendered && !this.#selected.hasAll ? this.#root : undefined;
   }
 
+  /** Adds the build of a kustomization, and marks all files that it reads as rendered. */
   addOutcome(selected: SelectedTree, outcome: TreeOutcome): void {
     this.outcomes.set(selected, outcome);
-    for (const file of selected.tree.roles.keys()) this.#rendered.add(file);
+    for (const file of selected.tree.roles.keys()) this.#renderedPaths.add(file);
   }
 
   markRendered(path: string): void {
-    this.#rendered.add(resolve(path));
+    this.#renderedPaths.add(resolve(path));
   }
 
-  /** @param paths The files and the directories that the input comes from. */
+  /** @param paths The files and chart directories for which `inputsFor` returns the input. */
   addInput(input: Input, paths: readonly string[]): void {
     this.inputs.push(input);
     for (const path of paths) append(this.#inputsByPath, path, input);
   }
 
-  /** @param mayBeExplained Whether an error in one of the tree's files makes the finding redundant. */
+  /**
+   * Adds a finding that needs no further check, such as a failed build.
+   * @param tree The kustomization, with all that it includes, in whose build the finding arose.
+   * @param options.mayBeExplained Whether to drop the finding if a file of `tree` has an error of
+   *   its own. For example, a syntax error says more than the failed build that it causes.
+   * @param options.place Revises the finding before the report is written. See `Input.place`.
+   */
   addFinding(
     diagnostic: Diagnostic,
     tree: Tree | undefined,
     { mayBeExplained = false, place }: { mayBeExplained?: boolean; place?: Input['place'] } = {},
   ): void {
     const { nameOf } = this.#selected;
-    const root = dirname(tree === undefined ? diagnostic.file : nameOf(tree.top.file));
+    const directory = dirname(tree === undefined ? diagnostic.file : nameOf(tree.top.file));
     const input = {
-      ...findingInput(diagnostic, root.split(sep).join('/')),
+      ...findingInput(diagnostic, directory.split(sep).join('/')),
       deployedAs: tree === undefined ? [] : [tree.top.file],
       ...(place && { place }),
     };
     const explainedBy = new Set([...(tree?.roles.keys() ?? [])].map(nameOf));
-    this.addInput(mayBeExplained ? { ...input, explainedBy } : input, [
-      realPathOf(diagnostic.file),
-    ]);
+    const paths = [realPathOf(diagnostic.file)];
+    this.addInput(mayBeExplained ? { ...input, explainedBy } : input, paths);
   }
 
+  /** Adds a chart or a delivery to the report's list of what was not checked. */
   addNotRendered(
     type: NotRenderedSource['type'],
     name: string,
@@ -109,22 +120,27 @@ export class DeployedResults implements Deployed {
   }
 
   listNotRendered(): NotRenderedSource[] {
-    return [...this.#notRendered].sort(([a], [b]) => compareAscending(a, b)).map(([, it]) => it);
+    return [...this.#notRendered]
+      .sort(([keyA], [keyB]) => compareAscending(keyA, keyB))
+      .map(([, source]) => source);
   }
 
   listUnrenderedTemplates(): string[] {
-    const all = [...this.charts].flatMap((it) => listUnrenderedTemplates(it, this.usedTemplates));
-    const files = all.filter((file) => isInside(this.#root, file)).sort();
-    const named = files.filter((file) => this.#selected.isNamed(file));
-    return [...new Set([...named, ...files])].map(this.#selected.nameOf);
+    // The templates of a downloaded chart are outside the repository, and are left out.
+    const templates = [...this.charts]
+      .flatMap((chart) => listUnrenderedTemplates(chart, this.usedTemplates))
+      .filter((file) => isInside(this.#root, file))
+      .sort();
+    const namedByUser = templates.filter((file) => this.#selected.isNamed(file));
+    return [...new Set([...namedByUser, ...templates])].map(this.#selected.nameOf);
   }
 
   replaces({ top }: Tree): boolean {
-    return this.#rendered.has(top.file);
+    return this.#renderedPaths.has(top.file);
   }
 
   hasRendered(file: string): boolean {
-    return withParents(file).some((path) => this.#rendered.has(path));
+    return withParents(file).some((path) => this.#renderedPaths.has(path));
   }
 
   inputsFor(files: readonly string[]): Input[] {

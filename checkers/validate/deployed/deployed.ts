@@ -1,5 +1,10 @@
-// The results of rendering one repository's charts and deliveries. The type has a file of its own,
-// so that a run without charts and deliveries does not load the renderers.
+// The results of rendering one repository's Helm charts and its deliveries, which are its Flux and
+// Argo CD objects with the manifests that they apply. `renderDeployed` in render-deployed.ts
+// returns them, and the rest of `validate` checks the objects in them and reports what was left
+// out.
+//
+// The type has a file of its own, so that a run without charts and deliveries does not load the
+// renderers.
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
@@ -8,39 +13,47 @@ import type { NotRenderedSource } from '../types.js';
 import type { ClusterCoverage } from './cluster-coverage.js';
 
 export interface Deployed {
-  /** The builds of the deliveries, and of the roots that have `helmCharts`. */
+  /**
+   * The result of each kustomize build: those for deliveries, and those of the root kustomizations
+   * that have `helmCharts`. A root is a kustomization that no other includes.
+   */
   readonly outcomes: ReadonlyMap<SelectedTree, TreeOutcome>;
-  /** The objects of the charts, and the findings about charts and deliveries. */
+  /** The objects that the charts have rendered, and the findings about charts and deliveries. */
   readonly inputs: readonly Input[];
   /** The real directories of the charts that were rendered. */
   readonly charts: ReadonlySet<string>;
+  /** The number of checked deliveries that were rendered from a path of the repository. */
   readonly deliveryCount: number;
+  /** Tells which files a cluster deploys. */
   readonly coverage: ClusterCoverage;
   /** The problems of the run itself, such as a failed download. */
   readonly errors: ReadonlySet<string>;
   readonly warnings: ReadonlySet<string>;
-  /** The patterns of `eachValues` that match a file. */
+  /** The glob patterns of the option `eachValues` that match a values file. */
   readonly usedPatterns: ReadonlySet<string>;
   /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues: ReadonlySet<string>;
   /**
-   * The repository root, if only some files are selected and anything was rendered. The run then
-   * also loads the repository's other CRDs.
+   * The repository root, if the user has selected only some files and anything was rendered. The
+   * run then also loads the CRDs in the other files, to give the same verdict as a run on the whole
+   * repository.
    */
   readonly partlyCheckedRoot: string | undefined;
-  /**
-   * Whether a root was already built as a part of `outcomes`, so that it needs no build of its own.
-   */
+  /** Whether a build in `outcomes` includes a root, which then needs no build of its own. */
   replaces(root: Tree): boolean;
-  /** Whether a rendering has used a file, which is a real path. */
+  /** Whether a rendering has used the file at a real path. */
   hasRendered(file: string): boolean;
-  /** Returns those of `inputs` that come from one of the files, which are real paths. */
+  /** Returns the `inputs` that come from one of the files at these real paths. */
   inputsFor(files: readonly string[]): Input[];
   /**
-   * Returns what was left out. Call it after the check, which finds the charts that need values.
+   * Returns the charts and deliveries that were not rendered, each with the reason. Call it after
+   * `inputs` are checked, because only that check finds the charts whose defaults lack a value.
    */
   listNotRendered(): NotRenderedSource[];
-  /** Returns the templates that yielded no object, starting with those that the user has named. */
+  /**
+   * Returns the chart templates that have yielded no object, and so were not checked. Those that
+   * the user has named come first.
+   */
   listUnrenderedTemplates(): string[];
   /** Removes the temporary files. */
   close(): void;

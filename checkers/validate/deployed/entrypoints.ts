@@ -1,6 +1,18 @@
-// Finds where the Flux and Argo CD objects of a repository start. An entrypoint is a root, a chart
-// or a directory of plain files that has such objects, and that no delivery applies. Each stands for
-// a cluster of its own, because two clusters often have objects of the same name.
+// Finds the entrypoints of a GitOps repository: the manifests from which its clusters start.
+//
+// A delivery is a Flux or Argo CD object that applies further manifests. An entrypoint contains
+// deliveries, but no delivery from elsewhere applies it. For example, `clusters/prod` has a Flux
+// Kustomization with `path: ./apps`, and `apps` has HelmReleases. Both contain deliveries, but only
+// `clusters/prod` is an entrypoint.
+//
+// Only a rendering shows what a delivery applies, so render-deployed.ts works in rounds:
+// 1. `listCandidates` returns each kustomization, chart and plain directory that contains
+//    deliveries.
+// 2. `chooseTopmost` picks the candidates that are least likely to be applied by another.
+// 3. The caller renders those, drops the candidates that they have applied, and repeats step 2.
+//
+// Each entrypoint is checked as a cluster of its own, because two clusters often have objects of
+// the same name.
 import { basename, dirname, join } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -22,42 +34,44 @@ import { realPathOf } from '../survey.js';
 import type { DataFiles } from './data-files.js';
 
 export type Entrypoint = {
-  /** A real path. */
+  /** The real path of the entrypoint's directory. */
   readonly directory: string;
-  /** The real paths of all files that it reads. */
+  /** The real paths of all files that the entrypoint reads. */
   readonly files: readonly string[];
   /**
-   * The path that stands for the entrypoint. If a delivery applies it, this is no entrypoint after
-   * all.
+   * The path that stands for the candidate, such as its kustomization.yaml or Chart.yaml. If a
+   * delivery turns out to apply this path, the candidate is no entrypoint.
    */
   readonly mainFile: string;
-} & (
-  | { readonly type: 'root'; readonly tree: Tree }
-  | { readonly type: 'files' }
-  | { readonly type: 'chart' }
-  /** The directory that a FluxInstance applies. */
-  | { readonly type: 'synced' }
-);
+} &
+  /** A root kustomization, which no other kustomization includes. */
+  (
+    | { readonly type: 'root'; readonly tree: Tree }
+    /** The files of one directory that no kustomization lists. */
+    | { readonly type: 'files' }
+    /** A chart whose templates have deliveries, such as an Argo CD app of apps. */
+    | { readonly type: 'chart' }
+    /** The directory that a FluxInstance of the Flux Operator applies, by its `spec.sync`. */
+    | { readonly type: 'synced' }
+  );
 
-/**
- * Returns the possible entrypoints. The caller drops each one that another turns out to deliver.
- */
+/** Returns the possible entrypoints, including those that another one turns out to apply. */
 export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint[] {
   const { index, gitOps } = survey;
-  const declaring = new Set([...gitOps.deliveries, ...gitOps.releases]);
+  const deliveryFiles = new Set([...gitOps.deliveries, ...gitOps.releases]);
   const synced = gitOps.bootstrap.syncedDirectories.map((it) => toSyncedEntrypoint(it, survey));
-  if (declaring.size === 0) return synced;
+  if (deliveryFiles.size === 0) return synced;
   const trees = index?.listTrees() ?? [];
   const roots = trees.filter(
-    ({ top, resources }) => !top.isComponent && resources.some((it) => declaring.has(it)),
+    ({ top, resources }) => !top.isComponent && resources.some((it) => deliveryFiles.has(it)),
   );
   const roles = new FileRoles();
-  const byRole = groupBy([...declaring], (file) => roles.of(file));
+  const filesByRole = groupBy([...deliveryFiles], (file) => roles.of(file));
   return [
     ...synced,
     ...roots.map(toRootEntrypoint),
-    ...listPlainDirectories(byRole.get('manifest') ?? [], survey, dataFiles),
-    ...listCharts(byRole.get('chart-template') ?? []),
+    ...listPlainDirectories(filesByRole.get('manifest') ?? [], survey, dataFiles),
+    ...listCharts(filesByRole.get('chart-template') ?? []),
   ];
 }
 
@@ -66,30 +80,41 @@ function toRootEntrypoint(tree: Tree): Entrypoint {
   return { type: 'root', tree, directory, mainFile, files: [...tree.roles.keys()] };
 }
 
-/** Groups the deliveries that no kustomization lists by directory, with the sources and data beside them. */
+/**
+ * Returns one candidate for each directory with deliveries that no kustomization lists. The
+ * candidate also gets the unlisted files in that directory which its deliveries may need: Flux
+ * sources, and ConfigMaps and Secrets with variables or values.
+ */
 function listPlainDirectories(
-  declaring: readonly string[],
+  deliveryFiles: readonly string[],
   { index, gitOps, files }: Survey,
   dataFiles: DataFiles,
 ): Entrypoint[] {
-  const groupUnlisted = (all: readonly string[]): Map<string, string[]> =>
+  const groupUnlisted = (paths: readonly string[]): Map<string, string[]> =>
     groupBy(
-      all.filter((file) => index?.treesByFile.has(file) !== true),
+      paths.filter((file) => index?.treesByFile.has(file) !== true),
       dirname,
     );
-  const isInput = (file: string): boolean =>
+  const isSourceOrData = (file: string): boolean =>
     gitOps.sources.has(file) ||
     dataFiles.has(file) ||
     /\b(?:Helm|OCI)Repository\b/.test(readText(file));
   const filesByDirectory = groupUnlisted(files.map(realPathOf));
-  return [...groupUnlisted(declaring)].map(([directory, own]) => {
-    const inputs = (filesByDirectory.get(directory) ?? []).filter(isInput);
-    const all = [...new Set([...own, ...inputs])];
-    return { type: 'files', directory, mainFile: own[0] ?? directory, files: all };
+  return [...groupUnlisted(deliveryFiles)].map(([directory, ownDeliveryFiles]) => {
+    const neededFiles = (filesByDirectory.get(directory) ?? []).filter(isSourceOrData);
+    return {
+      type: 'files',
+      directory,
+      mainFile: ownDeliveryFiles[0] ?? directory,
+      files: [...new Set([...ownDeliveryFiles, ...neededFiles])],
+    };
   });
 }
 
-/** A subchart is rendered through its parent, so a template belongs to the outermost chart. */
+/**
+ * Returns one candidate for each chart that has one of these templates. A subchart is rendered
+ * through its parent, so a template belongs to the outermost chart around it.
+ */
 function listCharts(templates: readonly string[]): Entrypoint[] {
   const byChart = new Map<string, string[]>();
   for (const file of templates) append(byChart, listChartsAround(dirname(file)).at(-1), file);
@@ -101,57 +126,68 @@ function listCharts(templates: readonly string[]): Entrypoint[] {
   }));
 }
 
-/** Without a kustomization, Flux applies the files and the kustomizations at every depth. */
+/**
+ * Returns the entrypoint for a directory that a FluxInstance applies. If the directory has no
+ * kustomization.yaml, Flux applies the files and the kustomizations at every depth below it.
+ */
 function toSyncedEntrypoint(directory: string, { index, files }: Survey): Entrypoint {
-  const listInputs = (path: string): string[] => [...(index?.findTree(path)?.roles.keys() ?? [])];
+  const listIncludedFiles = (path: string): string[] => [
+    ...(index?.findTree(path)?.roles.keys() ?? []),
+  ];
   const inputs = hasKustomization(directory)
-    ? listInputs(directory)
+    ? listIncludedFiles(directory)
     : files
         .map(realPathOf)
         .filter((file) => isInside(directory, file))
-        .flatMap((file) => (isKustomizationFile(file) ? listInputs(dirname(file)) : file));
+        .flatMap((file) => (isKustomizationFile(file) ? listIncludedFiles(dirname(file)) : file));
   return { type: 'synced', directory, mainFile: directory, files: [...new Set(inputs)] };
 }
 
 /**
- * Returns the candidates to render next: Flux's bootstrap directories, or else those that the
- * fewest other candidates name. If `clusters/prod` names `apps`, it probably delivers `apps` with
- * patches and variables, so it must come first.
+ * Returns the candidates to render next. Those from which Flux is bootstrapped come first. Without
+ * any, the result is the candidates to which the fewest files of other candidates point with a
+ * `path`.
+ *
+ * The order matters: if `clusters/prod` points to `apps`, it probably applies `apps` with patches
+ * and variables, which a rendering of `apps` alone would lack.
  */
 export function chooseTopmost(
   candidates: readonly Entrypoint[],
   gitOps: GitOpsFiles,
 ): Entrypoint[] {
-  const starts = candidates.filter(
+  const bootstrapped = candidates.filter(
     ({ type, files }) =>
       type === 'synced' || files.some((file) => basename(file) === bootstrapFileName),
   );
-  if (starts.length > 0) return starts;
-  const pendingFiles = new Set(candidates.flatMap(({ files }) => files));
+  if (bootstrapped.length > 0) return bootstrapped;
+  const candidateFiles = new Set(candidates.flatMap(({ files }) => files));
   const countReferrers = ({ directory, files }: Entrypoint): number =>
-    gitOps.listFilesNaming(directory).filter((it) => pendingFiles.has(it) && !files.includes(it))
+    gitOps.listFilesNaming(directory).filter((it) => candidateFiles.has(it) && !files.includes(it))
       .length;
-  const byCount = groupBy(candidates, countReferrers);
-  return byCount.get(Math.min(...byCount.keys())) ?? [];
+  const byReferrerCount = groupBy(candidates, countReferrers);
+  return byReferrerCount.get(Math.min(...byReferrerCount.keys())) ?? [];
 }
 
 /**
- * Returns the GitRepositories whose name has the same URL throughout the repository. Each cluster
- * is assumed to have them, because a tool such as Terraform often applies them separately.
+ * Returns one GitRepository for each name that has the same URL throughout the repository. Each
+ * cluster is assumed to have these sources, even if its entrypoint lacks them, because a tool such
+ * as Terraform often applies them separately.
  */
 export function listSharedSources({ gitOps }: Survey, sources: SourceFiles): KubeObject[] {
-  const all = [...gitOps.sources]
+  const gitRepositories = [...gitOps.sources]
     .flatMap((file) => readWrittenManifests(file, sources))
     .map(({ object }) => object)
     .filter((it) => it.kind === 'GitRepository' && isSet(it, 'spec', 'url'));
-  return [...groupBy(all, ({ metadata }) => metadata.name).values()].flatMap((same) =>
-    new Set(same.map((it) => getString(it, 'spec', 'url'))).size === 1 ? same.slice(0, 1) : [],
-  );
+  const byName = groupBy(gitRepositories, ({ metadata }) => metadata.name);
+  return [...byName.values()].flatMap((definitions) => {
+    const urls = new Set(definitions.map((it) => getString(it, 'spec', 'url')));
+    return urls.size === 1 ? definitions.slice(0, 1) : [];
+  });
 }
 
 /**
- * Returns the objects of a file as they are written. A document that is not a Kubernetes object is
- * skipped here, because the file's own check reports it.
+ * Returns the objects of a file as they are written, without a build. A document that is not a
+ * Kubernetes object is skipped here, because the ordinary check of the file reports it.
  */
 export const readWrittenManifests = (file: string, sources: SourceFiles): RenderedManifest[] =>
   sources.objectsOf(file).flatMap((written) =>

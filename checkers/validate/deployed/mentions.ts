@@ -1,5 +1,15 @@
-// Reads from a file's text which directories its deliveries and patches may point to. Nothing is
-// built, so the result may list too many. cluster-reach.ts follows them.
+// Reads from a file's text which directories its Flux and Argo CD objects, or its patches of such
+// objects, may point to. cluster-reach.ts follows those directories, to decide without a build
+// whether a cluster can deploy a certain file. For example, this mentions `./apps/prod`:
+//
+//   kind: Kustomization
+//   spec:
+//     path: ./apps/${ENV}
+//     postBuild: {substitute: {ENV: prod}}
+//
+// `parseMentions` collects the paths and variables of one file, and `listDirectories` combines
+// those of several files. The result may have too many directories, but must not lack one. If the
+// text does not show a path, as when a kustomize replacement computes it, `hasOtherPaths` says so.
 import { posix } from 'node:path';
 import {
   getObject,
@@ -17,16 +27,17 @@ import {
 import { withValueAt } from '../../repository/helm/set-values.js';
 import { parseFields } from '../../repository/files/source-files.js';
 
-/** The paths, components and variables that the deliveries and patches of one file set. */
+/** The settings in one file that decide which directories Flux or Argo CD applies. */
 export interface Mentions {
+  /** Each `spec.path` of Flux and `source.path` of Argo CD. `''` is the repository root. */
   readonly paths: string[];
-  /**
-   * A component is relative to its delivery's path. A patch may change that, so all paths are
-   * tried.
-   */
+  /** The entries of `components`, each of which is relative to the `path` of its object. */
   readonly components: string[];
-  readonly variables: (readonly [name: string, value: string])[];
-  /** Whether a variable may have a value that is not among `variables`. */
+  /** The entries of `postBuild.substitute`. */
+  readonly variables: { readonly name: string; readonly value: string }[];
+  /**
+   * Whether a variable may have a value that is not among `variables`, as from `substituteFrom`.
+   */
   hasOtherVariables: boolean;
   /** Whether the file may lead to a path that is not among `paths`, as through a replacement. */
   hasOtherPaths: boolean;
@@ -35,25 +46,23 @@ export interface Mentions {
 /** If a path has more expansions than this, its remaining variables are treated as unknown. */
 const maxExpansions = 100;
 
-/** Each setting of interest is below `spec`, so a text without that word is not parsed. */
-const pathSetting = /spec\b/;
+/** Each setting of interest is below `spec`, so a text without that word need not be parsed. */
+const specWord = /spec\b/;
 /**
- * Matches a replacement of a path, such as `spec.path`, and an ExternalArtifact, whose paths differ
- * from those of the repository.
+ * Matches the target of a kustomize replacement that sets a path, such as `spec.path`. It also
+ * matches Flux's ExternalArtifact, a source whose paths differ from those of the repository.
  */
 const computedPath = /\bspec\.(?:path|components|sources?)\b|\bExternalArtifact\b/;
-/** Matches a replacement of a whole `spec`. */
+/** Matches a kustomize replacement that sets a whole `spec`, as with `fieldPaths: [spec]`. */
 const replacedSpec = /\bfieldPaths\b[^:]*:[^:]*\bspec\b(?![.:])/;
-/**
- * Whether a transformer's configuration names a field such as `spec/path`, and so computes its
- * value.
- */
-const transformsPath = (text: string): boolean =>
-  /\b(?:fieldSpecs|namePrefix|nameSuffix|targets)\b/.test(text) &&
-  /\bspec\/(?:path|components|sources?|postBuild)\b/.test(text);
-/** Matches an object that may use a local chart, which can yield any further delivery. */
+/** Matches an object or a kustomization that may render a chart. */
 const chartUser = /\b(?:HelmRelease|Application|helmCharts)\b/;
 
+/**
+ * @param options.isPatch Whether kustomizations include the file, but never as a resource.
+ * @param options.hasLocalCharts Whether the repository has a chart. The templates of a chart may
+ *   yield a Flux or Argo CD object with any path.
+ */
 export function parseMentions(
   file: string,
   content: string,
@@ -71,97 +80,130 @@ export function parseMentions(
       transformsPath(text) ||
       (hasLocalCharts && chartUser.test(text)),
   };
-  if (!pathSetting.test(text)) return mentions;
+  if (!specWord.test(text)) return mentions;
   for (const { value, document } of parseFields(file, text)) {
+    // A document with a syntax error may have a path that the parser has not reached.
     mentions.hasOtherPaths ||= document.error !== undefined;
     addMentions(value, mentions, { isPatch });
   }
   return mentions;
 }
 
-/** The CRDs of Flux name all its fields, and so would match each of the patterns above. */
+/**
+ * Removes the CRDs from a text. Those of Flux describe all its fields, and so match the patterns.
+ */
 const withoutCrds = (text: string): string =>
   text
     .split(/^(?=---)/m)
-    .filter((it) => !/^kind: CustomResourceDefinition$/m.test(it))
+    .filter((document) => !/^kind: CustomResourceDefinition$/m.test(document))
     .join('');
 
 /**
- * Adds the paths, components and variables at any depth of a value, including its inline patches.
+ * Whether a text configures a kustomize transformer to change a path or a variable, as with
+ * `fieldSpecs: [{path: spec/path}]`.
  */
+const transformsPath = (text: string): boolean =>
+  /\b(?:fieldSpecs|namePrefix|nameSuffix|targets)\b/.test(text) &&
+  /\bspec\/(?:path|components|sources?|postBuild)\b/.test(text);
+
+/** Adds the paths, components and variables at any depth of a YAML value to `mentions`. */
 function addMentions(
   value: Json | undefined,
   mentions: Mentions,
   { isPatch }: { isPatch: boolean },
 ): void {
-  if (typeof value === 'string' && pathSetting.test(value))
+  // A string may be an inline patch, as in `patch: |`.
+  if (typeof value === 'string' && specWord.test(value))
     for (const inline of parseFields('', value))
       if (typeof inline.value === 'object') addMentions(inline.value, mentions, { isPatch: true });
   if (Array.isArray(value)) for (const item of value) addMentions(item, mentions, { isPatch });
   if (!isJsonObject(value)) return;
   if (isSet(value, 'op')) {
-    addOperation(value, mentions);
+    addJsonPatchOperation(value, mentions);
     return;
   }
   addSpec(value, mentions, { isPatch });
   for (const member of Object.values(value)) addMentions(member, mentions, { isPatch });
 }
 
-/** Reads a JSON patch operation on `/spec/path` like the merge patch `{spec: {path: VALUE}}`. */
-function addOperation(operation: JsonObject, mentions: Mentions): void {
+/** Reads `{op: replace, path: /spec/path, value: X}` like the merge patch `{spec: {path: X}}`. */
+function addJsonPatchOperation(operation: JsonObject, mentions: Mentions): void {
   const keys = getString(operation, 'path').split('/').slice(1);
-  const path = keys.map((key) => (/^(?:-|\d+)$/.test(key) ? 0 : key));
   // The operations `copy`, `move` and `remove` have no value, so their result is unknown.
-  mentions.hasOtherPaths ||= !('value' in operation) && computedPath.test(keys.join('.'));
-  mentions.hasOtherVariables ||= !('value' in operation) && keys.includes('postBuild');
-  addMentions(withValueAt({}, path, operation['value'] ?? null), mentions, { isPatch: true });
+  if (!('value' in operation)) {
+    mentions.hasOtherPaths ||= computedPath.test(keys.join('.'));
+    mentions.hasOtherVariables ||= keys.includes('postBuild');
+  }
+  // The position in a list does not matter, so each index, and the `-` that appends, becomes 0.
+  const path = keys.map((key) => (/^(?:-|\d+)$/.test(key) ? 0 : key));
+  const mergePatch = withValueAt({}, path, operation['value'] ?? null);
+  addMentions(mergePatch, mentions, { isPatch: true });
 }
 
-/** Flux has its settings in `spec`, and Argo CD in `spec.source` or `spec.sources`. */
-function addSpec(value: JsonObject, mentions: Mentions, { isPatch }: { isPatch: boolean }): void {
-  const spec = getObject(value, 'spec');
-  const isFluxKustomization = !isPatch && spec !== undefined && value['kind'] === 'Kustomization';
-  for (const source of [spec, getObject(spec, 'source'), ...getObjects(spec, 'sources')]) {
-    // A delivery without a path delivers the repository root.
+/** Adds the settings of one object. Flux has them in `spec`, and Argo CD in its sources. */
+function addSpec(object: JsonObject, mentions: Mentions, { isPatch }: { isPatch: boolean }): void {
+  const spec = getObject(object, 'spec');
+  const isFluxKustomization = !isPatch && spec !== undefined && object['kind'] === 'Kustomization';
+  for (const settings of [spec, getObject(spec, 'source'), ...getObjects(spec, 'sources')]) {
+    // Without a `path`, a Flux Kustomization and an Argo CD Git source apply the repository root. A
+    // patch of a Kustomization without a `path` only leaves the path as it is.
+    const isArgoSource = isSet(settings, 'repoURL');
     const defaultsToRoot = isFluxKustomization
-      ? source === spec
-      : isSet(source, 'repoURL') && !isSet(source, 'chart');
-    if (source?.['path'] !== undefined || defaultsToRoot)
-      mentions.paths.push(getString(source, 'path'));
+      ? settings === spec
+      : isArgoSource && !isSet(settings, 'chart');
+    if (settings?.['path'] !== undefined || defaultsToRoot)
+      mentions.paths.push(getString(settings, 'path'));
     // In Argo CD, `ref` lets another source read values from any file of this repository.
-    if (isSet(source, 'repoURL') && isSet(source, 'ref')) mentions.paths.push('');
+    if (isArgoSource && isSet(settings, 'ref')) mentions.paths.push('');
     mentions.components.push(
-      ...getStrings(source, 'components'),
-      ...getStrings(source, 'kustomize', 'components'),
+      ...getStrings(settings, 'components'),
+      ...getStrings(settings, 'kustomize', 'components'),
     );
   }
   for (const [name, text] of Object.entries(getObject(spec, 'postBuild', 'substitute') ?? {}))
-    mentions.variables.push([name, stringOrEmpty(text).replaceAll(/["']/g, '')]);
+    mentions.variables.push({ name, value: stringOrEmpty(text).replaceAll(/["']/g, '') });
 }
 
 /**
- * Returns the mentioned directories, with their variables expanded. A path with an unknown variable
- * is cut before it, so `apps/${ENV}/web` becomes `apps/`.
+ * Returns the directories that some files mention, with their variables expanded. A path with an
+ * unknown variable is cut before that variable, so `apps/${ENV}/web` becomes `apps/`.
  */
 export function listDirectories(mentions: readonly Mentions[]): string[] {
+  // If any variable may have an unknown value, all variables are treated as unknown.
   const variables = mentions.some((it) => it.hasOtherVariables)
     ? []
     : mentions.flatMap((it) => it.variables);
-  const expand = (written: string): string[] => {
-    let paths = [written];
-    for (const [use, name] of written.matchAll(/\$\{(\w+)\}/g)) {
-      // A definition such as `ENV: ${ENV}` only passes the variable on, and adds no value.
-      const values = new Set(
-        variables.flatMap(([key, it]) => (key === name && it !== use ? it : [])),
-      );
-      if (values.size === 0 || paths.length * values.size > maxExpansions) break;
-      paths = paths.flatMap((path) => [...values].map((it) => path.replace(use, () => it)));
-    }
-    return paths;
-  };
-  const paths = [...new Set(mentions.flatMap((it) => it.paths))].flatMap(expand);
-  const components = [...new Set(mentions.flatMap((it) => it.components))].flatMap(expand);
-  return [...paths, ...paths.flatMap((path) => components.map((it) => posix.join(path, it)))].map(
-    (path) => path.replace(/[^/]*[${].*/s, ''),
+  const expandAll = (written: readonly string[]): string[] =>
+    [...new Set(written)].flatMap((path) => expandVariables(path, variables));
+  const paths = expandAll(mentions.flatMap((it) => it.paths));
+  const components = expandAll(mentions.flatMap((it) => it.components));
+  // A patch may change the path to which a component is relative, so each path is tried.
+  const componentPaths = paths.flatMap((path) =>
+    components.map((component) => posix.join(path, component)),
   );
+  return [...paths, ...componentPaths].map(cutAtFirstVariable);
 }
+
+/**
+ * Returns a path with each combination of its variables' values. The expansion stops at the first
+ * variable that has no known value.
+ */
+function expandVariables(writtenPath: string, variables: Mentions['variables']): string[] {
+  let paths = [writtenPath];
+  for (const [expression, usedName] of writtenPath.matchAll(/\$\{(\w+)\}/g)) {
+    // A definition such as `ENV: ${ENV}` only passes the variable on, and adds no value.
+    const values = new Set(
+      variables.flatMap(({ name, value }) =>
+        name === usedName && value !== expression ? value : [],
+      ),
+    );
+    if (values.size === 0 || paths.length * values.size > maxExpansions) break;
+    paths = paths.flatMap((path) =>
+      [...values].map((value) => path.replace(expression, () => value)),
+    );
+  }
+  return paths;
+}
+
+/** Cuts a path before the first segment that has Flux's `${…}` or an ApplicationSet's `{{…}}`. */
+const cutAtFirstVariable = (path: string): string => path.replace(/[^/]*[${].*/s, '');

@@ -1,6 +1,15 @@
-// Renders everything that a plain kustomize build does not cover, in this order: the deliveries of
-// each cluster, the roots that have `helmCharts`, and the local charts. A run on a few files skips
-// what those files cannot affect.
+// Renders the parts of a repository that a plain kustomize build does not cover. The input is the
+// survey of the repository, which lists its kustomizations, charts, and Flux and Argo CD objects.
+// The result is a `Deployed`, with the objects to check and the findings about failed renderings.
+//
+// There are three stages:
+// 1. The clusters. Each starts at an entrypoint such as `clusters/prod` (see entrypoints.ts), and
+//    consists of deliveries: Flux or Argo CD objects, each with the manifests that it applies.
+// 2. The root kustomizations, which no other includes, that have `helmCharts`, unless a delivery
+//    has already built them.
+// 3. The charts of the repository, with their own values files.
+//
+// A run on a few files, such as `validate apps/web`, skips what those files cannot affect.
 import { existsSync } from 'node:fs';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -39,9 +48,11 @@ import { openRemoteCharts } from './remote-charts.js';
 import { SelectedFiles } from './selected-files.js';
 
 interface Options extends RunContext {
+  /** The files and directories to check. */
   readonly paths: readonly string[];
   /**
-   * A chart that one of these paths names gets a warning for each unchecked part. Default: `paths`.
+   * The paths that the user has named. A chart that one of them names gets a warning for each part
+   * that was not checked. The default is `paths`.
    */
   readonly namedPaths?: readonly string[];
   readonly run: Run;
@@ -84,7 +95,7 @@ class RepositoryRenderer {
     const { root } = survey.repository;
     const repository = new SourceResolver(root, { workTree: root, sources: host.sources });
     const index = repository.kustomizations;
-    const found = new Set(survey.files.map(realPathOf));
+    const surveyedFiles = new Set(survey.files.map(realPathOf));
     this.#survey = survey;
     this.#selected = selected;
     this.#results = results;
@@ -96,9 +107,9 @@ class RepositoryRenderer {
       cache,
       secrets,
       isOffline: true,
-      // A file that `.gitignore` matches may still be tracked, in which case the search has found
-      // it.
-      isLocalOnly: (file) => !found.has(file) && isIgnoredByGit(file),
+      // A file that Git ignores is in no commit, so Flux and Argo CD do not see it. A tracked file
+      // may match `.gitignore` too, but the survey lists such a file.
+      isLocalOnly: (file) => !surveyedFiles.has(file) && isIgnoredByGit(file),
       signal,
     };
     const provenance = new Provenance(index, selected);
@@ -126,38 +137,28 @@ class RepositoryRenderer {
   async render(): Promise<void> {
     await this.#renderClusters();
     const roots = (this.#survey.index?.listTrees() ?? []).filter((it) => !it.top.isComponent);
+    // A chart that a kustomization gives values to need not be valid with its defaults alone.
     for (const chart of roots.flatMap(listChartEntries)) this.#charts.markDeclared(chart.localPath);
     await inParallel(roots, (root) => this.#renderRootWithCharts(root), maxParallelRenderers);
     await this.#charts.renderLocalCharts();
   }
 
   /**
-   * Renders the possible entrypoints in rounds, and drops those that an earlier round has
-   * delivered.
+   * Renders the possible entrypoints in rounds. After each round, it drops the candidates that a
+   * rendered delivery has applied, because those are part of another entrypoint's cluster.
    */
   async #renderClusters(): Promise<void> {
     const index = this.#survey.index ?? this.#context.repository.kustomizations;
     const reach = new ClusterReach(this.#survey, this.#selected, index);
-    // With --source, a path may be relative to another directory, which `ClusterReach` cannot
-    // follow.
-    const hasOtherRoots = this.#options.run.settings.source.length > 0;
     const collector = this.#collector;
     let candidates = listCandidates(this.#survey, collector.dataFiles);
     while (candidates.length > 0) {
       const entrypoints = chooseTopmost(candidates, this.#survey.gitOps);
-      const clusters = new Map(entrypoints.map((it): [Entrypoint, Cluster[]] => [it, []]));
-      const follow = async ([entrypoint, found]: [Entrypoint, Cluster[]]): Promise<void> => {
-        if (!hasOtherRoots && !reach.mayReachSelection(entrypoint)) return;
-        for (const entry of await this.#renderEntrypoint(entrypoint))
-          found.push(await collector.collect(entrypoint, entry));
-      };
-      await inParallel(clusters, follow, maxParallelRenderers);
-      // If several deliveries share a mistake, the report has the message of the first. The
-      // clusters are therefore added in a fixed order, and not as their renderings finish.
-      for (const [entrypoint, found] of clusters)
-        for (const cluster of found) this.#addCluster(cluster, entrypoint);
+      const clustersByEntrypoint = await this.#collectClusters(entrypoints, reach);
+      for (const [entrypoint, clusters] of clustersByEntrypoint)
+        for (const cluster of clusters) this.#addCluster(cluster, entrypoint);
       candidates = candidates.filter(
-        (it) => !clusters.has(it) && !collector.hasDelivered(it.mainFile),
+        (it) => !clustersByEntrypoint.has(it) && !collector.hasDelivered(it.mainFile),
       );
     }
     for (const name of collector.unusedSources)
@@ -165,43 +166,71 @@ class RepositoryRenderer {
   }
 
   /**
-   * Returns the entrypoint's own objects: one rendering, or for a chart one for each case. A failed
-   * build is not reported here, because the ordinary check of the root reports it.
+   * Renders the clusters of some entrypoints in parallel. The result has the order of
+   * `entrypoints`, and not that in which the renderings finish. If several deliveries share a
+   * mistake, the report shows the message of the first, so a fixed order keeps the report the same
+   * in each run.
+   */
+  async #collectClusters(
+    entrypoints: readonly Entrypoint[],
+    reach: ClusterReach,
+  ): Promise<Map<Entrypoint, Cluster[]>> {
+    // With --source, a delivery's path may be relative to another directory, which `ClusterReach`
+    // cannot follow.
+    const maySkipClusters = this.#options.run.settings.source.length === 0;
+    const clustersByEntrypoint = new Map<Entrypoint, Cluster[]>(entrypoints.map((it) => [it, []]));
+    const collect = async ([entrypoint, clusters]: [Entrypoint, Cluster[]]): Promise<void> => {
+      if (maySkipClusters && !reach.mayReachSelection(entrypoint)) return;
+      for (const entry of await this.#renderEntrypoint(entrypoint))
+        clusters.push(await this.#collector.collect(entrypoint, entry));
+    };
+    await inParallel(clustersByEntrypoint, collect, maxParallelRenderers);
+    return clustersByEntrypoint;
+  }
+
+  /**
+   * Returns the entrypoint's own objects. Each rendering starts one cluster. There is usually one,
+   * but a chart has one for each set of values, such as `values-dev.yaml` and `values-prod.yaml`. A
+   * failed build is not reported here, because the ordinary check of the kustomization reports it.
    */
   async #renderEntrypoint(entrypoint: Entrypoint): Promise<Rendering[]> {
-    const { sources } = this.#options.host;
-    const asWritten = (files: readonly string[]): Rendering[] => {
-      const manifests = files.flatMap((file) => readWrittenManifests(file, sources));
-      return [
-        { manifests: manifests.filter(({ object }) => !isPatchOfDelivery(object)), errors: [] },
-      ];
-    };
     if (entrypoint.type === 'chart') return this.#charts.renderEntrypoint(entrypoint.directory);
-    if (entrypoint.type === 'files') return asWritten(entrypoint.files);
+    if (entrypoint.type === 'files') return [this.#readWithoutBuild(entrypoint.files)];
     const { directory: path } = entrypoint;
     const resources = entrypoint.type === 'root' ? entrypoint.tree.resources : [];
-    // The root has only HelmReleases whose charts are unavailable. Listing those needs no build.
+    // If a root's only deliveries are HelmReleases, and the run has no chart to render them with,
+    // the report only lists them as not rendered. That needs no build.
     if (entrypoint.type === 'root' && !this.#collector.leadsToDeliveries(entrypoint.tree))
-      return asWritten(resources);
+      return [this.#readWithoutBuild(resources)];
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);
     try {
       const context = { ...this.#context, requireBuildable: requireOnlyLocalWork };
       return [await renderEntrypoint(path, context)];
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      for (const { manifests } of asWritten(resources))
-        for (const { object, position } of manifests.filter((it) => gitOpsKindOf(it.object))) {
-          const name = `${object.kind} ${object.metadata.name ?? ''}`;
-          this.#results.addNotRendered('delivery', name, position?.file ?? path, error);
-        }
+      // The entrypoint must not be built, as when it has a plugin, so its deliveries are not
+      // checked.
+      for (const { object, position } of this.#readWithoutBuild(resources).manifests) {
+        if (gitOpsKindOf(object) === undefined) continue;
+        const name = `${object.kind} ${object.metadata.name ?? ''}`;
+        this.#results.addNotRendered('delivery', name, position?.file ?? path, error);
+      }
       return [{ manifests: [], errors: [] }];
     }
   }
 
+  #readWithoutBuild(files: readonly string[]): Rendering {
+    const { sources } = this.#options.host;
+    const manifests = files.flatMap((file) => readWrittenManifests(file, sources));
+    return { manifests: manifests.filter(({ object }) => !isPatchOfDelivery(object)), errors: [] };
+  }
+
+  /** Records which files a rendered cluster deploys, and reports on its deliveries. */
   #addCluster(cluster: Cluster, entrypoint: Entrypoint): void {
     const { coverage } = this.#results;
     if (cluster.type !== 'undeployed') coverage.addCluster(cluster, entrypoint);
     for (const delivery of cluster.deliveries) {
+      // A HelmRelease deploys a chart, and no directory of manifests, so the coverage omits it.
       if (delivery.manifest.kind !== 'HelmRelease')
         coverage.addDelivery(this.#provenance.fileOf(delivery.manifest), {
           isRendered: !isUnrendered(delivery),
@@ -213,39 +242,39 @@ class RepositoryRenderer {
 
   #addDelivery(delivery: Delivery, cluster: Cluster): void {
     const { manifest: owner, trees = [], omissions = [], locations } = delivery;
-    for (const { position } of delivery.manifests)
-      if (trees.length === 0 && position) this.#results.markRendered(position.file);
-    if (omissions.some((it) => it instanceof Unaffected) && locations.length === 0) return;
-    if (!this.#collector.isAffected(owner, trees)) return;
-    if (locations.length > 0) this.#results.deliveryCount++;
-    this.#checks.addOmissions(
-      { ...delivery, omissions: omissions.filter((it) => !(it instanceof Unaffected)) },
-      cluster,
-    );
+    // A plain Argo CD directory has no kustomization, so its files are marked one by one.
+    if (trees.length === 0)
+      for (const { position } of delivery.manifests)
+        if (position) this.#results.markRendered(position.file);
+    const hasRenderedPaths = locations.length > 0;
+    const wasSkipped = !hasRenderedPaths && omissions.some((it) => it instanceof Unaffected);
+    // A delivery that no selected file affects may still have been built, to find further
+    // deliveries or sources. It is not checked.
+    if (wasSkipped || !this.#collector.isAffected(owner, trees)) return;
+    if (hasRenderedPaths) this.#results.deliveryCount++;
+    const reportedOmissions = omissions.filter((it) => !(it instanceof Unaffected));
+    this.#checks.addOmissions({ ...delivery, omissions: reportedOmissions }, cluster);
     this.#checks.addBuild(delivery, owner, cluster);
   }
 
   /**
-   * Builds a root that has `helmCharts`. If that is impossible, the root later gets `not-built`.
+   * Builds a root kustomization if it has `helmCharts`. If none of those charts can be rendered, no
+   * build is recorded here, and the ordinary check of the root later gives the warning `not-built`.
    */
   async #renderRootWithCharts(root: Tree): Promise<void> {
     const entries = listChartEntries(root);
-    if (
-      entries.length === 0 ||
-      this.#results.replaces(root) ||
-      !this.#collector.isAffected(undefined, [root])
-    )
-      return;
+    if (entries.length === 0) return;
+    const isAlreadyBuilt = this.#results.replaces(root);
+    if (isAlreadyBuilt || !this.#collector.isAffected(undefined, [root])) return;
     const { directory: path, file } = root.top;
-    const report = (name: string, reason: NotRendered): void => {
-      this.#results.addNotRendered('chart', name, file, reason);
+    const reportNotRendered = (chartName: string, reason: NotRendered): void => {
+      this.#results.addNotRendered('chart', chartName, file, reason);
     };
-    if (
-      !usesRemoteCharts(this.#options.run) &&
-      !entries.some(({ localPath }) => existsSync(localPath))
-    ) {
+    const hasAvailableChart =
+      usesRemoteCharts(this.#options.run) || entries.some(({ localPath }) => existsSync(localPath));
+    if (!hasAvailableChart) {
       for (const { fields } of entries)
-        report(getString(fields, 'name'), new RemoteSource('it is remote'));
+        reportNotRendered(getString(fields, 'name'), new RemoteSource('it is remote'));
       return;
     }
     const overlay = { path, entries: [path], fields: {}, helm: this.#charts.capabilities };
@@ -255,24 +284,32 @@ class RepositoryRenderer {
         requireBuildable: requireOnlyLocalWork,
       });
       const { omittedCharts = [] } = build;
-      for (const { name, reason } of omittedCharts) report(name, reason);
+      for (const { name, reason } of omittedCharts) reportNotRendered(name, reason);
       this.#checks.addUnpublishedCharts(build);
-      // If no chart was rendered, the build is discarded, and the root later gets `not-built`.
-      if (omittedCharts.length < entries.length) this.#checks.addBuild(build, undefined);
+      const hasRenderedChart = omittedCharts.length < entries.length;
+      if (hasRenderedChart) this.#checks.addBuild(build, undefined);
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      for (const { fields } of entries) report(getString(fields, 'name'), error);
+      for (const { fields } of entries) reportNotRendered(getString(fields, 'name'), error);
     }
   }
 }
 
-/** Whether a Flux or Argo CD object has no source, and so is probably an unlisted patch. */
+/**
+ * The fields below `spec` in which a Kustomization, a HelmRelease or an Application has its source.
+ */
+const sourceFields = [
+  ['sourceRef'],
+  ['chart', 'spec', 'sourceRef'],
+  ['chartRef'],
+  ['source', 'repoURL'],
+  ['sources'],
+];
+
+/**
+ * Whether a Flux or Argo CD object has no source. Such an object is probably a patch that no
+ * kustomization lists, and is not rendered as a delivery.
+ */
 const isPatchOfDelivery = (object: KubeObject): boolean =>
   ['Kustomization', 'HelmRelease', 'Application'].includes(object.kind) &&
-  ![
-    ['sourceRef'],
-    ['chart', 'spec', 'sourceRef'],
-    ['chartRef'],
-    ['source', 'repoURL'],
-    ['sources'],
-  ].some((path) => isSet(object, 'spec', ...path));
+  !sourceFields.some((path) => isSet(object, 'spec', ...path));

@@ -1,18 +1,20 @@
-// The files of a repository that the user has selected. A run skips what they do not affect.
+// Holds the files of a repository that the user has selected: those at or below the arguments of
+// the command. `validate apps/web` selects each YAML and JSON file below `apps/web`. To save time,
+// the renderers skip each chart and each Flux or Argo CD object that no selected file affects.
 import { dirname, relative } from 'node:path';
 import { isInside, type Repository } from '../../repository/files/root.js';
 import { displayNameOf, realPathOf, type SurveyedRepository } from '../survey.js';
 
-/** All paths are real paths. */
+/** The methods take real paths, in which symbolic links are resolved. */
 export class SelectedFiles {
   /** Whether the whole repository is selected. */
   readonly hasAll: boolean;
   readonly #repository: Repository;
-  /** The name of each file, as the user has given it or the search has found it. */
+  /** The name in the report for each selected file, by its real path. */
   readonly #names = new Map<string, string>();
   /** Each directory that has a selected file at any depth. */
   readonly #directories = new Set<string>();
-  /** The arguments of the run. */
+  /** The real paths of the command's arguments, other than the working directory. */
   readonly #namedPaths: readonly string[];
 
   constructor(
@@ -21,26 +23,32 @@ export class SelectedFiles {
   ) {
     this.hasAll = isSearched;
     this.#repository = repository;
-    // `.` does not count as naming a chart, even if the whole repository is one chart.
+    // A chart that an argument names is checked more strictly than one that a search has found.
+    // `validate .` is a search, even if the whole repository is one chart.
     this.#namedPaths = paths.filter((path) => relative('.', path) !== '').map(realPathOf);
+    // If symbolic links give a file several names, the reversed order lets the first name win.
     for (const name of selectedFiles.toReversed()) {
       const file = realPathOf(name);
       this.#names.set(file, name);
-      for (let it = dirname(file); !this.#directories.has(it); it = dirname(it))
-        this.#directories.add(it);
+      for (let parent = dirname(file); !this.#directories.has(parent); parent = dirname(parent))
+        this.#directories.add(parent);
     }
   }
 
-  /** Whether a path is a selected file, or a directory with one. */
+  /** Whether a path is a selected file, or a directory that contains one. */
   has(path: string): boolean {
     return this.hasAll || this.#names.has(path) || this.#directories.has(path);
   }
 
-  /** Whether an argument of the run is the directory, or is below it. */
-  isNamed(directory: string): boolean {
-    return this.#namedPaths.some((path) => isInside(directory, path));
+  /**
+   * Whether an argument of the command is this path, or is below it. For example,
+   * `validate charts/web/values.yaml` names the chart `charts/web`, but `validate charts` does not.
+   */
+  isNamed(path: string): boolean {
+    return this.#namedPaths.some((namedPath) => isInside(path, namedPath));
   }
 
+  /** Returns the name under which the report shows a file, whether or not it is selected. */
   readonly nameOf = (file: string): string =>
     this.#names.get(file) ?? displayNameOf(file, this.#repository);
 }
