@@ -1,5 +1,10 @@
-// An object may be valid as written, and become invalid through its delivery. This file finds the
-// Flux variable, or the setting such as `targetNamespace`, that is then at fault.
+// An object may be valid in its own file, and become invalid through its delivery, which is the
+// Flux or Argo CD object that applies it. This file finds the part of the delivery that is at
+// fault, so that the problem is reported where the user must fix it. There are two causes:
+// - A Flux variable. With `replicas: ${COUNT}` in a Deployment and `COUNT: two` in
+//   `postBuild.substitute`, the problem belongs at `COUNT: two`.
+// - A setting of the delivery. With `targetNamespace: My_Team`, each object gets an invalid
+//   namespace, and the problem belongs at `targetNamespace`.
 import {
   stringOrEmpty,
   type Json,
@@ -16,9 +21,10 @@ import {
 import type { SourceField } from '../../repository/files/source-files.js';
 import type { Trace } from '../kustomize/trace-field.js';
 
-/** A Flux variable, with the place of its definition. */
+/** A Flux variable. */
 export interface Variable {
   readonly value: string;
+  /** The field that defines the variable, if its place in a file is known. */
   readonly at: SourceField | undefined;
 }
 
@@ -34,47 +40,69 @@ const editingFields = new Set([
   'postRenderers',
 ]);
 
+/** Matches all of `${SIZE}`. */
 const variableReference = /\$\{[^}]*\}/g;
+/** Matches `SIZE` in `${SIZE}`. */
 const variableName = /(?<=\$\{)\w+/g;
+/** Matches an empty text, or a unit such as `Gi`, `m` or `%`. */
 const optionalUnit = /^(?:[KMGT]i?|m|%)?$/;
 
-/** Whether a text can make a name or a label invalid, by its characters or by its length. */
+/**
+ * Whether a text can make a name or a label that contains it invalid. A text is taken to be safe if
+ * it has only the characters of a DNS name, and at most 53 of them, like the name of a Helm
+ * release.
+ */
 export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
 
 /**
- * Returns the definition of the variable that makes a field invalid. That is a variable which is
- * the whole value apart from a unit, as in `${SIZE}Gi`, or one that is not valid in a name.
+ * Returns the definition of the variable that makes a field invalid, or undefined if no variable is
+ * clearly at fault. A variable is blamed in two cases:
+ * - The field has nothing but variables and a unit, as in `${SIZE}Gi`.
+ * - The variable's value is not valid in a name, as in `web-${ENV}` with `ENV: Prod`.
+ * @param trace Where the invalid field is written, with its text before the substitution.
  */
 export function findFaultyVariable(
   problem: Problem,
-  { at }: Trace,
+  trace: Trace,
   findVariable: (name: string) => Variable | undefined,
 ): SourceField | undefined {
-  // Missing quotes are reported at the use, because the same variable may be valid elsewhere.
+  // A problem with a key does not come from the value. Missing quotes, as in `value: ${PORT}`, are
+  // reported at the use, because the same variable may be valid in a field that takes a number.
   if (problem.isAtKey === true || needsQuotes(problem)) return undefined;
-  const text = stringOrEmpty(at.value);
-  const isWholeValue = optionalUnit.test(text.replaceAll(variableReference, ''));
-  return (text.match(variableName) ?? [])
-    .flatMap((name) => findVariable(name) ?? [])
-    .find(({ value }) => isWholeValue || mayBreakName(value))?.at;
+  const writtenText = stringOrEmpty(trace.at.value);
+  const hasOnlyVariables = optionalUnit.test(writtenText.replaceAll(variableReference, ''));
+  const variables = (writtenText.match(variableName) ?? []).flatMap(
+    (name) => findVariable(name) ?? [],
+  );
+  return variables.find(({ value }) => hasOnlyVariables || mayBreakName(value))?.at;
 }
 
-/** Returns the path of the delivery's setting from which a faulty value comes. */
+/**
+ * Returns the path of the delivery's setting that makes a field invalid, such as
+ * `spec.targetNamespace`, or undefined if there is none. A setting is blamed if its text is the
+ * whole invalid value, or a part of that value which is not valid in a name, like
+ * `namePrefix: Prod_`.
+ * @param owner The Flux or Argo CD object.
+ * @param builtObject The object that has the problem, as the delivery would apply it.
+ * @param trace Where the invalid field is written.
+ */
 export function findFaultySetting(
   owner: KubeObject,
-  { path }: Problem,
-  object: JsonObject,
+  problem: Problem,
+  builtObject: JsonObject,
   trace: Trace,
 ): FieldPath | undefined {
-  const built = memberAt(object, path);
-  if (typeof built !== 'string' || built === trace.at.value) return undefined;
-  const setsValue = (value: Json | undefined, at: FieldPath): boolean => {
-    if (typeof value !== 'string' || value === '' || !isEditingSetting(at)) return false;
-    const isInvalidPart = built.includes(value) && mayBreakName(value);
-    return value === built || isInvalidPart;
+  const builtValue = memberAt(builtObject, problem.path);
+  const isAsWritten = builtValue === trace.at.value;
+  if (typeof builtValue !== 'string' || isAsWritten) return undefined;
+  const isAtFault = (setting: Json | undefined, path: FieldPath): boolean => {
+    if (typeof setting !== 'string' || setting === '' || !isEditingSetting(path)) return false;
+    const isInvalidPart = builtValue.includes(setting) && mayBreakName(setting);
+    return setting === builtValue || isInvalidPart;
   };
-  return findPaths(owner['spec'], ['spec'], setsValue)[0];
+  return findPaths(owner['spec'], ['spec'], isAtFault)[0];
 }
 
+/** Patches do not count, because the trace of a field already leads into the patch that sets it. */
 const isEditingSetting = (path: FieldPath): boolean =>
   path.some((key) => editingFields.has(String(key))) && !path.includes('patches');

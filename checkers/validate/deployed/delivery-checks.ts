@@ -1,10 +1,20 @@
-// Records the result of rendering a delivery. Its built objects are passed on to be checked, and
-// its failures become findings at the line that causes them.
+// Turns a rendered delivery into results of the run. A delivery is a Flux or Argo CD object, called
+// its owner, with the manifests that the owner applies. render-deployed.ts calls three main
+// methods:
+// - `addOwnMistakes` reports mistakes in the owner itself, such as a `dependsOn` that names
+//   nothing.
+// - `addOmissions` lists the parts that were not rendered, such as a remote chart. If the reason is
+//   a mistake, such as a misspelled `spec.path`, it also reports a finding.
+// - `addBuild` passes the built objects on to be checked, and reports failed builds and undefined
+//   Flux variables.
+//
+// Each finding is placed at the line that causes it, which may be in the owner, in a kustomization
+// or in a manifest. A `tree` is a kustomization with all files that it includes.
 import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.js';
 import { isVariableName } from '../../repository/flux/flux-variables.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
@@ -71,158 +81,172 @@ export class DeliveryChecks {
     const { provenance, results } = this.#deps;
     for (const delivery of cluster.deliveries) {
       const { manifest: owner } = delivery;
+      // A run on a few files checks only the deliveries that those files can affect.
       const problems = hasAffectedReferences(delivery, cluster, provenance)
         ? [...checkReferences(delivery, cluster), ...findUnbuiltKustomization(delivery)]
         : [];
-      const found = [
+      const diagnostics = [
         ...problems.map((it) => provenance.place(owner, it.path, it)),
         ...checkValues(delivery, cluster.context, this.#deps),
       ];
-      for (const diagnostic of found)
-        results.addFinding(withClusterFacts(diagnostic, cluster), undefined);
+      for (const diagnostic of diagnostics)
+        results.addFinding(markIfUndeployed(diagnostic, cluster), undefined);
     }
   }
 
-  /** Reports why a delivery, or a part of it, was not rendered. */
+  /** Lists each part of a delivery that was not rendered, and reports the mistakes behind them. */
   addOmissions(
     { key, manifest: owner, omissions = [], remoteBases }: Delivery,
     cluster: Cluster,
   ): void {
     const { provenance, results } = this.#deps;
-    const remote = (remoteBases?.urls ?? []).map(
+    const remoteBaseReasons = (remoteBases?.urls ?? []).map(
       (url) => new RemoteSource(describeRemoteBase(url)),
     );
-    for (const reason of [...omissions, ...remote]) {
+    for (const reason of [...omissions, ...remoteBaseReasons]) {
       results.addNotRendered('delivery', key, provenance.fileOf(owner), reason);
       const problem = this.#explainOmission(reason, owner, cluster);
       if (problem === undefined) continue;
-      const found = withClusterFacts(provenance.place(owner, problem.path, problem), cluster);
+      const diagnostic = markIfUndeployed(provenance.place(owner, problem.path, problem), cluster);
+      // If a chart has rendered the owner, the faulty field may only lack a value that the
+      // installer sets, as in `values-.yaml` from `values-{{ .Values.env }}.yaml`. Finding that out
+      // takes another run of Helm, so the callback below does it later, and then tags the finding.
       const place: Input['place'] = async (result) =>
         (await this.#deps.charts.emptyDefaults.affectsField(owner, problem.path))
-          ? resultOf([withFact(found, 'from-missing-value')])
+          ? resultOf([withFact(diagnostic, 'from-missing-value')])
           : result;
-      results.addFinding(found, undefined, { place });
+      results.addFinding(diagnostic, undefined, { place });
     }
   }
 
   /**
-   * Returns the problem for a part that was not rendered, if it is more than a line of "Not
-   * checked". That is so for a wrong path, a chart version that does not exist, or a requested
-   * download.
+   * Returns the problem to report for a part that was not rendered. There is one for a wrong path,
+   * for a chart version that does not exist, and for a chart that --download could not get. Any
+   * other part is only listed under "Not checked".
    */
   #explainOmission(
     reason: NotRendered,
     owner: KubeObject,
-    { type }: Cluster,
+    cluster: Cluster,
   ): (Problem & WithFacts) | undefined {
     const { mistake, message } = reason;
+    // A path such as `./apps/${ENV}` may be right once its variable is substituted.
     if (hasPlaceholder(message)) return undefined;
-    const findFields = (pattern: RegExp): FieldPath[] =>
-      findPaths(owner['spec'], ['spec'], (_, it) => pattern.test(it.join('.')));
-    if (mistake?.type === 'missing-path') {
-      const fields = findFields(pathField);
-      const exact = fields.find((it) =>
-        stringOrEmpty(memberAt(owner, it)).endsWith(mistake.path ?? ''),
-      );
-      return { ...describeMissingPath(mistake), path: exact ?? fields[0] ?? ['spec'] };
-    }
-    if (!reason.needsDownload || type === 'undeployed') return undefined;
-    const [path = ['spec']] = [...findFields(versionField), ...findFields(/^spec\.chart(?:Ref)?$/)];
+    if (mistake?.type === 'missing-path')
+      return { ...describeMissingPath(mistake), path: findPathField(owner, mistake.path ?? '') };
+    if (!reason.needsDownload || cluster.type === 'undeployed') return undefined;
+    const [path = ['spec']] = [
+      ...findFields(owner, versionField),
+      ...findFields(owner, chartField),
+    ];
     const { run, provenance } = this.#deps;
+    // `isCertain` means that the controller could not get the chart either.
     if (reason.isCertain && (usesRemoteCharts(run) || provenance.isDelivered(owner)))
       return { code: 'build-failed', path, message };
-    return run.options.download === true
-      ? {
-          code: 'not-built',
-          severity: 'warning',
-          path,
-          message: `not rendered, because ${message}`,
-        }
-      : undefined;
+    if (run.options.download !== true) return undefined;
+    return {
+      code: 'not-built',
+      severity: 'warning',
+      path,
+      message: `not rendered, because ${message}`,
+    };
   }
 
   /**
    * Records the objects and the errors of one build.
-   * @param owner The Flux or Argo CD object, or undefined for a root with `helmCharts`.
+   * @param owner The Flux or Argo CD object. It is undefined for a kustomization with `helmCharts`
+   *   that no delivery applies.
    */
   addBuild(
     build: Rendering & Partial<DeliveryContent>,
     owner: KubeObject | undefined,
     cluster?: Cluster,
   ): void {
-    const { index, provenance, results } = this.#deps;
+    const { index, results } = this.#deps;
     const { trees = [], errors, manifests } = build;
-    const isFlux = owner?.kind === 'Kustomization';
-    // A Flux Kustomization is final if the run has seen whatever applies it. Otherwise, an unknown
-    // patch may still give it variables or a namespace.
-    const isFinal = isFlux && (provenance.isDelivered(owner) || cluster?.type === 'bootstrapped');
-    const isLiteral = isFinal && build.variables === undefined && provenance.isDelivered(owner);
-    const applying = {
-      isServerSide: isFlux,
-      needsNamespace: isFinal,
-      clusters: cluster ? [cluster.fileNames] : [],
-    };
     const delivery =
-      owner === undefined
-        ? noDelivery
-        : { ...provenance.deliveryOf(owner, { isLiteral }), applying };
-    // An error about a single manifest, such as a bad substitution, leaves the other objects
-    // usable.
-    const hasFailed = errors.some((it) => it.type !== 'unspecific' || it.manifest === undefined);
+      owner === undefined ? noDelivery : this.#describeDelivery(owner, build, cluster);
+    const hasFailed = !errors.every(concernsOneManifest);
     for (const tree of trees) {
       const selected = { tree, index, delivery };
       results.addOutcome(
         selected,
         hasFailed ? { type: 'undelivered' } : toOutcome(tree, manifests),
       );
-      if (!hasFailed) this.#recordUnrenderedParts(selected, build);
+      if (!hasFailed) this.#warnOfIgnoredParts(selected, build);
     }
     for (const { position } of manifests) if (position) results.markRendered(position.file);
+    // The objects that come from `helmCharts` are checked as the output of a chart.
     this.#deps.charts.addEdited(
       manifests,
       trees.map((tree) => ({ tree, index, delivery })),
       owner,
     );
     for (const error of errors) this.#addError(error, trees, delivery, owner);
-    if (cluster !== undefined && cluster.type !== 'undeployed')
-      this.#addUndefinedVariables(build, cluster);
+    if (cluster === undefined || cluster.type === 'undeployed') return;
+    this.#addUndefinedVariables(build);
+    this.#addMisspelledVariables(build, cluster);
   }
 
-  #addUndefinedVariables(
-    { mistakes = [], variables, trees: [tree] = [] }: Partial<DeliveryContent>,
-    cluster: Cluster,
-  ): void {
+  /** Returns how the owner changes and applies the built objects, which their check depends on. */
+  #describeDelivery(
+    owner: KubeObject,
+    { variables }: Partial<DeliveryContent>,
+    cluster: Cluster | undefined,
+  ): TreeDelivery {
+    const { provenance } = this.#deps;
+    const isFlux = owner.kind === 'Kustomization';
+    const isDelivered = provenance.isDelivered(owner);
+    // Flux has no default namespace, and leaves `${NAME}` as it is without `postBuild`. Both matter
+    // only if the run has seen what applies the Flux Kustomization. Otherwise, an unknown patch may
+    // still give the Kustomization a `targetNamespace` or variables.
+    const needsNamespace = isFlux && (isDelivered || cluster?.type === 'bootstrapped');
+    const isLiteral = isFlux && isDelivered && variables === undefined;
+    const clusters = cluster ? [cluster.fileNames] : [];
+    return {
+      ...provenance.deliveryOf(owner, { isLiteral }),
+      applying: { isServerSide: isFlux, needsNamespace, clusters },
+    };
+  }
+
+  /**
+   * Reports each `${NAME}` that the `postBuild` of a Flux Kustomization certainly does not define.
+   */
+  #addUndefinedVariables({ mistakes = [], trees: [tree] = [] }: Partial<DeliveryContent>): void {
     for (const { severity, use, message, advice = '' } of mistakes) {
-      const hint = advice.replace(/^; /, '');
-      // An undefined variable fails the build since Flux 2.9. Before, it becomes an empty string.
-      const verdict =
-        severity === 'error' ? ({ code: 'build-failed' } as const) : undefinedVariable;
+      if (use === undefined) continue;
+      // Since Flux 2.9, an undefined variable fails the build. Before, it becomes an empty string.
+      const failsBuild = severity === 'error';
       // The descriptions in a CRD often have examples with variables, as those of Flux itself do.
-      const isHarmless =
-        severity !== 'error' &&
-        getString(use?.written?.value, 'kind') === 'CustomResourceDefinition';
-      if (use !== undefined && !isHarmless)
-        this.#addAtUse(use, { ...verdict, message, hint }, tree);
-    }
-    // A source outside the repository may define any variable, so then only likely typos are
-    // reported.
-    for (const use of variables?.uses ?? []) {
-      const intended =
-        use.value === 'unknown' ? this.#variableNames.findIntended(use, cluster) : undefined;
-      if (intended === undefined) continue;
-      const message = `no source of postBuild in the repository defines "${use.name}"`;
-      this.#addAtUse(
-        use,
-        { ...undefinedVariable, message, hint: `did you mean "${intended}"?` },
-        tree,
-      );
+      // An empty string does no harm there.
+      const isInCrd = getString(use.written?.value, 'kind') === 'CustomResourceDefinition';
+      if (isInCrd && !failsBuild) continue;
+      const verdict = failsBuild ? ({ code: 'build-failed' } as const) : undefinedVariable;
+      this.#addAtUse(use, { ...verdict, message, hint: advice.replace(/^; /, '') }, tree);
     }
   }
 
   /**
-   * Reports a problem at the text `${NAME}`. If the written object has that text, its line is
-   * searched from the start of the string. Otherwise, the tree's patches and generator files are
-   * searched.
+   * Reports the likely typos among the variables of unknown value. Their Kustomization reads a
+   * ConfigMap or a Secret that is not in the repository, and that may define any other name.
+   */
+  #addMisspelledVariables(
+    { variables, trees: [tree] = [] }: Partial<DeliveryContent>,
+    cluster: Cluster,
+  ): void {
+    for (const use of variables?.uses ?? []) {
+      if (use.value !== 'unknown') continue;
+      const intended = this.#variableNames.findIntended(use, cluster);
+      if (intended === undefined) continue;
+      const message = `no source of postBuild in the repository defines "${use.name}"`;
+      const hint = `did you mean "${intended}"?`;
+      this.#addAtUse(use, { ...undefinedVariable, message, hint }, tree);
+    }
+  }
+
+  /**
+   * Reports a mistake at the text `${NAME}`.
+   * @param use.written The object that uses the variable, as its own file has it.
    */
   #addAtUse(
     { name, written }: Pick<VariableUse, 'name' | 'written'>,
@@ -231,21 +255,27 @@ export class DeliveryChecks {
   ): void {
     if (written === undefined) return;
     const { results, selected } = this.#deps;
-    const at = findUse(written, `\${${name}`);
-    const placed = placeProblem({ ...mistake, at }, selected.nameOf);
-    const edits = [...(tree?.roles ?? [])].flatMap(([file, role]) =>
-      role === 'resource' ? [] : file,
-    );
-    const [exact] = (at === written ? edits : [at.file]).flatMap((file) => {
-      const range = findText(file, `\${${name}}`, at === written ? 1 : placed.range?.line);
-      return range === undefined ? [] : { file: selected.nameOf(file), range };
-    });
-    const isPlaced =
-      exact === undefined || (at !== written && exact.range.line === placed.range?.line);
-    results.addFinding(isPlaced ? placed : { ...placed, ...exact, excerpt: undefined }, tree);
+    // The closing brace is left out, to match an expression such as `${NAME:0:3}` too.
+    const field = findStringWith(written, `\${${name}`);
+    const diagnostic = placeProblem({ ...mistake, at: field }, selected.nameOf);
+    const fieldLine = diagnostic.range?.line;
+    const expression = `\${${name}}`;
+    // In a string of several lines, such as a script, the variable may be below the field's first
+    // line. If the object's own file lacks the variable, a patch or a generator's file has added
+    // it.
+    const isInOwnFile = field !== written;
+    const exact = isInOwnFile
+      ? findInFiles([field.file], expression, fieldLine)
+      : findInFiles(listNonResourceFiles(tree), expression);
+    if (exact === undefined || (isInOwnFile && exact.range.line === fieldLine)) {
+      results.addFinding(diagnostic, tree);
+      return;
+    }
+    const file = selected.nameOf(exact.file);
+    results.addFinding({ ...diagnostic, file, range: exact.range, excerpt: undefined }, tree);
   }
 
-  /** Reports the entries of `helmCharts` whose repository lacks their version. */
+  /** Reports each entry of `helmCharts` whose chart repository lacks the requested version. */
   addUnpublishedCharts({ omittedCharts = [], trees: [tree] = [] }: Rendering): void {
     for (const { position, reason } of omittedCharts)
       if (reason.isCertain)
@@ -255,9 +285,10 @@ export class DeliveryChecks {
         );
   }
 
-  /** Reports the parts of a tree that its build has left out. */
-  #recordUnrenderedParts({ tree, index }: SelectedTree, { omittedCharts = [] }: Rendering): void {
+  /** Warns of the parts of a tree that its build has left out, such as a remote base. */
+  #warnOfIgnoredParts({ tree, index }: SelectedTree, { omittedCharts = [] }: Rendering): void {
     for (const { at, reason, downloadReason } of tree.buildBlockers) {
+      // `helmCharts` needs no warning if all its charts were rendered.
       if (fieldNameOf(at) === 'helmCharts' && omittedCharts.length === 0) continue;
       const message = `built only in part, because ${downloadReason ?? reason}`;
       this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
@@ -271,6 +302,7 @@ export class DeliveryChecks {
         );
   }
 
+  /** Reports an error of a rendering at the most specific place that is known for it. */
   #addError(
     error: RenderError,
     trees: readonly Tree[],
@@ -283,40 +315,50 @@ export class DeliveryChecks {
     const tree =
       trees.find(({ top }) => error.source?.file === portableNameOf(top.file)) ?? trees[0];
     if (helmFailure !== undefined) {
+      // Helm has failed for an entry of `helmCharts`.
       this.#deps.chartFailures.addFailure(helmFailure, tree);
     } else if (manifest?.written !== undefined) {
-      const reason = `${manifest.object.kind} ${manifest.object.metadata.name ?? ''}${message.slice(manifest.source.length)}`;
-      const at = findUse(manifest.written, '${');
+      // Flux cannot substitute the variables of one object. The message starts with the object's
+      // source, which is replaced by its kind and name.
+      const { kind, metadata } = manifest.object;
+      const reason = `${kind} ${metadata.name ?? ''}${message.slice(manifest.source.length)}`;
+      const at = findStringWith(manifest.written, '${');
       this.#add({ at, code: 'build-failed', message: reason }, tree);
     } else if (tree !== undefined && buildFailure !== undefined) {
+      // Kustomize has failed. The mistakes that reading the tree has found, such as a missing file,
+      // are more precise than kustomize's message, which is used only if there are none.
       const explain = (): KustomizeProblem =>
         explainBuildFailure(buildFailure, withPatchesOf(delivery, tree), this.#deps.index.sources);
       for (const problem of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
-        this.#addFailure(problem, tree, owner);
+        this.#addBuildFailure(problem, tree, owner);
     } else if (error.source !== undefined) {
-      // A plain Argo CD directory has no tree. The check of each file reports its own errors.
+      // A file cannot be read. A plain Argo CD directory has no tree, and needs no finding here,
+      // because the ordinary check of each file reports the file's errors.
       if (tree !== undefined) this.#addUnreadable(message, error.source, tree);
     } else if (owner !== undefined) {
-      this.addAtOwner(owner, findBadInput(owner), { code: 'build-failed', message });
+      // The controller rejects the owner's variables or values.
+      this.addAtOwner(owner, findRejectedField(owner), { code: 'build-failed', message });
     }
   }
 
   /**
-   * Reports a failed build. If the faulty field is not in the kustomization's file, the delivery
-   * has added it, as with `spec.components`, and it is reported there.
+   * Reports a failed kustomize build. An owner may add fields to the kustomization that it builds,
+   * as with `spec.components`. If such a field is at fault, the failure is reported at the owner,
+   * because the kustomization's file does not have the field.
    */
-  #addFailure(problem: KustomizeProblem, tree: Tree, owner: KubeObject | undefined): void {
+  #addBuildFailure(problem: KustomizeProblem, tree: Tree, owner: KubeObject | undefined): void {
     const { at, ...mistake } = problem;
     const { content } = tree.top;
-    const isInTop = at.document === content.document;
-    const isWritten =
+    const isInTopKustomization = at.document === content.document;
+    const isInFile =
       content.document.value !== null && memberAt(content.value, at.path) !== undefined;
-    if (owner === undefined || !isInTop || isWritten) {
-      this.#add(problem, tree, tree.mistakes.length === 0);
+    if (owner !== undefined && isInTopKustomization && !isInFile) {
+      const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (value) => value === at.value);
+      this.addAtOwner(owner, path, mistake);
       return;
     }
-    const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (value) => value === at.value);
-    this.addAtOwner(owner, path, mistake);
+    const isFromKustomizeMessage = tree.mistakes.length === 0;
+    this.#add(problem, tree, { mayBeExplained: isFromKustomizeMessage });
   }
 
   /**
@@ -327,12 +369,14 @@ export class DeliveryChecks {
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained: true });
   }
 
+  /** Reports a mistake at a field of a Flux or Argo CD object. */
   addAtOwner(owner: KubeObject, path: FieldPath, mistake: Mistake): void {
     const { provenance, results } = this.#deps;
     results.addFinding(provenance.place(owner, path, mistake), undefined);
   }
 
-  #add(problem: KustomizeProblem, tree: Tree | undefined, mayBeExplained = false): void {
+  /** @param options.mayBeExplained Whether an error in a file of the tree replaces this finding. */
+  #add(problem: KustomizeProblem, tree: Tree | undefined, { mayBeExplained = false } = {}): void {
     const diagnostic = placeProblem(problem, this.#deps.selected.nameOf);
     this.#deps.results.addFinding(diagnostic, tree, { mayBeExplained });
   }
@@ -340,14 +384,35 @@ export class DeliveryChecks {
 
 const undefinedVariable = { code: 'undefined-variable', severity: 'warning' } as const;
 
+/** Matches the dotted path of each field in which an owner names a path of the repository. */
 const pathField =
   /^spec\.(?:path|chart\.spec\.chart|sources?\.(?:\d+\.)?(?:path|helm\.valueFiles\.\d+))$/;
+/** Matches the dotted path of each field in which an owner names the version of a chart. */
 const versionField = /^spec\.(?:chart\.spec\.version|sources?\.(?:\d+\.)?targetRevision)$/;
+const chartField = /^spec\.chart(?:Ref)?$/;
 
-const withClusterFacts = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
+const findFields = (owner: KubeObject, dottedPath: RegExp): FieldPath[] =>
+  findPaths(owner['spec'], ['spec'], (_, path) => dottedPath.test(path.join('.')));
+
+/** Returns the owner's field that names a missing path, or else its first field with any path. */
+function findPathField(owner: KubeObject, missingPath: string): FieldPath {
+  const fields = findFields(owner, pathField);
+  const exact = fields.find((field) => stringOrEmpty(memberAt(owner, field)).endsWith(missingPath));
+  return exact ?? fields[0] ?? ['spec'];
+}
+
+/** In a cluster that nothing applies, this fact makes a finding a warning. */
+const markIfUndeployed = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
   type === 'undeployed' ? withFact(diagnostic, 'undeployed-delivery') : diagnostic;
 
-/** With `directory`, Argo CD runs no kustomize, and applies a kustomization.yaml as an object. */
+/** Whether an error, such as a bad substitution, leaves the other objects of its build usable. */
+const concernsOneManifest = (error: RenderError): boolean =>
+  error.type === 'unspecific' && error.manifest !== undefined;
+
+/**
+ * Reports an Application whose source sets `directory`, although its path has a kustomization.yaml.
+ * Argo CD then runs no kustomize, and tries to apply that file as an object.
+ */
 function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): Problem[] {
   const file = errors.flatMap(({ source }) => source?.file ?? []).find(isKustomizationFile);
   if (manifest.kind !== 'Application' || trees.length > 0 || file === undefined) return [];
@@ -368,36 +433,67 @@ function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): P
   ];
 }
 
-/** Stands in for the delivery of a root with `helmCharts`, which has none. */
+/** Describes the build of a kustomization with `helmCharts` that no delivery applies. */
 const noDelivery: TreeDelivery = {
   isLiteral: false,
   listPatches: () => [],
   findCause: () => undefined,
 };
 
-/** Returns the first string of an object that has the text, or else the object. */
-const findUse = (object: SourceField, text: string): SourceField =>
+/**
+ * Returns the first string field of an object that contains the text, or else the object itself.
+ */
+const findStringWith = (object: SourceField, text: string): SourceField =>
   listDescendants(object).find(({ value }) => stringOrEmpty(value).includes(text)) ?? object;
 
-/** Returns the field of an object that its controller rejects before it renders anything. */
-function findBadInput(owner: KubeObject): FieldPath {
+/** Returns the files that a tree uses as anything but a resource, such as its patches. */
+const listNonResourceFiles = (tree: Tree | undefined): string[] =>
+  [...(tree?.roles ?? [])].flatMap(([file, role]) => (role === 'resource' ? [] : file));
+
+/** Returns the first occurrence of a text in the first file that has one. */
+function findInFiles(
+  files: readonly string[],
+  text: string,
+  firstLine?: number,
+): { file: string; range: DiagnosticRange } | undefined {
+  for (const file of files) {
+    const range = findText(file, text, firstLine);
+    if (range !== undefined) return { file, range };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the field for which the controller rejects an owner: a variable with an invalid name, or
+ * else `valuesFrom` or `postBuild` as a whole.
+ */
+function findRejectedField(owner: KubeObject): FieldPath {
   const names = Object.keys(getObject(owner, 'spec', 'postBuild', 'substitute') ?? {});
   const invalid = names.find((name) => !isVariableName(name));
   if (invalid !== undefined) return ['spec', 'postBuild', 'substitute', invalid];
   return ['spec', isSet(owner, 'spec', 'valuesFrom') ? 'valuesFrom' : 'postBuild'];
 }
 
-function toOutcome(tree: Tree, all: readonly RenderedManifest[]): TreeOutcome {
-  const manifests = all.filter(
+/**
+ * Decides how the objects of one tree are checked:
+ * - `listed`: the delivery has changed nothing, so the ordinary check of the files is enough.
+ * - `built`: the built objects are checked.
+ * - `undelivered`: Flux's build would fail, so there are no objects to check.
+ * @param deliveryManifests The output of all trees and charts of the delivery.
+ */
+function toOutcome(tree: Tree, deliveryManifests: readonly RenderedManifest[]): TreeOutcome {
+  // The output of a chart is left out, because charts/chart-checks.ts checks it.
+  const manifests = deliveryManifests.filter(
     ({ helmRun, written }) =>
       helmRun === undefined && tree.roles.has(written?.file ?? tree.top.file),
   );
   // `origin` is set only for a manifest that was read directly, without running kustomize.
-  const plain = manifests.filter(({ origin }) => origin !== undefined);
-  // A repeated key fails Flux's own build. The check of the file reports that key.
-  if (plain.some(({ origin }) => origin?.parsed.overwritesKeys)) return { type: 'undelivered' };
+  const readDirectly = manifests.filter(({ origin }) => origin !== undefined);
+  // A repeated YAML key fails Flux's own build. The ordinary check of the file reports that key.
+  if (readDirectly.some(({ origin }) => origin?.parsed.overwritesKeys))
+    return { type: 'undelivered' };
   const isAsWritten = ({ object, written }: RenderedManifest): boolean =>
     equalJson(object, written?.value) && !hasPlaceholder(written?.document.text);
-  if (plain.length > 0 && manifests.every(isAsWritten)) return { type: 'listed' };
+  if (readDirectly.length > 0 && manifests.every(isAsWritten)) return { type: 'listed' };
   return { type: 'built', objects: manifests.map((it) => toBuiltObject(it, tree)) };
 }

@@ -1,5 +1,14 @@
-// Finds a chart's value in the HelmRelease or the Application that sets it. The value is either inline
-// (in a map, in YAML text or in a parameter), or in an object that `valuesFrom` refers to.
+// Finds where a Flux HelmRelease or an Argo CD Application, here called the owner, sets one value
+// of its chart. If that value makes the chart's output invalid, the mistake is then reported at the
+// line that the user must change. For example, an owner can set `image.tag` in four ways:
+//
+//   inline, in a map:         values: {image: {tag: v1}}   (Argo CD: `helm.valuesObject`)
+//   inline, in YAML text:     helm: {values: "image: {tag: v1}"}
+//   inline, in a parameter:   helm: {parameters: [{name: image.tag, value: v1}]}
+//   by reference:             valuesFrom: [{kind: ConfigMap, name: web-values}]
+//
+// `valuePath` is always a path in the chart's values, such as `['image', 'tag']`. A `SourceField`
+// is a field of a YAML file, with its position.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { fieldAt, type SourceField, parseFields } from '../../repository/files/source-files.js';
@@ -13,101 +22,125 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import { readInline } from '../kustomize/edits.js';
 
+/** Matches the dotted path of each field in which an owner has values, as a map or as YAML text. */
 const valuesField = /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/;
-/** The deepest of those fields is `spec.sources[0].helm.values`. */
+/** The longest match of `valuesField`, `spec.sources.0.helm.values`, has this many keys. */
 const maxValuesDepth = 5;
 
-/** Returns the owner's fields that have values, as a map or as YAML text. */
-const listValuesFields = (owner: Json): FieldPath[] =>
-  findPaths(owner, [], (_, at) => at.length <= maxValuesDepth && valuesField.test(at.join('.')));
-
-/** Returns the `value` field of the Argo CD parameter for a path, such as that named `hosts[0].name`. */
-function findParameter(owner: Json, path: FieldPath): FieldPath | undefined {
-  const setsPath = (item: Json | undefined, at: FieldPath): boolean =>
-    at.at(-2) === 'parameters' &&
-    at.at(-3) === 'helm' &&
-    getString(item, 'name').replaceAll(/\[(\d+)\]/g, '.$1') === path.join('.');
-  const last = findPaths(owner, [], setsPath).at(-1);
-  return last && [...last, 'value'];
-}
-
-/** Returns the content of an inline value. A parameter overrides the other forms. */
-export function readInlineValue(owner: Json, path: FieldPath): Json | undefined {
-  const parameter = findParameter(owner, path);
+/** Returns the value that an owner sets inline. A parameter overrides the other forms. */
+export function readInlineValue(owner: Json, valuePath: FieldPath): Json | undefined {
+  const parameter = findParameter(owner, valuePath);
   if (parameter !== undefined) return memberAt(owner, parameter);
   return listValuesFields(owner)
     .map((field) => memberAt(owner, field))
     .map((values) => (typeof values === 'string' ? parseFields('', values)[0]?.value : values))
-    .map((values) => memberAt(values, path))
+    .map((values) => memberAt(values, valuePath))
     .find((value) => value !== undefined);
 }
 
 /**
  * Returns where an inline value is written.
- * @param locate Returns where a field of the owner is written, which may be in a patch.
+ * @param locateField Returns where a field of the owner is written, which may be in a patch.
  */
 export function locateInlineValue(
   owner: KubeObject,
-  path: FieldPath,
-  locate: (field: FieldPath) => SourceField | undefined,
+  valuePath: FieldPath,
+  locateField: (field: FieldPath) => SourceField | undefined,
 ): SourceField | undefined {
-  const parameter = findParameter(owner, path);
-  if (parameter !== undefined) return locate(parameter);
+  const parameter = findParameter(owner, valuePath);
+  if (parameter !== undefined) return locateField(parameter);
   const locateIn = (field: FieldPath): SourceField | undefined => {
     const values = memberAt(owner, field);
-    if (typeof values === 'string') return findInText(locate(field), path);
-    return memberAt(values, path) === undefined ? undefined : locate([...field, ...path]);
+    if (typeof values === 'string') return findInYamlText(locateField(field), valuePath);
+    const hasValue = memberAt(values, valuePath) !== undefined;
+    return hasValue ? locateField([...field, ...valuePath]) : undefined;
   };
   return listValuesFields(owner)
     .map(locateIn)
     .find((it) => it !== undefined);
 }
 
+const listValuesFields = (owner: Json): FieldPath[] =>
+  findPaths(owner, [], (_, at) => at.length <= maxValuesDepth && valuesField.test(at.join('.')));
+
 /**
- * Returns where an entry of `valuesFrom` sets a value.
- * @param key The key that the entry names: in a ConfigMap, in a Secret, or in a generator of one.
+ * Returns the path of the field `value` in the Argo CD parameter that sets a value. If several
+ * parameters have the same name, the last one wins.
+ */
+function findParameter(owner: Json, valuePath: FieldPath): FieldPath | undefined {
+  const isMatchingParameter = (item: Json | undefined, at: FieldPath): boolean => {
+    const isParameter = at.at(-3) === 'helm' && at.at(-2) === 'parameters';
+    return isParameter && toDottedPath(getString(item, 'name')) === valuePath.join('.');
+  };
+  const parameter = findPaths(owner, [], isMatchingParameter).at(-1);
+  return parameter && [...parameter, 'value'];
+}
+
+/** Turns the parameter name `hosts[0].name` into `hosts.0.name`. */
+const toDottedPath = (name: string): string => name.replaceAll(/\[(\d+)\]/g, '.$1');
+
+/**
+ * Returns where an entry of `valuesFrom` sets a value, or undefined if that entry does not set it.
+ * @param reference The entry, such as `{kind: ConfigMap, name: web-values}`.
+ * @param dataKey Where the key that the entry reads is written. That is a key of a ConfigMap or a
+ *   Secret, such as `data["values.yaml"]`, or an item of a generator in a kustomization.yaml.
  */
 export function locateReferencedValue(
   reference: JsonObject,
-  key: SourceField,
-  path: FieldPath,
+  dataKey: SourceField,
+  valuePath: FieldPath,
   index: KustomizationIndex,
 ): SourceField | undefined {
-  if (getString(reference, 'targetPath') === path.join('.')) return key;
-  const found = isKustomizationFile(key.file)
-    ? findInGeneratorFile(key, path, index)
-    : findInText(key, path);
-  // For a Secret, the key is returned, because an excerpt from inside its text would show values.
-  return found !== undefined && reference['kind'] === 'Secret' ? key : found;
-}
-
-/** Returns the YAML documents in the key that an entry of `valuesFrom` names. */
-export function readReferencedValues(key: SourceField, index: KustomizationIndex): SourceField[] {
-  if (!isKustomizationFile(key.file)) return readInline(key);
-  const values = findInGeneratorFile(key, [], index);
-  return values === undefined ? [] : [values];
+  // With `targetPath`, the key holds that single value, and not a YAML document.
+  if (getString(reference, 'targetPath') === valuePath.join('.')) return dataKey;
+  const found = isKustomizationFile(dataKey.file)
+    ? findInGeneratorFile(dataKey, valuePath, index)
+    : findInYamlText(dataKey, valuePath);
+  // The report shows the lines around a finding. For a Secret, those would reveal other values, so
+  // the key is returned in place of a line inside its text.
+  return found !== undefined && reference['kind'] === 'Secret' ? dataKey : found;
 }
 
 /**
- * Finds a value in the file that an item of a generator's `files` names. The build has already
- * checked that this file is inside the repository.
+ * Returns the YAML documents that an entry of `valuesFrom` reads.
+ * @param dataKey The same as for `locateReferencedValue`.
+ */
+export function readReferencedValues(
+  dataKey: SourceField,
+  index: KustomizationIndex,
+): SourceField[] {
+  if (!isKustomizationFile(dataKey.file)) return readInline(dataKey);
+  const wholeDocument = findInGeneratorFile(dataKey, [], index);
+  return wholeDocument === undefined ? [] : [wholeDocument];
+}
+
+/**
+ * Finds a value in the file that an item of a generator names, as in `files: [values.yaml]`. The
+ * file is safe to read, because the build has already checked that it is inside the repository.
  */
 function findInGeneratorFile(
   item: SourceField,
-  path: FieldPath,
+  valuePath: FieldPath,
   index: KustomizationIndex,
 ): SourceField | undefined {
   const { references } = index.read(item.file);
   const target = references.find(({ at }) => isSamePath(at.path, item.path))?.target;
   const [values] = target?.type === 'file' ? index.sources.documentsOf(target.file) : [];
-  const field = values && fieldAt(values, ...path);
+  const field = values && fieldAt(values, ...valuePath);
   return field?.value === undefined ? undefined : field;
 }
 
-/** @param field A string that holds YAML. */
-function findInText(field: SourceField | undefined, path: FieldPath): SourceField | undefined {
-  const [values] = field === undefined ? [] : readInline(field);
-  if (values === undefined || memberAt(values.value, path) === undefined) return undefined;
-  // Only a block scalar has a line for each of its fields. Any other string is returned as a whole.
-  return values.path.length === 0 ? fieldAt(values, ...path) : field;
+/**
+ * Finds a value in a string that holds YAML. In a block scalar (`|`), the value has a line of its
+ * own. In any other string it has none, so the whole string is returned.
+ */
+function findInYamlText(
+  text: SourceField | undefined,
+  valuePath: FieldPath,
+): SourceField | undefined {
+  const [values] = text === undefined ? [] : readInline(text);
+  if (values === undefined || memberAt(values.value, valuePath) === undefined) return undefined;
+  // `readInline` returns a block scalar as a document of its own, whose path is empty.
+  const isBlockScalar = values.path.length === 0;
+  return isBlockScalar ? fieldAt(values, ...valuePath) : text;
 }

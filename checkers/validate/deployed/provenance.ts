@@ -1,6 +1,13 @@
-// Records which rendering has produced each object, to answer two questions: where is a field of a
-// Flux or Argo CD object written, and can a selected file change it? Such an object is often the
-// output of another build, so its `spec.path`, for example, may come from a patch or a variable.
+// Records which rendering has produced each object of a cluster, to answer two questions about a
+// Flux or Argo CD object:
+// - Where is one of its fields written? (`find`, `findValue` and `place`)
+// - Can a file that the user has selected change it? (`isAffected`)
+//
+// The object's own file is not enough to answer them, because the object is often the output of
+// another build. For example, the Flux Kustomization `apps` may apply the Kustomization `web`,
+// whose file has `path: ./web/${ENV}`. A patch of `apps` may replace that path, and `ENV` comes
+// from the `postBuild` of `apps`. Here, `apps` is the owner of `web`: the Flux or Argo CD object
+// that applies it. An owner with all that it applies is a delivery.
 import { join } from 'node:path';
 import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -38,10 +45,14 @@ import {
 } from './delivery-values.js';
 import type { SelectedFiles } from './selected-files.js';
 
-/** One rendering: that of an entrypoint, or that of a delivery. */
+/**
+ * The rendering that has produced an object: that of a delivery, or that of an entrypoint, which is
+ * the start of a cluster, such as `clusters/prod`.
+ */
 export interface Producer {
+  /** The kustomizations that were built, each with all files that it includes. */
   readonly trees: readonly Tree[];
-  /** The Flux or Argo CD object. An entrypoint has none. */
+  /** The Flux or Argo CD object of the delivery. An entrypoint has none. */
   readonly owner: KubeObject | undefined;
 }
 
@@ -67,7 +78,8 @@ export class Provenance {
 
   /**
    * Records the output of one rendering.
-   * @param objects The cluster's copy of each of `manifests`, in the same order.
+   * @param objects The copy that `cluster` holds of each of `manifests`, in the same order. The
+   *   other methods recognize an object by the identity of that copy.
    */
   add(
     objects: readonly KubeObject[],
@@ -86,27 +98,33 @@ export class Provenance {
     return this.#records.get(object)?.manifest.helmRun;
   }
 
-  /** Returns the real path of the file or the template that has an object. */
+  /** Returns the real path of the file or the chart template in which an object is written. */
   fileOf(object: KubeObject): string {
     const { manifest, owner } = this.#records.get(object) ?? {};
     const name = manifest?.position?.file ?? '.';
     const file = getOrCompute(this.#realPaths, name, () => realPathOf(name));
-    // A downloaded chart has no file in the repository, so the file of its delivery is used.
-    const isPulled =
+    // A downloaded chart has no file in the repository, so the file of the owner is used.
+    const isFromDownloadedChart =
       manifest?.helmRun !== undefined && !isInside(this.#index.repository.root, file);
-    return isPulled && owner !== undefined ? this.fileOf(owner) : file;
+    return isFromDownloadedChart && owner !== undefined ? this.fileOf(owner) : file;
   }
 
-  /** Whether a selected file can change an object, or the variables and values that it takes. */
+  /**
+   * Whether a selected file can change an object, or a ConfigMap or a Secret from which the object
+   * takes variables or values.
+   */
   isAffected(object: KubeObject): boolean {
     return (
       this.#selected.hasAll ||
-      [object, ...this.#listReferencedObjects(object)].some((it) => this.#isChanged(it))
+      [object, ...this.#listDataObjects(object)].some((it) => this.#hasSelectedInput(it))
     );
   }
 
-  /** Whether a selected file is an input of the object's rendering, or of a delivery above it. */
-  #isChanged(object: KubeObject): boolean {
+  /**
+   * Whether a selected file is an input of the object: its own file, its chart and values files, a
+   * kustomization or a patch of its build, or an input of its owner.
+   */
+  #hasSelectedInput(object: KubeObject): boolean {
     const record = this.#records.get(object);
     if (record === undefined) return false;
     const { manifest, trees, owner } = record;
@@ -116,29 +134,33 @@ export class Provenance {
       ...(helmRun === undefined
         ? []
         : [helmRun.chart, ...helmRun.values.flatMap((it) => it.file ?? [])]),
-      // Another resource of the same tree has no effect on this object.
+      // The other resources of the same build have no effect on this object.
       ...trees.flatMap(({ roles }) =>
         [...roles.keys()].filter((file) => roles.get(file) !== 'resource'),
       ),
     ];
     return (
       inputs.some((it) => this.#selected.has(it)) ||
-      (owner !== undefined && this.#isOwnerChanged(owner, object))
+      (owner !== undefined && this.#hasSelectedOwnerInput(owner, object))
     );
   }
 
   /**
-   * Whether a selected file changes the delivery that applies `object`. The delivery's variables
-   * count only if `object` is a delivery too. For a ConfigMap they could recurse forever, because a
-   * Kustomization may deliver the ConfigMap of its own variables.
+   * Whether a selected file is an input of the owner that applies `object`.
+   *
+   * The owner's variables and values count only if `object` is a Flux or Argo CD object too. For a
+   * ConfigMap, following them could recurse forever, because a Kustomization may apply the very
+   * ConfigMap from which it takes its variables.
    */
-  #isOwnerChanged(owner: KubeObject, object: KubeObject): boolean {
-    const data = gitOpsKindOf(object) === undefined ? [] : this.#listReferencedObjects(owner);
-    return [owner, ...data].some((it) => this.#isChanged(it));
+  #hasSelectedOwnerInput(owner: KubeObject, object: KubeObject): boolean {
+    const dataObjects = gitOpsKindOf(object) === undefined ? [] : this.#listDataObjects(owner);
+    return [owner, ...dataObjects].some((it) => this.#hasSelectedInput(it));
   }
 
-  /** Returns the ConfigMaps and Secrets of `substituteFrom` and `valuesFrom`, in their order. */
-  #listReferencedObjects(owner: KubeObject): KubeObject[] {
+  /**
+   * Returns the ConfigMaps and Secrets that `substituteFrom` and `valuesFrom` name, in their order.
+   */
+  #listDataObjects(owner: KubeObject): KubeObject[] {
     const cluster = this.#records.get(owner)?.cluster;
     return [
       ...getObjects(owner, 'spec', 'postBuild', 'substituteFrom'),
@@ -147,19 +169,22 @@ export class Provenance {
   }
 
   /**
-   * Returns where a field of an object is written, or else its closest ancestor. For a value such
-   * as `${NAME}`, it returns the variable's definition. The result is undefined for a chart's
-   * output.
+   * Returns where a field of an object is written, which may be in a patch. For a missing field, it
+   * returns the closest ancestor. For a value that is only `${NAME}`, it returns the definition of
+   * that variable. The result is undefined if a chart has rendered the object.
    */
   find(object: KubeObject, path: FieldPath): SourceField | undefined {
     const trace = this.#trace(object, path);
     const owner = this.#records.get(object)?.owner;
-    const name = wholeVariable.exec(stringOrEmpty(trace?.at.value))?.[1];
-    if (owner === undefined || name === undefined) return trace?.at;
-    return this.#findVariable(owner, name)?.at ?? trace?.at;
+    const variableName = wholeVariable.exec(stringOrEmpty(trace?.at.value))?.[1];
+    if (owner === undefined || variableName === undefined) return trace?.at;
+    return this.#findVariable(owner, variableName)?.at ?? trace?.at;
   }
 
-  /** Places a mistake at a field of a Flux or Argo CD object. */
+  /**
+   * Returns the diagnostic for a mistake in a field of a Flux or Argo CD object, with the file and
+   * the line at which that field is written.
+   */
   place(
     owner: KubeObject,
     path: FieldPath,
@@ -177,21 +202,25 @@ export class Provenance {
     const at = this.find(owner, path);
     const { code, message, hint, severity = 'error' } = mistake;
     const { apiVersion, kind, metadata } = owner;
-    // With the object, a pattern of `ignore` can accept the mistake for one delivery.
+    // The diagnostic names the object, so that an --ignore pattern can apply to this object alone.
     const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
     if (at !== undefined) return { ...placeProblem({ ...mistake, at }, nameOf), object };
-    // A chart has rendered the object, so its template and its values are searched for the text.
+    // A chart has rendered the object, so the field has no known position. The field's text is
+    // searched for in the template, and then in the chart's values files.
     const file = this.fileOf(owner);
     const text = stringOrEmpty(memberAt(owner, path));
     const range = findText(file, text);
     const value = range === undefined ? this.#findInValuesFiles(owner, text) : undefined;
-    // There is no excerpt, because a neighboring line of a values file may have a credential.
+    // The excerpt is removed, because a neighboring line of a values file may have a credential.
     if (value !== undefined)
       return { ...placeProblem({ ...mistake, at: value }, nameOf), excerpt: undefined, object };
     return { file: nameOf(file), ...(range && { range }), severity, code, message, hint, object };
   }
 
-  /** Returns the only value with this text in the values files of the chart that wrote an object. */
+  /**
+   * Searches the values files of the chart that has rendered an object for a value with this text.
+   * The result is undefined unless exactly one value matches.
+   */
   #findInValuesFiles(object: KubeObject, text: string): SourceField | undefined {
     const run = this.#records.get(object)?.manifest.helmRun;
     if (run === undefined || text === '') return undefined;
@@ -204,69 +233,95 @@ export class Provenance {
     return matches.length === 1 ? matches[0] : undefined;
   }
 
-  /** Follows a field back through the patches of its build. It does not follow variables. */
+  /**
+   * Returns the file or the patch that last sets a field in the object's build. Unlike `find`, it
+   * does not follow a variable to its definition.
+   */
   #trace(object: KubeObject, path: FieldPath): Trace | undefined {
     const record = this.#records.get(object);
     const origin = record?.manifest.written;
     if (record === undefined || origin === undefined || record.manifest.helmRun) return undefined;
     const tree = record.trees.find(({ roles }) => roles.has(origin.file));
+    // An object outside any kustomization has no patches.
     if (tree === undefined) return traceField({ ...toCandidate(object, origin), path }, origin, []);
     const delivery = record.owner && this.deliveryOf(record.owner);
     const selected = { tree, index: this.#index, ...(delivery && { delivery }) };
     return new Placement(selected, this.#selected.nameOf).trace({ object, origin }, path);
   }
 
-  /** Returns the definition of a Flux variable. `substitute` overrides `substituteFrom`. */
+  /**
+   * Returns the definition of a variable in the `postBuild` of a Flux Kustomization. As in Flux, a
+   * later entry of `substituteFrom` overrides an earlier one, and `substitute` overrides them all.
+   */
   #findVariable(owner: KubeObject, name: string): Variable | undefined {
     const candidates = [
-      ...this.#listReferencedObjects(owner).flatMap((object) =>
+      ...this.#listDataObjects(owner).flatMap((object) =>
         ['data', 'stringData'].map((field) => ({ object, path: [field, name] })),
       ),
       { object: owner, path: ['spec', 'postBuild', 'substitute', name] },
     ];
-    const last = candidates.findLast(({ object, path }) => memberAt(object, path) !== undefined);
-    if (last === undefined) return undefined;
-    const { object, path } = last;
+    const definition = candidates.findLast(
+      ({ object, path }) => memberAt(object, path) !== undefined,
+    );
+    if (definition === undefined) return undefined;
+    const { object, path } = definition;
     const text = stringOrEmpty(memberAt(object, path));
     const isEncoded = object.kind === 'Secret' && path[0] === 'data';
     const value = isEncoded ? Buffer.from(text, 'base64').toString() : text;
-    // A variable inside a ConfigMap's value is not followed. That could recurse forever, because a
-    // Kustomization may deliver the ConfigMap of its own variables.
+    // The value may itself be `${OTHER}`. That is followed in `substitute`, but not in a ConfigMap
+    // or a Secret, where it could recurse forever: a Kustomization may apply the very ConfigMap
+    // from which it takes its variables.
     return {
       value,
       at: object === owner ? this.find(object, path) : this.#trace(object, path)?.at,
     };
   }
 
-  /** Returns where a HelmRelease or an Application sets a chart's value, other than in a values file. */
+  /**
+   * Returns where a HelmRelease or an Application sets a value of its chart, either inline or
+   * through `valuesFrom`. It does not search values files.
+   * @param path The path in the chart's values, such as `['image', 'tag']`.
+   */
   findValue(owner: KubeObject, path: FieldPath): SourceField | undefined {
     const inline = locateInlineValue(owner, path, (field) => this.find(owner, field));
     if (inline !== undefined) return inline;
+    // A later entry overrides an earlier one.
     for (const reference of getObjects(owner, 'spec', 'valuesFrom').toReversed()) {
-      const key = this.#findKey(owner, reference);
+      const key = this.#findValuesKey(owner, reference);
       const found = key && locateReferencedValue(reference, key, path, this.#index);
       if (found !== undefined) return found;
     }
     return undefined;
   }
 
-  /** Returns the documents that an entry of `valuesFrom` names, unless they are in a Secret. */
+  /**
+   * Returns the YAML documents that an entry of `valuesFrom` reads. For a Secret it returns none,
+   * so that no report quotes them.
+   */
   findValuesText(owner: KubeObject, reference: JsonObject): SourceField[] {
-    const key = reference['kind'] === 'Secret' ? undefined : this.#findKey(owner, reference);
+    const key = reference['kind'] === 'Secret' ? undefined : this.#findValuesKey(owner, reference);
     return key === undefined ? [] : readReferencedValues(key, this.#index);
   }
 
-  /** Returns where the key that an entry of `valuesFrom` names is written. */
-  #findKey(owner: KubeObject, reference: JsonObject): SourceField | undefined {
-    const data = this.#records.get(owner)?.cluster.findManifest(targetOf(reference, owner));
+  /**
+   * Returns where the key that an entry of `valuesFrom` reads is written, such as
+   * `data["values.yaml"]` of a ConfigMap.
+   */
+  #findValuesKey(owner: KubeObject, reference: JsonObject): SourceField | undefined {
+    const target = this.#records.get(owner)?.cluster.findManifest(targetOf(reference, owner));
+    if (target === undefined) return undefined;
     const key = getString(reference, 'valuesKey') || 'values.yaml';
-    return (
-      data && this.#trace(data, [isSet(data, 'stringData', key) ? 'stringData' : 'data', key])?.at
-    );
+    const field = isSet(target, 'stringData', key) ? 'stringData' : 'data';
+    return this.#trace(target, [field, key])?.at;
   }
 
-  /** Returns what a Flux or Argo CD object adds to its builds. */
+  /**
+   * Returns what a Flux or Argo CD object adds to the kustomize builds that it applies: its
+   * patches, and the variables and settings that may make a built object invalid.
+   * @param options.isLiteral Whether it is certain that no variables are substituted.
+   */
   deliveryOf(owner: KubeObject, { isLiteral = false } = {}): TreeDelivery {
+    // A list named `patches` among a chart's values has no kustomize patches.
     const isPatch = (_: unknown, path: FieldPath): boolean =>
       path.at(-2) === 'patches' && !path.includes('values');
     return {
@@ -282,19 +337,27 @@ export class Provenance {
     };
   }
 
-  /** Whether a rendered delivery has applied the object, so that all its patches are known. */
+  /**
+   * Whether a rendered delivery applies the object, so that all patches of the object are known.
+   * That is not so for an object of an entrypoint, which an unknown tool may change.
+   */
   isDelivered(object: KubeObject): boolean {
     return this.#records.get(object)?.owner !== undefined;
   }
 }
 
-/** Returns the first place of a text in a file, at or after a line, and outside a comment. */
+/**
+ * Returns the range of the first occurrence of a text in a file. It skips the lines before
+ * `firstLine`, and those that are only a comment.
+ */
 export function findText(file: string, text: string, firstLine = 1): DiagnosticRange | undefined {
   if (text === '') return undefined;
   const lines = readText(file).split('\n');
-  const index = lines.findIndex(
-    (it, at) => at + 1 >= firstLine && it.includes(text) && !/^\s*#/.test(it),
+  const lineIndex = lines.findIndex(
+    (line, index) => index + 1 >= firstLine && line.includes(text) && !/^\s*#/.test(line),
   );
-  const column = (lines[index]?.indexOf(text) ?? 0) + 1;
-  return index < 0 ? undefined : { line: index + 1, column, endColumn: column + text.length };
+  const matchingLine = lines[lineIndex];
+  if (matchingLine === undefined) return undefined;
+  const column = matchingLine.indexOf(text) + 1;
+  return { line: lineIndex + 1, column, endColumn: column + text.length };
 }

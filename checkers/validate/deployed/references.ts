@@ -1,5 +1,21 @@
-// Checks that the objects which a Flux delivery names, as in `dependsOn`, `sourceRef` or
-// `valuesFrom`, exist in its cluster, and that its dependencies have no cycle.
+// Checks that the objects which a Flux Kustomization or HelmRelease (a delivery) names exist in its
+// cluster, and that its `dependsOn` has no cycle. For example, `dependsOn: [{name: infra-typo}]`
+// gives:
+//
+//   Kustomization flux-system/apps needs Kustomization flux-system/infra-typo, which clusters/prod
+//   does not deliver
+//
+// The references are `sourceRef`, `chartRef`, `dependsOn`, `valuesFrom` and `substituteFrom`. An
+// object that the repository lacks may still exist in the real cluster, so the verdict depends on
+// the cluster:
+// - In a bootstrapped cluster, Flux manages itself from the repository, so all Flux objects are
+//   known, and a missing one is an error. It is a warning if something that was not rendered may
+//   supply it. A missing ConfigMap of `valuesFrom` is a warning too.
+// - In any other cluster, and for an object that is often created by hand, such as a Secret, there
+//   is a warning only if a similar object suggests a typo.
+//
+// The last two functions serve a run on a few files: they decide whose references to check, and
+// which skipped kustomizations to build first.
 import { posix } from 'node:path';
 import {
   getBool,
@@ -31,35 +47,20 @@ import { isUnrendered, type Cluster } from './cluster.js';
 import type { Provenance } from './provenance.js';
 
 interface Reference {
+  /** The path of the reference in the delivery's object, such as `spec.dependsOn[0]`. */
   readonly path: FieldPath;
+  /** The kind, namespace and name of the object that the reference names. */
   readonly target: Target;
   readonly isOptional: boolean;
 }
 
-function listReferences({ manifest }: Delivery): Reference[] {
-  const spec = getObject(manifest, 'spec');
-  if (!['Kustomization', 'HelmRelease'].includes(manifest.kind) || getBool(spec, 'suspend'))
-    return [];
-  const paths = findPaths({ ...spec, values: null }, ['spec'], (_, it) =>
-    referenceField.test(it.join('.')),
-  );
-  return paths.flatMap((path) => {
-    const value = memberAt(manifest, path);
-    if (!isJsonObject(value)) return [];
-    const target = targetOf(
-      path[1] === 'dependsOn' ? { ...value, kind: manifest.kind } : value,
-      manifest,
-    );
-    const isKnown = target.kind !== '' && target.name !== '' && !isUnknown(describeObject(target));
-    return isKnown ? { path, target, isOptional: getBool(value, 'optional') } : [];
-  });
+/** A likely fix of a reference: the field to change, and the hint for the user. */
+interface Correction {
+  readonly field: keyof Target;
+  readonly hint: string;
 }
 
-/** Whether a text has a variable whose value is unknown or encrypted. */
-const isUnknown = (text: string): boolean => hasPlaceholder(text) || hasHiddenValue(text);
-
-const isConfigMapOrSecret = ({ kind }: Target): boolean =>
-  kind === 'ConfigMap' || kind === 'Secret';
+type ClusterObjects = Pick<Cluster, 'context' | 'impliedNames'>;
 
 const sourceKinds = [
   'GitRepository',
@@ -70,7 +71,10 @@ const sourceKinds = [
   'ExternalArtifact',
 ];
 
-/** The kinds whose controllers create objects of another kind, and the names that they give those. */
+/** The kinds of `Cluster.impliedNames`, which exist without a manifest, such as `flux-system`. */
+const impliedKinds = ['GitRepository', 'OCIRepository', 'Kustomization'];
+
+/** The kinds whose controllers create objects of another kind, with the names of those objects. */
 const creators = [
   {
     kind: 'ExternalSecret',
@@ -82,48 +86,246 @@ const creators = [
     kind: 'ArtifactGenerator',
     creates: 'ExternalArtifact',
     namesIn: (it: KubeObject) =>
-      getObjects(it, 'spec', 'artifacts').map((each) => getString(each, 'name')),
+      getObjects(it, 'spec', 'artifacts').map((artifact) => getString(artifact, 'name')),
   },
 ];
 
-type ClusterObjects = Pick<Cluster, 'context' | 'impliedNames'>;
+export const checkReferences = (delivery: Delivery, cluster: Cluster): Problem[] => [
+  ...listMissing(delivery, cluster).flatMap((it) => judgeMissing(it, delivery, cluster) ?? []),
+  ...findCycles(delivery, cluster),
+];
+
+/** Returns the references of a delivery that match no object of the cluster. */
+function listMissing(delivery: Delivery, cluster: ClusterObjects): Reference[] {
+  // An object whose name has an unknown variable, such as `db-${ENV}`, may be any target.
+  const mayEqual = (existing = '', wanted = ''): boolean =>
+    existing === wanted || hasUnknownVariable(existing);
+  const mayExist = (target: Target): boolean =>
+    cluster.context.manifests.findManifest(target) !== undefined ||
+    listExisting(target.kind, cluster).some(
+      (it) => mayEqual(it.name, target.name) && mayEqual(it.namespace, target.namespace),
+    );
+  return listReferences(delivery).filter(({ target }) => !mayExist(target));
+}
+
+/** Returns the references whose target is known. A suspended delivery needs none of its targets. */
+function listReferences({ manifest }: Delivery): Reference[] {
+  const spec = getObject(manifest, 'spec');
+  if (!['Kustomization', 'HelmRelease'].includes(manifest.kind) || getBool(spec, 'suspend'))
+    return [];
+  // A chart's values may be large and have no references, so they are not searched.
+  const paths = findPaths({ ...spec, values: null }, ['spec'], (_, path) =>
+    referenceField.test(path.join('.')),
+  );
+  return paths.flatMap((path) => {
+    const value = memberAt(manifest, path);
+    if (!isJsonObject(value)) return [];
+    // An entry of `dependsOn` has no kind, and names an object of the delivery's own kind.
+    const target = targetOf(
+      isInDependsOn(path) ? { ...value, kind: manifest.kind } : value,
+      manifest,
+    );
+    const isKnown =
+      target.kind !== '' && target.name !== '' && !hasUnknownVariable(describeObject(target));
+    return isKnown ? { path, target, isOptional: getBool(value, 'optional') } : [];
+  });
+}
 
 /** Returns the objects of a kind that the cluster has, or that its controllers create. */
-function listTargets(
-  kind: string,
-  { context: { manifests }, impliedNames }: ClusterObjects,
-): Target[] {
-  const own = { kind, namesIn: (it: KubeObject) => [it.metadata.name] };
-  const found = [own, ...creators.filter(({ creates }) => creates === kind)].flatMap((creator) =>
-    manifests
-      .listManifestsOf(creator.kind)
-      .flatMap((object) =>
-        creator
-          .namesIn(object)
-          .map((name = '') => ({ kind, namespace: object.metadata.namespace, name })),
-      ),
-  );
-  const implied = ['GitRepository', 'OCIRepository', 'Kustomization'].includes(kind)
-    ? impliedNames
-    : [];
-  return [
-    ...found,
-    ...implied.map((it) => ({ kind, namespace: posix.dirname(it), name: posix.basename(it) })),
-  ];
+function listExisting(kind: string, { context, impliedNames }: ClusterObjects): Target[] {
+  const ownManifests = { kind, namesIn: (it: KubeObject) => [it.metadata.name] };
+  const origins = [ownManifests, ...creators.filter(({ creates }) => creates === kind)];
+  const existing: Target[] = [];
+  for (const origin of origins)
+    for (const object of context.manifests.listManifestsOf(origin.kind))
+      for (const name of origin.namesIn(object))
+        existing.push({ kind, namespace: object.metadata.namespace, name: name ?? '' });
+  if (impliedKinds.includes(kind))
+    for (const implied of impliedNames)
+      existing.push({ kind, namespace: posix.dirname(implied), name: posix.basename(implied) });
+  return existing;
 }
 
-function listMissing(delivery: Delivery, cluster: ClusterObjects): Reference[] {
-  const mayEqual = (known = '', wanted = ''): boolean => known === wanted || isUnknown(known);
-  return listReferences(delivery).filter(
-    ({ target }) =>
-      cluster.context.manifests.findManifest(target) === undefined &&
-      !listTargets(target.kind, cluster).some(
-        (it) => mayEqual(it.name, target.name) && mayEqual(it.namespace, target.namespace),
-      ),
+/** Whether a text has a variable whose value is unknown or encrypted. */
+const hasUnknownVariable = (text: string): boolean => hasPlaceholder(text) || hasHiddenValue(text);
+
+const isConfigMapOrSecret = ({ kind }: Target): boolean =>
+  kind === 'ConfigMap' || kind === 'Secret';
+
+const isInDependsOn = (path: FieldPath): boolean => path[1] === 'dependsOn';
+
+/** Returns the problem for a missing object, or undefined if it should not be reported. */
+function judgeMissing(
+  reference: Reference,
+  delivery: Delivery,
+  cluster: Cluster,
+): (Problem & WithFacts) | undefined {
+  const { path, target, isOptional } = reference;
+  if (isGeneratedWithHash(target, delivery, cluster)) return undefined;
+  const correction = findCorrection(reference, delivery, cluster);
+  const isBootstrapped = cluster.type === 'bootstrapped';
+  // Secrets, and ConfigMaps with variables, are often created by hand or by Terraform.
+  const isOftenCreatedElsewhere = target.kind === 'Secret' || path[1] === 'postBuild';
+  const mustBeInRepository = isBootstrapped && !isOptional && !isOftenCreatedElsewhere;
+  if (!mustBeInRepository && correction === undefined) return undefined;
+
+  const supplier = findUnrenderedSupplier(target, cluster);
+  const isCertain = isBootstrapped && !isConfigMapOrSecret(target) && supplier === undefined;
+  // The fact `may-be-supplied` makes the finding a warning.
+  const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
+  if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
+  if (target.kind === 'Secret') facts.push('refers-to-secret');
+  // The field to correct may be absent, as `namespace` often is. The problem is then at `name`.
+  const fieldToCorrect = [...path, correction?.field ?? 'name'];
+  const isWritten = memberAt(delivery.manifest, fieldToCorrect) !== undefined;
+  return {
+    code: 'missing-reference',
+    facts,
+    path: isWritten ? fieldToCorrect : [...path, 'name'],
+    message: `${delivery.key} needs ${describeObject(target)}, which ${cluster.name} does not deliver`,
+    hint:
+      correction?.hint ??
+      (supplier && `${supplier} was not rendered completely, and may supply it`),
+  };
+}
+
+/**
+ * Whether the build that contains the delivery has the target's name with the hash of a kustomize
+ * generator, such as `values-5f7h8k9m2b` for `values`. The check `generated-name-not-used` reports
+ * that.
+ */
+function isGeneratedWithHash(target: Target, delivery: Delivery, cluster: Cluster): boolean {
+  const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
+  return siblings.some(
+    ({ metadata: { name = '' } }) => name !== target.name && withoutHash(name) === target.name,
   );
 }
 
-/** Whether a selected file affects the delivery, or may have renamed an object that it needs. */
+const withoutHash = (name: string): string => name.replace(generatedSuffix, '');
+
+/** Looks for an object that differs from the missing one only in its name, namespace or kind. */
+function findCorrection(
+  { target, path }: Reference,
+  delivery: Delivery,
+  cluster: Cluster,
+): Correction | undefined {
+  const { kind, namespace, name } = target;
+  const candidates = [
+    ...listExisting(kind, cluster),
+    ...listMoreOftenNamed(target, cluster),
+  ].filter((it) => describeObject(it) !== delivery.key);
+  const names = candidates.filter((it) => it.namespace === namespace).map((it) => it.name);
+  const advice = adviseOnName(name, names) ?? adviseOnName(name, names.map(withoutHash));
+  if (advice !== undefined) return { field: 'name', hint: advice.replace(/^; /, '') };
+
+  // A ConfigMap or a Secret of the same name is no sign of a mistake. Tools often copy them between
+  // namespaces, and a ConfigMap and a Secret often share a name by design.
+  if (isConfigMapOrSecret(target)) return undefined;
+
+  // Only in a bootstrapped cluster is it known that the named namespace lacks the object.
+  const inOtherNamespace =
+    cluster.type === 'bootstrapped' ? candidates.find((it) => it.name === name) : undefined;
+  if (inOtherNamespace !== undefined)
+    return {
+      field: 'namespace',
+      hint: `it is in the namespace ${inOtherNamespace.namespace ?? ''}`,
+    };
+
+  if (isInDependsOn(path)) return undefined;
+  const otherKind = sourceKinds.find((sourceKind) =>
+    listExisting(sourceKind, cluster).some((it) => it.name === name && it.namespace === namespace),
+  );
+  if (otherKind === undefined) return undefined;
+  return { field: 'kind', hint: `did you mean the kind ${otherKind}?` };
+}
+
+/**
+ * For each cluster, the references to ConfigMaps and Secrets, grouped by the object that they name.
+ */
+const dataUsesByCluster = new WeakMap<Cluster, Map<string, Target[]>>();
+
+/**
+ * Returns the ConfigMaps or Secrets that the cluster's deliveries name more often than `target`.
+ * They probably exist even if the repository lacks them. So if ten deliveries name
+ * `cluster-secrets`, a single `cluster-secrts` gets a "did you mean".
+ */
+function listMoreOftenNamed(target: Target, cluster: Cluster): Target[] {
+  const usesByObject = getOrCompute(dataUsesByCluster, cluster, () => {
+    const targets = cluster.deliveries.flatMap(listReferences).map((it) => it.target);
+    return groupBy(targets.filter(isConfigMapOrSecret), describeObject);
+  });
+  const ownCount = usesByObject.get(describeObject(target))?.length ?? 0;
+  return [...usesByObject.values()]
+    .flatMap((uses) => (uses.length > ownCount ? uses.slice(0, 1) : []))
+    .filter(({ kind }) => kind === target.kind);
+}
+
+/**
+ * Returns the name of a part of the cluster that was not fully rendered, and so may contain the
+ * missing object. That is the cluster's entrypoint, such as `clusters/prod`, or one of its
+ * deliveries.
+ */
+function findUnrenderedSupplier({ kind }: Target, cluster: Cluster): string | undefined {
+  const { entry, deliveries } = cluster;
+  if (entry.remoteBases !== undefined || entry.errors.length > 0) return cluster.name;
+  return deliveries.find((delivery) => maySupply(delivery, kind))?.key;
+}
+
+/** Whether a delivery may apply an object of a kind that its rendering does not show. */
+function maySupply(delivery: Delivery, kind: string): boolean {
+  const { manifest, errors, remoteBases, omissions = [] } = delivery;
+  // A generator, such as a ResourceSet, may create the object itself or through a Kustomization.
+  const templates = delivery.kind.templatesOf?.(manifest) ?? [];
+  if (templates.length > 0)
+    return templates.some((it) => [kind, 'Kustomization'].includes(getString(it, 'kind')));
+  // A delivery whose own source is missing applies nothing in the real cluster either.
+  const hasUnknownContent =
+    isUnrendered(delivery) && !omissions.some((it) => it instanceof MissingSource);
+  if (manifest.kind === 'HelmRelease') return hasUnknownContent && mayHaveFluxObjects(manifest);
+  return hasUnknownContent || errors.length > 0 || remoteBases !== undefined;
+}
+
+/**
+ * Whether the chart of a HelmRelease may contain Flux objects, which few charts do. That is assumed
+ * for a chart from Git, for the chart `flux2-sync`, and if the release's values contain Flux
+ * objects.
+ */
+function mayHaveFluxObjects(release: KubeObject): boolean {
+  const chart = getObject(release, 'spec', 'chart', 'spec');
+  const isFluxApiVersion = (key: string, text: string): boolean =>
+    key === 'apiVersion' && text.includes('.toolkit.fluxcd.io/');
+  return (
+    getString(chart, 'sourceRef', 'kind') === 'GitRepository' ||
+    getString(chart, 'chart') === 'flux2-sync' ||
+    findStrings(getObject(release, 'spec', 'values'), isFluxApiVersion).length > 0
+  );
+}
+
+/**
+ * Reports each entry of `dependsOn` that leads back to the delivery, directly or through others.
+ */
+function findCycles(delivery: Delivery, { deliveries }: Cluster): Problem[] {
+  const dependenciesOf = (key: string): string[] =>
+    deliveries.find((it) => it.key === key)?.policy.dependencies.map(describeObject) ?? [];
+  return dependenciesOf(delivery.key).flatMap((dependency, index): Problem | [] => {
+    if (!closureOf([dependency], dependenciesOf).has(delivery.key)) return [];
+    const reason =
+      dependency === delivery.key
+        ? 'it waits for itself'
+        : `it and ${dependency} wait for each other`;
+    return {
+      code: 'invalid-value',
+      path: ['spec', 'dependsOn', index, 'name'],
+      message: `${delivery.key} never starts, because ${reason}`,
+    };
+  });
+}
+
+/**
+ * Whether a run must check the references of a delivery. It must if a file that the user has
+ * selected affects the delivery, or may have renamed an object that the delivery now misses. For
+ * example, a changed HelmRepository may break a HelmRelease whose own file is not selected.
+ */
 export function hasAffectedReferences(
   delivery: Delivery,
   cluster: ClusterObjects,
@@ -138,194 +340,47 @@ export function hasAffectedReferences(
 }
 
 /**
- * Returns the skipped trees that may define an object which these deliveries miss. They are chosen
- * by a search of their text, and must be built before the object is reported as missing.
+ * Returns the skipped trees that may define an object which these deliveries miss. A skipped tree
+ * is a kustomization that was not built, because no selected file affects it. The caller must build
+ * the returned ones before an object is reported as missing. They are chosen by a search of their
+ * text.
  */
 export function findSkippedSuppliers(
   { skippedTrees, ...cluster }: ClusterObjects & Pick<Cluster, 'skippedTrees'>,
   deliveries: readonly Delivery[],
 ): Tree[] {
   if (skippedTrees.length === 0) return [];
-  const texts = new Map<string, string>();
+  const textsByFile = new Map<string, string>();
   const missing = deliveries.flatMap((it) => listMissing(it, cluster)).map(({ target }) => target);
   return uniqueBy(missing, describeObject).flatMap((target) => {
-    const definesKind = new RegExp(
-      `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b${isConfigMapOrSecret(target) ? '|^\\w+Generator:' : ''}`,
-      'm',
-    );
-    const definitionsIn = ({ roles }: Tree): string[] =>
+    const kindPattern = createKindPattern(target);
+    const listTextsWithKind = ({ roles }: Tree): string[] =>
       [...roles.keys()]
-        .map((file) => getOrCompute(texts, file, () => readText(file)))
-        .filter((it) => definesKind.test(it));
+        .map((file) => getOrCompute(textsByFile, file, () => readText(file)))
+        .filter((text) => kindPattern.test(text));
     const hasSimilarName = (text: string): boolean =>
       text.includes(target.name) ||
       correctTypo(target.name, text.match(/(?<=\bname: )[\w.-]+/g) ?? []) !== undefined;
-    const likely = skippedTrees.filter((it) => definitionsIn(it).some(hasSimilarName));
-    // If no tree has a similar name, all that define the kind are built, because a prefix or a
-    // variable may produce the name. ConfigMaps and Secrets are missing too often for that to be
-    // affordable.
-    return likely.length > 0 || isConfigMapOrSecret(target)
-      ? likely
-      : skippedTrees.filter((it) => definitionsIn(it).length > 0);
+    const likelyTrees = skippedTrees.filter((tree) => listTextsWithKind(tree).some(hasSimilarName));
+    // If no tree has a similar name, all trees that define the kind are built, because a
+    // `namePrefix` or a variable may produce the name. ConfigMaps and Secrets are missing so often
+    // that this would be too slow for them.
+    return likelyTrees.length > 0 || isConfigMapOrSecret(target)
+      ? likelyTrees
+      : skippedTrees.filter((tree) => listTextsWithKind(tree).length > 0);
   });
 }
 
-export const checkReferences = (delivery: Delivery, cluster: Cluster): Problem[] => [
-  ...listMissing(delivery, cluster).flatMap((it) => judgeMissing(it, delivery, cluster) ?? []),
-  ...findCycle(delivery, cluster),
-];
-
-/** Returns the problem for a missing object, or undefined if the object probably exists anyway. */
-function judgeMissing(
-  reference: Reference,
-  delivery: Delivery,
-  cluster: Cluster,
-): (Problem & WithFacts) | undefined {
-  const { path, target, isOptional } = reference;
-  // If the same build has the name with a generator's hash, `generated-name-not-used` reports it.
-  const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
-  if (
-    siblings.some(
-      ({ metadata: { name = '' } }) =>
-        name !== target.name && name.replace(generatedSuffix, '') === target.name,
-    )
-  )
-    return undefined;
-
-  const correction = findCorrection(reference, delivery, cluster);
-  // Secrets and variables are often created by hand, or by Terraform.
-  const isOftenElsewhere = isOptional || target.kind === 'Secret' || path[1] === 'postBuild';
-  if (correction === undefined && (cluster.type !== 'bootstrapped' || isOftenElsewhere))
-    return undefined;
-  const supplier = findSupplier(target, cluster);
-  const isCertain =
-    cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target) && supplier === undefined;
-  const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
-  if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
-  if (target.kind === 'Secret') facts.push('refers-to-secret');
-  const field = [...path, correction?.field ?? 'name'];
-  return {
-    code: 'missing-reference',
-    facts,
-    path: memberAt(delivery.manifest, field) === undefined ? [...path, 'name'] : field,
-    message: `${delivery.key} needs ${describeObject(target)}, which ${cluster.name} does not deliver`,
-    hint:
-      correction?.hint ??
-      (supplier && `${supplier} was not rendered completely, and may supply it`),
-  };
-}
-
-/** Looks for a similar object in the cluster, and returns the field that differs, with a hint. */
-function findCorrection(
-  { target, path }: Reference,
-  { key }: Delivery,
-  cluster: Cluster,
-): { field: keyof Target; hint: string } | undefined {
-  const { kind, namespace, name } = target;
-  const known = [...listTargets(kind, cluster), ...listMoreOftenNamed(target, cluster)].filter(
-    (it) => describeObject(it) !== key,
-  );
-  const names = known.filter((it) => it.namespace === namespace).map((it) => it.name);
-  const advice =
-    adviseOnName(name, names) ??
-    adviseOnName(
-      name,
-      names.map((it) => it.replace(generatedSuffix, '')),
-    );
-  if (advice !== undefined) return { field: 'name', hint: advice.replace(/^; /, '') };
-  // Another namespace is suggested only in a bootstrapped cluster, where all namespaces are known,
-  // and not for a ConfigMap or a Secret, which tools often copy between namespaces.
-  const moved =
-    cluster.type === 'bootstrapped' && !isConfigMapOrSecret(target)
-      ? known.find((it) => it.name === name)
-      : undefined;
-  if (moved !== undefined)
-    return { field: 'namespace', hint: `it is in the namespace ${moved.namespace ?? ''}` };
-  // Another kind is suggested only for a source. A ConfigMap and a Secret often share a name by
-  // design.
-  const other =
-    path[1] === 'dependsOn' || isConfigMapOrSecret(target)
-      ? undefined
-      : sourceKinds.find((each) =>
-          listTargets(each, cluster).some((it) => it.name === name && it.namespace === namespace),
-        );
-  return other === undefined
-    ? undefined
-    : { field: 'kind', hint: `did you mean the kind ${other}?` };
-}
-
-const dataUsesByCluster = new WeakMap<Cluster, Map<string, Target[]>>();
-
 /**
- * Returns the ConfigMaps or Secrets that more deliveries name than `target`. They probably exist
- * even if the repository lacks them, so they are candidates for a "did you mean".
+ * Returns a pattern for a YAML or JSON text that may define an object of the target's kind. A
+ * longer kind with the same ending matches too, such as `SealedSecret` for `Secret`. For a
+ * ConfigMap or a Secret, so does a kustomize generator.
  */
-function listMoreOftenNamed(target: Target, cluster: Cluster): Target[] {
-  const uses = getOrCompute(dataUsesByCluster, cluster, () =>
-    groupBy(
-      cluster.deliveries
-        .flatMap(listReferences)
-        .map((it) => it.target)
-        .filter(isConfigMapOrSecret),
-      describeObject,
-    ),
-  );
-  const ownCount = uses.get(describeObject(target))?.length ?? 0;
-  return [...uses.values()]
-    .flatMap((same) => (same.length > ownCount ? same.slice(0, 1) : []))
-    .filter(({ kind }) => kind === target.kind);
-}
-
-/**
- * Returns the name of a delivery or an entrypoint that was not fully rendered, and may have the
- * object.
- */
-function findSupplier({ kind }: Target, { deliveries, entry, name }: Cluster): string | undefined {
-  if (entry.remoteBases !== undefined || entry.errors.length > 0) return name;
-  return deliveries.find((delivery) => {
-    const { manifest, errors, remoteBases, omissions = [] } = delivery;
-    const templates = delivery.kind.templatesOf?.(manifest) ?? [];
-    if (templates.length > 0)
-      return templates.some((it) => [kind, 'Kustomization'].includes(getString(it, 'kind')));
-    if (manifest.kind === 'HelmRelease') return isUnrendered(delivery) && mayChartSupply(delivery);
-    // A delivery whose own source is missing supplies nothing.
-    return (
-      errors.length > 0 ||
-      remoteBases !== undefined ||
-      (isUnrendered(delivery) && !omissions.some((it) => it instanceof MissingSource))
-    );
-  })?.key;
-}
-
-/**
- * Whether an unrendered chart may contain Flux objects. That is assumed for a chart from Git, for
- * `flux2-sync`, and for one whose values have such objects.
- */
-function mayChartSupply({ manifest, omissions = [] }: Delivery): boolean {
-  if (omissions.some((it) => it instanceof MissingSource)) return false;
-  const chart = getObject(manifest, 'spec', 'chart', 'spec');
-  return (
-    getString(chart, 'sourceRef', 'kind') === 'GitRepository' ||
-    getString(chart, 'chart') === 'flux2-sync' ||
-    findStrings(
-      getObject(manifest, 'spec', 'values'),
-      (key, text) => key === 'apiVersion' && text.includes('.toolkit.fluxcd.io/'),
-    ).length > 0
-  );
-}
-
-function findCycle(delivery: Delivery, { deliveries }: Cluster): Problem[] {
-  const dependenciesOf = (key: string): string[] =>
-    deliveries.find((it) => it.key === key)?.policy.dependencies.map(describeObject) ?? [];
-  return dependenciesOf(delivery.key).flatMap((key, index): Problem[] =>
-    closureOf([key], dependenciesOf).has(delivery.key)
-      ? [
-          {
-            code: 'invalid-value',
-            path: ['spec', 'dependsOn', index, 'name'],
-            message: `${delivery.key} never starts, because it ${key === delivery.key ? 'waits for itself' : `and ${key} wait for each other`}`,
-          },
-        ]
-      : [],
+function createKindPattern(target: Target): RegExp {
+  const kindField = `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b`;
+  const generatorField = '^\\w+Generator:';
+  return new RegExp(
+    isConfigMapOrSecret(target) ? `${kindField}|${generatorField}` : kindField,
+    'm',
   );
 }

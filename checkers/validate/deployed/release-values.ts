@@ -1,4 +1,11 @@
-// Checks that the values of a release can be read. That needs no chart, so it covers remote ones too.
+// Checks that the Helm values of a Flux HelmRelease or an Argo CD Application can be read. That
+// needs no chart, so it also covers a release whose chart is remote and is not rendered. It finds:
+// - in `valuesFrom`, a key that the ConfigMap or the Secret lacks, or a text that Flux cannot parse
+// - in `helm.valueFiles`, a file such as `$values/prod.yaml` that is missing or is not valid YAML
+// - in `helm.values`, a text that is not valid YAML
+//
+// The results are diagnostics with a file and a line. A run on a few files checks only what those
+// files can affect, which `provenance.isAffected` decides.
 import {
   getBool,
   getObject,
@@ -36,9 +43,20 @@ import { withFact, type WithFacts } from '../findings/facts.js';
 import { readInline } from '../kustomize/edits.js';
 import { findText } from './provenance.js';
 
+type ValuesDeps = Pick<ChartChecksDeps, 'provenance' | 'selected'>;
+
+/** One source of an Argo CD Application. */
+interface ApplicationSource {
+  readonly application: KubeObject;
+  readonly source: JsonObject;
+  /** The path of the source's field `helm`, such as `spec.sources[0].helm`. */
+  readonly helmPath: FieldPath;
+}
+
 /**
- * Returns the mistakes in the values of a HelmRelease or an Application, unless its rendering
- * reports them.
+ * Returns the mistakes in the values of a HelmRelease or an Application. The rendering of a release
+ * already reports those in `valuesFrom` and `valueFiles`, so these two are checked only if the
+ * delivery has `omissions`, which are the reasons why a part of it was not rendered.
  */
 export function checkValues(
   { manifest, omissions = [] }: Delivery,
@@ -53,22 +71,135 @@ export function checkValues(
     (it) => it.needsDownload || it instanceof RemoteSource || it instanceof Pinned,
   );
   return sourcesOf(manifest).flatMap((source, index) => {
-    const parent = isSet(manifest, 'spec', 'sources')
-      ? ['spec', 'sources', index]
-      : ['spec', 'source'];
-    const helm = [...parent, 'helm'];
-    const ofFiles = lacksChart ? checkValueFiles(source, helm, manifest, context, deps) : [];
-    return [...ofFiles, ...checkInlineValues(source, helm, manifest, deps)];
+    const helmPath = isSet(manifest, 'spec', 'sources')
+      ? ['spec', 'sources', index, 'helm']
+      : ['spec', 'source', 'helm'];
+    const applicationSource = { application: manifest, source, helmPath };
+    return [
+      ...(lacksChart ? checkValueFiles(applicationSource, context, deps) : []),
+      ...checkInlineValues(applicationSource, deps),
+    ];
   });
 }
 
-type ValuesDeps = Pick<ChartChecksDeps, 'provenance' | 'selected'>;
+/** Checks that Flux can read each entry of a HelmRelease's `valuesFrom`. */
+function checkValuesFrom(
+  release: KubeObject,
+  context: DeliveryContext,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  const { provenance } = deps;
+  if (!provenance.isAffected(release)) return [];
+  return getObjects(release, 'spec', 'valuesFrom').flatMap((reference, index) => {
+    const target = context.manifests.findManifest(targetOf(reference, release));
+    const keys = ['data', 'stringData'].flatMap((it) => Object.keys(getObject(target, it) ?? {}));
+    // The ConfigMap or the Secret is either missing, which references.ts reports, or empty, in
+    // which case a controller may fill it in later.
+    if (keys.length === 0) return [];
+    const path = ['spec', 'valuesFrom', index, 'valuesKey' in reference ? 'valuesKey' : 'name'];
+    const placeAtEntry = (mistake: Omit<Problem, 'path'>): Diagnostic =>
+      provenance.place(release, path, {
+        ...mistake,
+        // If the run has not seen the Kustomization that applies the release, a patch or a variable
+        // of that Kustomization may still change the data. This fact makes the finding a warning.
+        ...(!provenance.isDelivered(release) && { facts: ['may-be-supplied'] }),
+      });
+    try {
+      // The entry is read alone, so that an error certainly belongs to it.
+      readValues({ ...release, spec: { valuesFrom: [reference] } }, context);
+      return [];
+    } catch (error) {
+      const message = errorMessage(error);
+      if (error instanceof InvalidValues) {
+        const [syntaxError] = listSyntaxErrors(provenance.findValuesText(release, reference), deps);
+        return syntaxError ?? placeAtEntry({ code: 'build-failed', message });
+      }
+      if (!(error instanceof NotRendered)) throw error;
+      // A missing key is no mistake if its name has a variable, such as `${ENV}.yaml`.
+      if (error.mistake === undefined || hasPlaceholder(message)) return [];
+      const hint = suggest(getString(reference, 'valuesKey'), keys, 'it has').replace(/^; /, '');
+      return withFact(placeAtEntry({ code: 'missing-reference', message, hint }), 'refers-to-key');
+    }
+  });
+}
 
 /**
- * Returns the syntax errors of a values document. It hides all values, since any may be a
- * credential.
+ * Captures `values` in `$values/prod.yaml`, which names a file in the source that has
+ * `ref: values`. No other entry of `valueFiles` can be checked: it is a file of the unavailable
+ * chart, or has a variable such as `$ARGOCD_APP_NAME`.
  */
-const explainValuesSyntax = (
+const fileInOtherSource = /^\$(?!ARGOCD_)([\w-]+)\/[^$]*$/;
+
+/** Checks that each entry of `valueFiles` such as `$values/prod.yaml` exists and is valid YAML. */
+function checkValueFiles(
+  { application, source, helmPath }: ApplicationSource,
+  context: DeliveryContext,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  const { provenance, selected } = deps;
+  const { root, kustomizations } = context.repository;
+  const isAffected = provenance.isAffected(application);
+  const isOptional = getBool(source, 'helm', 'ignoreMissingValueFiles');
+  const definedRefs = sourcesOf(application).flatMap((it) => getString(it, 'ref') || []);
+  return getStrings(source, 'helm', 'valueFiles').flatMap((entry, index) => {
+    const placeAtEntry = (mistake: Omit<Problem, 'path'>): Diagnostic[] =>
+      isAffected
+        ? [provenance.place(application, [...helmPath, 'valueFiles', index], mistake)]
+        : [];
+    const ref = fileInOtherSource.exec(entry)?.[1];
+    if (ref === undefined) return [];
+    if (!definedRefs.includes(ref)) {
+      const message = `no source has the ref ${quote(ref)}`;
+      const hint = suggest(ref, definedRefs, 'there is').replace(/^; /, '') || undefined;
+      return placeAtEntry({ code: 'missing-reference', message, hint });
+    }
+    try {
+      const file = context.repository.confine(
+        resolveValuesFile(entry, { chart: root, root, isOptional }, application, context),
+      );
+      const isEncryptedByGitCrypt = readText(file).startsWith('\0GITCRYPT');
+      return !isEncryptedByGitCrypt && (isAffected || selected.has(file))
+        ? listSyntaxErrors(kustomizations.sources.documentsOf(file), deps)
+        : [];
+    } catch (error) {
+      if (!(error instanceof NotRendered)) throw error;
+      // Without a `mistake`, the file is only out of reach, as in another repository.
+      return error.mistake === undefined ? [] : placeAtEntry(describeMissingPath(error.mistake));
+    }
+  });
+}
+
+/** Checks that the text in `helm.values` is valid YAML. */
+function checkInlineValues(
+  { application, source, helmPath }: ApplicationSource,
+  deps: ValuesDeps,
+): Diagnostic[] {
+  const { provenance } = deps;
+  // Argo CD ignores `values` if `valuesObject` is set.
+  if (isSet(source, 'helm', 'valuesObject') || !provenance.isAffected(application)) return [];
+  const text = getString(source, 'helm', 'values');
+  const error = parseFields('', text)[0]?.document.error;
+  if (error === undefined) return [];
+  const path = [...helmPath, 'values'];
+  const writtenText = provenance.find(application, path);
+  const [syntaxError] = listSyntaxErrors(
+    writtenText === undefined ? [] : readInline(writtenText),
+    deps,
+  );
+  const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
+  const diagnostic = syntaxError ?? provenance.place(application, path, mistake);
+  // If a chart has rendered the Application, the diagnostic has no line. The chart's template is
+  // then searched for the text of the faulty line.
+  const faultyLine = text.split('\n')[error.line - 1] ?? '';
+  const range = diagnostic.range ?? findText(provenance.fileOf(application), faultyLine.trim());
+  return [{ ...diagnostic, range }];
+}
+
+/**
+ * Returns the syntax errors in the first of the documents. Any value may be a credential, so the
+ * diagnostics hide the values in their excerpts, and have no fixes.
+ */
+const listSyntaxErrors = (
   documents: readonly SourceField[],
   { selected }: ValuesDeps,
 ): Diagnostic[] =>
@@ -80,114 +211,10 @@ const explainValuesSyntax = (
     )
     .map((it) => ({ ...it, fixes: undefined }));
 
-function checkValuesFrom(
-  release: KubeObject,
-  context: DeliveryContext,
-  deps: ValuesDeps,
-): Diagnostic[] {
-  const { provenance } = deps;
-  if (!provenance.isAffected(release)) return [];
-  return getObjects(release, 'spec', 'valuesFrom').flatMap((reference, index) => {
-    const data = context.manifests.findManifest(targetOf(reference, release));
-    const keys = ['data', 'stringData'].flatMap((it) => Object.keys(getObject(data, it) ?? {}));
-    // references.ts reports a missing object, and a controller may fill in an empty one later.
-    if (keys.length === 0) return [];
-    const place = (mistake: Omit<Problem, 'path'>): Diagnostic =>
-      provenance.place(
-        release,
-        ['spec', 'valuesFrom', index, 'valuesKey' in reference ? 'valuesKey' : 'name'],
-        {
-          ...mistake,
-          // An unknown overlay or variable may change the data.
-          ...(!provenance.isDelivered(release) && { facts: ['may-be-supplied'] }),
-        },
-      );
-    try {
-      readValues({ ...release, spec: { valuesFrom: [reference] } }, context);
-      return [];
-    } catch (error) {
-      const message = errorMessage(error);
-      if (error instanceof InvalidValues) {
-        const [atCause] = explainValuesSyntax(provenance.findValuesText(release, reference), deps);
-        return atCause ?? place({ code: 'build-failed', message });
-      }
-      if (!(error instanceof NotRendered)) throw error;
-      if (error.mistake === undefined || hasPlaceholder(message)) return [];
-      const hint = suggest(getString(reference, 'valuesKey'), keys, 'it has').replace(/^; /, '');
-      return withFact(place({ code: 'missing-reference', message, hint }), 'refers-to-key');
-    }
-  });
-}
-
 /**
- * Checks that each `$ref/path` in an Application's `valueFiles` exists and is valid YAML.
- * @param helm The path of the source's field `helm`.
+ * Returns the problem for a path that a Flux or Argo CD object names, but that the repository
+ * lacks. Unless the object's source is certainly this repository, the problem is only a warning.
  */
-function checkValueFiles(
-  source: JsonObject,
-  helm: FieldPath,
-  application: KubeObject,
-  context: DeliveryContext,
-  deps: ValuesDeps,
-): Diagnostic[] {
-  const { provenance, selected } = deps;
-  const { root, kustomizations } = context.repository;
-  const isAffected = provenance.isAffected(application);
-  const isOptional = getBool(source, 'helm', 'ignoreMissingValueFiles');
-  const refs = sourcesOf(application).flatMap((it) => getString(it, 'ref') || []);
-  return getStrings(source, 'helm', 'valueFiles').flatMap((name, index) => {
-    const place = (mistake: Omit<Problem, 'path'>): Diagnostic[] =>
-      isAffected ? [provenance.place(application, [...helm, 'valueFiles', index], mistake)] : [];
-    // Only a name such as `$values/prod.yaml` can be checked. Any other is a file of the remote
-    // chart, or has a variable of Argo CD.
-    const ref = /^\$(?!ARGOCD_)([\w-]+)\/[^$]*$/.exec(name)?.[1];
-    if (ref === undefined) return [];
-    if (!refs.includes(ref)) {
-      const hint = suggest(ref, refs, 'there is').replace(/^; /, '') || undefined;
-      return place({
-        code: 'missing-reference',
-        message: `no source has the ref ${quote(ref)}`,
-        hint,
-      });
-    }
-    try {
-      const file = context.repository.confine(
-        resolveValuesFile(name, { chart: root, root, isOptional }, application, context),
-      );
-      const isEncrypted = readText(file).startsWith('\0GITCRYPT');
-      return !isEncrypted && (isAffected || selected.has(file))
-        ? explainValuesSyntax(kustomizations.sources.documentsOf(file), deps)
-        : [];
-    } catch (error) {
-      if (!(error instanceof NotRendered)) throw error;
-      return error.mistake === undefined ? [] : place(describeMissingPath(error.mistake));
-    }
-  });
-}
-
-function checkInlineValues(
-  source: JsonObject,
-  helm: FieldPath,
-  application: KubeObject,
-  deps: ValuesDeps,
-): Diagnostic[] {
-  const { provenance } = deps;
-  const inline = isSet(source, 'helm', 'valuesObject') ? '' : getString(source, 'helm', 'values');
-  const error = provenance.isAffected(application)
-    ? parseFields('', inline)[0]?.document.error
-    : undefined;
-  if (error === undefined) return [];
-  const at = provenance.find(application, [...helm, 'values']);
-  const [atCause] = explainValuesSyntax(at === undefined ? [] : readInline(at), deps);
-  const mistake = { code: 'syntax', message: 'helm.values is not valid YAML' } as const;
-  const placed = atCause ?? provenance.place(application, [...helm, 'values'], mistake);
-  // An Application from a chart has no positions, so its template is searched for the faulty line.
-  const line = inline.split('\n')[error.line - 1] ?? '';
-  return [
-    { ...placed, range: placed.range ?? findText(provenance.fileOf(application), line.trim()) },
-  ];
-}
-
 export const describeMissingPath = ({
   message,
   advice = '',
