@@ -43,6 +43,7 @@ import { Locator, type KeptValue, type PlacedObject } from './locator.js';
 import { asServerSide, checkNamespace } from './server-side.js';
 import { explainSyntax } from './syntax.js';
 import { checkTypeFields, resemblesManifest, resemblesManifestText } from './type-fields.js';
+import { joinSplitHereDocuments } from './unindented-text.js';
 import { describeType, Subject } from './wording.js';
 
 export const maxDocumentLength = 16 << 20;
@@ -106,7 +107,7 @@ export const checkText = (
   documents: readonly ParsedDocument[],
   keptValue: KeptValue,
 ): Diagnostic[] =>
-  documents.flatMap((parsed) => {
+  joinSplitHereDocuments(documents, maxDocumentLength).flatMap((parsed) => {
     const locator = new Locator(file, parsed, () =>
       documents.some(({ text }) => mentionsSecret(text)),
     );
@@ -152,7 +153,11 @@ class FileCheck {
     this.#catalog.useCrdsNearest(this.#file, this.#options.clusters);
     const { isListed = false } = this.#options;
     const others: ParsedDocument[] = [];
-    for (const parsed of documents) {
+    // Most files have no here-document, and their documents need not all be in memory at once.
+    const wholeDocuments = this.#text.includes('<<')
+      ? joinSplitHereDocuments([...documents], maxDocumentLength)
+      : documents;
+    for (const parsed of wholeDocuments) {
       const { value, error, text } = parsed;
       const isManifest =
         error === undefined ? resemblesManifest(value) : isListed || resemblesManifestText(text);

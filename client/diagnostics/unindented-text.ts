@@ -1,5 +1,9 @@
 // Finds lines that belong to a block scalar (`|` or `>`) but lack its indentation, as a pasted
 // here-document or certificate does. The parser reads them as YAML, and fails at or after them.
+import {
+  parseDocument,
+  type ParsedDocument,
+} from '../../apiserver/apimachinery/document-stream.js';
 
 export interface UnindentedText {
   /** The index of the first line, and that after the last one. */
@@ -26,10 +30,9 @@ export function findUnindentedText(
   failed: number,
 ): UnindentedText | undefined {
   for (let header = 0; header < failed; header++) {
-    if (!blockHeader.test(lines[header] ?? '')) continue;
-    const indent = indentOf(lines[findFrom(lines, header + 1, (it) => !isBlank(it))] ?? '');
-    if (indent <= indentOf(lines[header] ?? '')) continue;
-    const start = findFrom(lines, header + 1, (it) => !isBlank(it) && indentOf(it) < indent);
+    const indent = findBlockIndent(lines, header);
+    if (indent === undefined) continue;
+    const start = findBlockEnd(lines, header, indent);
     if (start > failed) return undefined;
     const scriptEnd = findHereDocumentEnd(lines, header, start) ?? findQuoteEnd(lines, start);
     const end = scriptEnd ?? findPlainTextEnd(lines, start, indent);
@@ -41,6 +44,69 @@ export function findUnindentedText(
   }
   return undefined;
 }
+
+/**
+ * A file is split at each `---` line before it is parsed, also inside an unindented here-document, as
+ * after `kubectl apply -f - <<EOF`. Advice on the pieces would damage the script, such as to write
+ * `EOF:`. This joins the pieces into one document, whose error `findUnindentedText` can explain.
+ */
+export function joinSplitHereDocuments(
+  documents: readonly ParsedDocument[],
+  maxLength: number,
+): readonly ParsedDocument[] {
+  const hasError = documents.some(({ error }) => error !== undefined);
+  if (!hasError || documents.some(({ format }) => format === 'json')) return documents;
+  const lines = restoreLines(documents);
+  const joined = [...documents];
+  // Going backward keeps the indexes of the earlier documents valid.
+  for (const { start, end } of [...listUnindentedHereDocuments(lines)].reverse()) {
+    const firstIndex = joined.findLastIndex(({ firstLine }) => firstLine <= start);
+    const lastIndex = joined.findLastIndex(({ firstLine }) => firstLine <= end);
+    const [first, last] = [joined[firstIndex], joined[lastIndex]];
+    // If the document with the delimiter parses, the file may be meant as it is.
+    if (first === undefined || first === last || last?.error === undefined) continue;
+    const text = [...lines.slice(first.firstLine - 1, last.firstLine - 1), last.text].join('\n');
+    const whole = parseDocument({ ...first, text }, maxLength);
+    joined.splice(firstIndex, lastIndex - firstIndex + 1, whole);
+  }
+  return joined;
+}
+
+/** Returns the lines of the file from which the documents come, without comments after `---`. */
+function restoreLines(documents: readonly ParsedDocument[]): string[] {
+  const lines: string[] = [];
+  for (const { firstLine, text } of documents) {
+    while (lines.length < firstLine - 1) lines.push('---');
+    for (const line of text.split('\n').slice(0, -1)) lines.push(line);
+  }
+  return lines;
+}
+
+function* listUnindentedHereDocuments(
+  lines: readonly string[],
+): Generator<Pick<UnindentedText, 'start' | 'end'>> {
+  for (let index = 0; index < lines.length; index++) {
+    const indent = findBlockIndent(lines, index);
+    // The block goes on after each here-document, and may open another one.
+    while (indent !== undefined) {
+      const start = findBlockEnd(lines, index, indent);
+      const end = findHereDocumentEnd(lines, index, start);
+      index = (end ?? start) - 1;
+      if (end === undefined) break;
+      yield { start, end };
+    }
+  }
+}
+
+/** Returns the indentation of the block scalar that a line opens, or undefined if it opens none. */
+function findBlockIndent(lines: readonly string[], header: number): number | undefined {
+  if (!blockHeader.test(lines[header] ?? '')) return undefined;
+  const indent = indentOf(lines[findFrom(lines, header + 1, (it) => !isBlank(it))] ?? '');
+  return indent > indentOf(lines[header] ?? '') ? indent : undefined;
+}
+
+const findBlockEnd = (lines: readonly string[], after: number, indent: number): number =>
+  findFrom(lines, after + 1, (it) => !isBlank(it) && indentOf(it) < indent);
 
 /** If a here-document is still open at the end of a block, returns the index after its delimiter. */
 function findHereDocumentEnd(

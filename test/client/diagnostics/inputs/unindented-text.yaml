@@ -118,3 +118,48 @@ EOF
           psql <<-"END-SQL"
   GRANT b;
 END-SQL
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: separator-in-script
+spec:
+  containers:
+    - name: setup
+      image: bitnami/kubectl
+      command:
+        - sh
+        - -c
+        - |
+          kubectl apply -f - <<EOF
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: shop
+--- # The account
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: shop
+EOF
+          cat <<END >a.md
+---
+A title
+---
+END
+          echo done
+  restartPolicy: Sometimes
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: indented-script-without-delimiter
+data:
+  run.sh: |
+    cat <<LAST
+    text
+---
+apiVersion: v1
+kind: ConfigMap
+metadata
+  name: unrelated-mistake
