@@ -73,7 +73,7 @@ export function guessField(
   const partial = unset.filter(sharesPart);
   return (
     rename(unset.find(isSpelledAlike)) ??
-    findOtherList(scope, ancestors.at(-1), subject) ??
+    findOtherList(key, value, scope, ancestors.at(-1), subject) ??
     place(findEmptyMapAbove(key, value, scope)) ??
     rename(isJsonObject(value) ? undefined : partial.find(isRequired)) ??
     move(true) ??
@@ -97,17 +97,18 @@ function renameTo(key: string | undefined, scope: Scope): FieldGuess | undefined
 
 /** Recognizes a whole item in the wrong list, such as a variable with `name` and `value` in `envFrom`. */
 function findOtherList(
-  { path, type }: Scope,
+  unknownKey: string,
+  unknownValue: Json,
+  scope: Scope,
   parent: Scope | undefined,
   subject: Subject,
 ): FieldGuess | undefined {
+  const { path, type } = scope;
   // The scope's own copy has already lost the unknown fields before this one.
   const item = memberAt(subject.object, path);
   if (typeof path.at(-1) !== 'number' || !isJsonObject(item)) return undefined;
   const entries = Object.entries(item);
-  // A single scalar, such as `name`, fits too many lists.
-  const isDistinctive = entries.length > 1 || entries.some(([, value]) => isJsonObject(value));
-  if (!isDistinctive || entries.some(([key]) => type.map?.fields.has(key))) return undefined;
+  if (entries.some(([key]) => type.map?.fields.has(key))) return undefined;
   const acceptsItem = ({ list }: Type): boolean =>
     entries.every(([key]) => list?.item.map?.fields.has(key)) &&
     [...(list?.item.map?.fields ?? [])].every(
@@ -115,6 +116,10 @@ function findOtherList(
     );
   const lists = [...(parent?.type.map?.fields ?? [])].filter(([, it]) => acceptsItem(it.type));
   if (lists.length === 0) return undefined;
+  // A lone scalar fits too many places for a guess. `name: a` under `envFrom` may be a variable, a
+  // ConfigMap or a Secret.
+  const isDistinctive = entries.length > 1 || isJsonObject(unknownValue);
+  if (!isDistinctive) return describeAlternatives(unknownKey, unknownValue, scope);
   return {
     hint: `this item belongs in ${listWords(
       lists.map(([name]) => quote(name)),
