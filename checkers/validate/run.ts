@@ -203,7 +203,7 @@ export async function loadNamedSchemas(
   });
 }
 
-/** @param checkFiles An editor has none, because it cannot check other files at each keystroke. */
+/** @param checkFiles Checks the further files that the baseline needs. A run without a baseline omits it. */
 export async function reportOn(
   inputs: Inputs,
   run: Run,
@@ -217,7 +217,8 @@ export async function reportOn(
     })
     .finally(inputs.close);
   const result = createReport(checked, inputs, run);
-  if (run.baseline === undefined || result.tentativeMatches.length === 0) return result;
+  if (run.baseline === undefined || checkFiles === undefined) return result;
+  if (result.tentativeMatches.length === 0) return result;
   const evidence = await gatherEvidence(result.tentativeMatches, run.baseline, inputs, checkFiles);
   return createReport(checked, inputs, run, evidence);
 }

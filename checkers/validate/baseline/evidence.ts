@@ -6,7 +6,9 @@
 // is "tentative". This file finds `b.yaml` and checks it too, and the run then matches its findings
 // again, with this evidence. A run without a tentative match does none of this work.
 import { basename } from 'node:path';
+import { listYamlFiles } from '../../repository/files/find-files.js';
 import { readText } from '../../repository/files/source-files.js';
+import { pathNameOf } from '../../repository/files/working-directory.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { Finding } from '../findings/finding.js';
 import { realPathOf } from '../survey.js';
@@ -36,12 +38,11 @@ export interface Evidence {
 /** Checks further files without the baseline, and resolves to their findings. */
 export type FileChecker = (files: readonly string[]) => Promise<readonly Finding[]>;
 
-/** @param checkFiles Without it, the evidence has only what git knows. */
 export async function gatherEvidence(
   matches: readonly TentativeMatch[],
   baseline: Baseline,
   inputs: Inputs,
-  checkFiles: FileChecker | undefined,
+  checkFiles: FileChecker,
 ): Promise<Evidence> {
   const moves = matches.filter(({ reason }) => reason === 'moved');
   // move-finder.ts asks for the earlier files only if an entry has no object name.
@@ -50,30 +51,60 @@ export async function gatherEvidence(
   const earlierFiles = new Set(
     needsHistory ? await listFilesAtLastChange(baseline.directory, basename(baseline.file)) : [],
   );
-  if (checkFiles === undefined) return { earlierFiles, unselectedFindings: [] };
-  const related = findRelatedFiles(matches, inputs);
-  return { earlierFiles, unselectedFindings: related.length > 0 ? await checkFiles(related) : [] };
+  const hasOnlyKustomizeFlag = inputs.repositories.length === 0;
+  const unselectedFindings = hasOnlyKustomizeFlag
+    ? await checkOutsideBuilds(moves, baseline, inputs, checkFiles)
+    : await checkRelatedFiles(matches, listUnselectedFiles(inputs), inputs, checkFiles);
+  return { earlierFiles, unselectedFindings };
 }
 
-/** Returns the unselected files that may have the same mistake as one of the matches. */
-function findRelatedFiles(matches: readonly TentativeMatch[], inputs: Inputs): string[] {
-  const unselected = inputs.repositories.flatMap(({ files, selectedFiles, isSearched }) => {
+const listUnselectedFiles = ({ repositories }: Inputs): string[] =>
+  repositories.flatMap(({ files, selectedFiles, isSearched }) => {
     if (isSearched) return [];
     const selected = new Set(selectedFiles.map(realPathOf));
     return files.filter((it) => !selected.has(realPathOf(it)));
   });
+
+/**
+ * Finds the evidence for a run with -k, which has not searched the repository. It looks for copies of
+ * moved objects, but not for other builds of its own files. `-k base` builds a directory that a run on
+ * the repository builds only through its overlays, so adding those would exceed the entry's `builds`.
+ */
+async function checkOutsideBuilds(
+  moves: readonly TentativeMatch[],
+  baseline: Baseline,
+  inputs: Inputs,
+  checkFiles: FileChecker,
+): Promise<readonly Finding[]> {
+  if (moves.length === 0) return [];
+  const builtFiles = new Set(inputs.selectedNames.map(realPathOf));
+  const isOutside = (file: string): boolean => !builtFiles.has(realPathOf(file));
+  const start = pathNameOf(baseline.directory) || '.';
+  const files = await listYamlFiles(start, inputs.isExcluded, inputs.host.mayRunGit);
+  const findings = await checkRelatedFiles(moves, files.filter(isOutside), inputs, checkFiles);
+  return findings.filter(({ diagnostic }) => isOutside(diagnostic.file));
+}
+
+/** Checks those unselected files that may have the same mistake as one of the matches. */
+async function checkRelatedFiles(
+  matches: readonly TentativeMatch[],
+  unselected: readonly string[],
+  inputs: Inputs,
+  checkFiles: FileChecker,
+): Promise<readonly Finding[]> {
   if (unselected.length === 0) return [];
   const filesOfMatches = new Set(matches.map(({ finding }) => realPathOf(finding.diagnostic.file)));
   const similarityTests = matches
     .filter(({ reason }) => reason === 'moved')
     .map((it) => createSimilarityTest(it, inputs));
-  return unselected.filter((file) => {
+  const related = unselected.filter((file) => {
     // Checking a base also builds all its other overlays.
     if (filesOfMatches.has(realPathOf(file))) return true;
     if (similarityTests.length === 0) return false;
     const text = readText(file);
     return similarityTests.some((isSimilar) => isSimilar(file, text));
   });
+  return related.length > 0 ? checkFiles(related) : [];
 }
 
 /**

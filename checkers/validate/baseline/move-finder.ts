@@ -103,7 +103,9 @@ function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
   if (isGone(path)) return true;
   const { host, repositories } = context.inputs;
   // A pull request can put any path into the baseline, so no file outside the repository is read.
-  const mayRead = repositories.some(({ repository }) => isInWorkTree(repository.root, path));
+  // A run with only -k has no `repositories`, and relies on the baseline's directory.
+  const roots = [context.baselineDirectory, ...repositories.map((it) => it.repository.root)];
+  const mayRead = roots.some((root) => isInWorkTree(root, path));
   if (entry.object === undefined || !mayRead) return false;
   if (host.roles.of(path) === 'chart-template')
     return hasOnlyOtherKinds(readText(path), kindOf(entry));

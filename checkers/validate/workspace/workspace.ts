@@ -11,6 +11,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
+import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
@@ -25,12 +26,13 @@ import {
   readBaseline,
   type Baseline,
 } from '../baseline/baseline-file.js';
+import type { FileChecker } from '../baseline/evidence.js';
 import { mentionsCrd } from '../folder-crds.js';
 import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
 import { createDiskHost, type Host } from '../host.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
 import { prepareRun, type Run } from '../prepare-run.js';
-import { reportOn } from '../run.js';
+import { reportOn, type LoadResult } from '../run.js';
 import { applySettingsOf, findNearestFile } from '../settings.js';
 import type { Diagnostic, ValidateReport } from '../types.js';
 import { BackgroundDownloads } from './background-downloads.js';
@@ -191,15 +193,16 @@ export class Workspace {
     foldersByFile.set(file, folder);
     const isUnsaved = this.isUnsaved(file);
     const isWithoutPrograms = scope === 'file' || !this.#isTrusted || isUnsaved;
-    const inputs = await collectInputsOf(open, folder, {
+    const options: CollectOptions = {
       postpone: (tree) => this.#postpone(tree, scope),
       builds: this.#builds,
       isWithoutPrograms,
       signal,
-    });
+    };
+    const inputs = await collectInputsOf([file], folder, options);
     const ownInputs = inputs.all.filter(({ name }) => resolve(name) === file);
     const all = scope === 'file' ? ownInputs : inputs.all;
-    const result = await reportOnInputs({ ...inputs, all }, open, folder, signal);
+    const result = await reportOnInputs({ ...inputs, all }, open, folder, options);
     const isStaleBuffer = !isUnsaved && !isOnDisk(file, text);
     // For a saved file, `checkRoots` follows at once, so `checkAlone` lists nothing as skipped.
     const skipped =
@@ -298,25 +301,32 @@ function isOnDisk(file: string, text: string): boolean {
   return existsSync(file) && normalize(readText(file)) === normalize(text);
 }
 
+type CollectOptions = Pick<InputOptions, 'postpone' | 'builds' | 'isWithoutPrograms' | 'signal'>;
+
 const collectInputsOf = (
-  { file }: OpenFile,
+  paths: readonly string[],
   { run, host }: Folder,
-  options: Pick<InputOptions, 'postpone' | 'builds' | 'isWithoutPrograms' | 'signal'>,
+  options: CollectOptions,
 ): Promise<Inputs> =>
-  collectInputs({ ...options, paths: [file], namedPaths: [], kustomize: [], run, host });
+  collectInputs({ ...options, paths, namedPaths: [], kustomize: [], run, host });
 
 async function reportOnInputs(
   inputs: Inputs,
   { text }: OpenFile,
-  { run, schemas, configErrors }: Folder,
-  signal: AbortSignal,
+  folder: Folder,
+  options: CollectOptions,
 ): Promise<ValidateReport> {
-  const { report: result } = await reportOn(
-    inputs,
-    run,
-    (unknown) => schemas.load(unknown, text),
-    signal,
-  );
+  const { run, schemas, configErrors } = folder;
+  const { signal } = options;
+  const loadSchemas = (unknown: readonly KindName[]): Promise<LoadResult> =>
+    schemas.load(unknown, text);
+  // The baseline asks for other files to tell a moved object from its copy. They are checked with the
+  // same options as the open file, so a keystroke or an untrusted workspace starts no build for them.
+  const checkFiles: FileChecker = async (files) => {
+    const others = await collectInputsOf(files, folder, options);
+    return (await reportOn(others, { ...run, baseline: undefined }, loadSchemas, signal)).findings;
+  };
+  const { report: result } = await reportOn(inputs, run, loadSchemas, signal, checkFiles);
   return {
     ...result,
     diagnostics: [...result.diagnostics, ...configErrors],

@@ -449,6 +449,31 @@ describe('an entry whose object moves', () => {
     expect(await check({ paths: 'c.yaml' })).toEqual(['c.yaml:4 unknown-field']);
   });
 
+  it('is not available to a copy that -k builds alone', async () => {
+    await adopt({ 'web/a.yaml': service(), 'web/kustomization.yaml': 'resources: [a.yaml]' });
+    renameSync('web', 'shop');
+    expect(await check({ paths: [], kustomize: 'shop' })).toEqual([]);
+    cpSync('shop', 'spare', { recursive: true });
+    expect(await check({ paths: [], kustomize: 'spare' })).toEqual([
+      'spare/a.yaml:4 unknown-field',
+    ]);
+  });
+
+  it('follows it out of a split file of a base that -k builds without its overlay', async () => {
+    const other = service('{port: 80}', 'api');
+    await adopt({
+      'base/a.yaml': `${other}---\n${service()}`,
+      'base/kustomization.yaml': 'resources: [a.yaml]',
+      'prod/kustomization.yaml': 'resources: [../base]\npatches: [{path: patch.yaml}]',
+      'prod/patch.yaml': 'apiVersion: v1\nkind: Service\nmetadata: {name: web, labels: {a: b}}',
+    });
+    writeFileSync('base/a.yaml', other);
+    writeFileSync('base/b.yaml', service());
+    writeFileSync('base/kustomization.yaml', 'resources: [a.yaml, b.yaml]');
+    for (const kustomize of ['base', 'prod'])
+      expect(await check({ paths: [], kustomize })).toEqual([]);
+  });
+
   it.each([
     ['the object was corrected', service(), valid, service()],
     ['another object has broken YAML', brokenYaml('a'), valid, brokenYaml('b')],

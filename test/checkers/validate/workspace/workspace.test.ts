@@ -77,3 +77,25 @@ it('Workspace renders a chart again only if it has changed, even while Helm ran'
   writeFileSync(open.file, open.text);
   expect([await countRuns(), await countRuns()]).toEqual([2, 2]);
 });
+
+it.each(['checkAlone', 'checkRoots'] as const)(
+  'Workspace.%s accepts a moved object, but not a copy of it',
+  async (method) => {
+    const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndate: {}';
+    useFiles({
+      '.frontdesk-baseline.yaml': `accepted:
+- {file: old/web.yaml, code: unknown-field, severity: error, object: ConfigMap/web, field: date, count: 1}`,
+      'new/web.yaml': text,
+      'copy.yaml': text,
+    });
+    const workspace = new Workspace({ isTrusted: true }, () => undefined);
+    const listAccepted = async (name: string): Promise<boolean[]> => {
+      const open = { file: realpathSync(name), text };
+      workspace.update(open);
+      const { diagnostics } = await workspace[method](open, new AbortController().signal);
+      return diagnostics.map(({ isAccepted = false }) => isAccepted);
+    };
+    expect(await listAccepted('new/web.yaml')).toEqual([true]);
+    expect(await listAccepted('copy.yaml')).toEqual([false]);
+  },
+);
