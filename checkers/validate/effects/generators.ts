@@ -1,6 +1,11 @@
-// Finds output of kustomize's generators that is valid, but probably unintended.
+// Warns of two mistakes with `configMapGenerator` and `secretGenerator`. Both build without an
+// error and give valid objects, so no schema finds them.
+//
+// - `checkEnvFile`: an env file has `PASSWORD="secret"`. A shell would remove the quotes, but
+//   kustomize makes them a part of the password.
+// - `findStaleReferences`: kustomize names a generated ConfigMap `settings-5g7h9k2m4c`, but a Pod
+//   still refers to `settings`, which does not exist.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import {
   findPaths,
@@ -22,20 +27,21 @@ const keptParts = [
 ];
 
 /**
- * Reports the quotes and comments in an env file, without excerpts, because it may hold
- * credentials.
+ * Reports each value of an env file that is in quotes or has a comment after it. The diagnostics
+ * have no excerpt of the line, because the file may hold credentials.
+ * @param name The file, as the report names it.
  */
 export const checkEnvFile = (file: string, name: string): Diagnostic[] =>
   readText(file)
     .split(/\r?\n/)
     .flatMap((text, index): Diagnostic[] => {
-      const [, start = '', key = '', value = ''] = /^(\s*([\w.-]+)=)(.*)/.exec(text) ?? [];
+      const [, beforeValue = '', key = '', value = ''] = /^(\s*([\w.-]+)=)(.*)/.exec(text) ?? [];
       const part = keptParts.find(({ pattern }) => pattern.test(value));
       if (part === undefined) return [];
       return [
         {
           file: name,
-          range: { line: index + 1, column: start.length + 1, endColumn: text.length + 1 },
+          range: { line: index + 1, column: beforeValue.length + 1, endColumn: text.length + 1 },
           severity: 'warning',
           code: 'literal-env-value',
           message: `kustomize keeps ${part.name} in the value of ${quote(key)}`,
@@ -44,57 +50,82 @@ export const checkEnvFile = (file: string, name: string): Diagnostic[] =>
       ];
     });
 
-/** The end of the path of a field that names a ConfigMap or a Secret. */
+/** A problem, with the built object that has it. */
+interface StaleReference {
+  readonly referrer: BuiltObject;
+  readonly problem: Problem;
+}
+
+/**
+ * Finds the references to a generated object that lack the hash of its name. Kustomize adds the
+ * hash only in fields that it knows, and only in objects with the same namespace as the generated
+ * one.
+ * @param objects All objects of one build.
+ */
+export const findStaleReferences = (objects: readonly BuiltObject[]): StaleReference[] =>
+  objects
+    .filter(isGeneratedWithHash)
+    .flatMap((generated) => findStaleReferencesTo(generated, objects));
+
+function findStaleReferencesTo(
+  generated: BuiltObject,
+  objects: readonly BuiltObject[],
+): StaleReference[] {
+  const kind = kindOf(generated);
+  const plainName = writtenNameOf(generated.origin);
+  const withPlainName = objects.filter((it) => kindOf(it) === kind && nameOf(it) === plainName);
+  const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(plainName)} gets none`;
+  return objects.flatMap((referrer) => {
+    // In another namespace, the plain name may mean an object that is created outside this build.
+    if (!mayShareNamespace(referrer, generated)) return [];
+    // A reference is correct if the build also has an object with the plain name.
+    if (withPlainName.some((it) => mayShareNamespace(referrer, it))) return [];
+    const hint =
+      namespaceOf(referrer) === namespaceOf(generated)
+        ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
+        : 'give the generator and this object the same namespace';
+    return findReferences(referrer, kind, plainName).map((path): StaleReference => ({
+      referrer,
+      problem: { severity: 'warning', code: 'generated-name-not-used', path, message, hint },
+    }));
+  });
+}
+
+/** Matches the end of the path of a field that names a ConfigMap or a Secret. */
 const referencePaths: Readonly<Record<string, RegExp>> = {
   ConfigMap: /\.configMap(?:Ref|KeyRef)?\.name$/,
   Secret: /\.(?:secret(?:Ref|KeyRef)?\.name|imagePullSecrets\.\d+\.name|secretName)$/,
 };
 
-const hashSuffix = /-[a-z\d]{10}$/;
-const nameOf = ({ object }: BuiltObject): string => getString(object, 'metadata', 'name');
-const kindOf = ({ object }: BuiltObject): string => getString(object, 'kind');
-const namespaceOf = ({ object }: BuiltObject): string => getString(object, 'metadata', 'namespace');
+/** Returns the paths of an object's fields that refer to the ConfigMap or Secret with this name. */
+function findReferences({ object }: BuiltObject, kind: string, name: string): FieldPath[] {
+  const isKnownField = (path: FieldPath): boolean =>
+    referencePaths[kind]?.test(path.join('.')) === true;
+  // A reference may also have the form `{kind, name}`, as in a HelmRelease's `valuesFrom`.
+  const isNameBesideKind = (path: FieldPath): boolean =>
+    path.at(-1) === 'name' && getString(memberAt(object, path.slice(0, -1)), 'kind') === kind;
+  return findPaths(
+    object,
+    [],
+    (value, path) => value === name && (isKnownField(path) || isNameBesideKind(path)),
+  );
+}
 
-const isGenerated = (built: BuiltObject): boolean =>
+const hashSuffix = /-[a-z\d]{10}$/;
+
+/**
+ * Whether a generator has made the object and added a hash to its name. The last condition excludes
+ * a name that only looks hashed, such as `app-production` with `disableNameSuffixHash`.
+ */
+const isGeneratedWithHash = (built: BuiltObject): boolean =>
   String(built.origin.path[0]).endsWith('Generator') &&
   hashSuffix.test(nameOf(built)) &&
   !nameOf(built).endsWith(writtenNameOf(built.origin));
 
-/**
- * Finds the references that kustomize has not updated, such as one to `settings` when the generated
- * ConfigMap is named `settings-5g7h9k2m4c`.
- */
-export function findStaleReferences(objects: readonly BuiltObject[]): [BuiltObject, Problem][] {
-  return objects.filter(isGenerated).flatMap((generated) => {
-    const [kind, name] = [kindOf(generated), writtenNameOf(generated.origin)];
-    // A reference is correct if the build also has an object with the plain name.
-    const plain = objects.filter((it) => kindOf(it) === kind && nameOf(it) === name);
-    const findsPlain = (user: BuiltObject): boolean =>
-      plain.some(
-        (it) => namespaceOf(it) === '' || [namespaceOf(it), ''].includes(namespaceOf(user)),
-      );
-    // In another namespace, the name may be that of an object which something else creates.
-    const mayShareNamespace = (user: BuiltObject): boolean =>
-      namespaceOf(generated) === '' || [namespaceOf(generated), ''].includes(namespaceOf(user));
-    return objects
-      .filter((it) => mayShareNamespace(it) && !findsPlain(it))
-      .flatMap((user) => {
-        const isReference = (value: Json | undefined, path: FieldPath): boolean =>
-          value === name &&
-          (referencePaths[kind]?.test(path.join('.')) === true ||
-            // A reference may also have the form `{kind, name}`, as in a HelmRelease's
-            // `valuesFrom`.
-            (path.at(-1) === 'name' &&
-              getString(memberAt(user.object, path.slice(0, -1)), 'kind') === kind));
-        const hint =
-          namespaceOf(user) === namespaceOf(generated)
-            ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
-            : 'give the generator and this object the same namespace';
-        const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(name)} gets none`;
-        return findPaths(user.object, [], isReference).map((path): [BuiltObject, Problem] => [
-          user,
-          { severity: 'warning', code: 'generated-name-not-used', path, message, hint },
-        ]);
-      });
-  });
-}
+/** An object without a namespace gets one when it is applied, and that may be any namespace. */
+const mayShareNamespace = (a: BuiltObject, b: BuiltObject): boolean =>
+  namespaceOf(a) === '' || namespaceOf(b) === '' || namespaceOf(a) === namespaceOf(b);
+
+const nameOf = ({ object }: BuiltObject): string => getString(object, 'metadata', 'name');
+const kindOf = ({ object }: BuiltObject): string => getString(object, 'kind');
+const namespaceOf = ({ object }: BuiltObject): string => getString(object, 'metadata', 'namespace');

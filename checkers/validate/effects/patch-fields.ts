@@ -1,9 +1,12 @@
-// Finds the unknown fields in the list items of a strategic merge patch. If a merge key is
-// misspelled, as in `env: [{nmae: A}]`, kustomize empties the whole list. The built object is then
-// valid, so the patch itself must be checked.
+// Checks the list items of a strategic merge patch for unknown fields.
+//
+// Most mistakes in a patch show in the object that kustomize builds, and are found there. A
+// misspelled merge key does not: with `env: [{nmae: A}]`, kustomize empties the whole list, and the
+// built object is valid. So each patch is also checked against the schema of its kind.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
-import { memberAt } from '../../../client/diagnostics/problem.js';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Layer } from '../../repository/kustomize/tree.js';
 import {
   selectFields,
@@ -13,21 +16,27 @@ import {
 import { resultOf, type Input } from '../input.js';
 import { listPatchEntries, readPatches } from '../kustomize/edits.js';
 
-/**
- * Returns the patches that can be checked as objects: each is a whole YAML document, and its `kind`
- * is that of its target.
- */
+/** Returns those strategic merge patches of one kustomization that can be checked as objects. */
 export const listMergePatches = (layer: Layer, sources: SourceFiles): SourceField[] =>
   listPatchEntries(layer).flatMap((entry) => {
     const [target] = selectFields(entry, 'target');
     return readPatches(entry, layer, sources).filter(({ path, value }) => {
+      // A patch in a file or in a block scalar (`patch: |`) is a document with lines of its own, at
+      // which a finding can point. A patch in a quoted string is not.
+      const isWholeDocument = path.length === 0;
+      // The patch's `kind` chooses the schema. A JSON patch has no kind. If the entry has a
+      // `target`, kustomize ignores the patch's kind, which may then differ from that of the
+      // patched objects.
       const kind = getString(value, 'kind');
-      const hasOwnKind = target === undefined || getString(target.value, 'kind') === kind;
-      return path.length === 0 && kind !== '' && hasOwnKind;
+      const isKindOfTarget = target === undefined || getString(target.value, 'kind') === kind;
+      return isWholeDocument && kind !== '' && isKindOfTarget;
     });
   });
 
-/** @param name The patch's file, as the report names it. */
+/**
+ * Returns the input that checks one patch from `listMergePatches`.
+ * @param name The patch's file, as the report names it.
+ */
 export const patchFieldsInput = ({ document }: SourceField, name: string): Input => ({
   name,
   role: 'findings-only',
@@ -35,17 +44,21 @@ export const patchFieldsInput = ({ document }: SourceField, name: string): Input
     const { diagnostics } = checkDocument(name, document, catalog, {
       ...options,
       completeness: 'patch',
-      // Only the unknown fields of list items are kept, because the check of the built object finds
-      // the others. A field that is set to null is a deletion, and not a mistake.
-      isOverridden: ({ code, path }, object) =>
-        code !== 'unknown-field' ||
-        typeof path.at(-2) !== 'number' ||
-        memberAt(object, path) === null,
+      // This option leaves out all other problems, which the check of the built object finds.
+      isOverridden: (problem, patch) => !isUnknownFieldOfListItem(problem, patch),
     });
-    // The lists of a custom resource are replaced, and not merged.
+    // Kustomize replaces the lists of a custom resource instead of merging them, so an unknown
+    // field in such a list reaches the built object too.
     const isBuiltIn =
       catalog.find(getString(document.value, 'apiVersion'), getString(document.value, 'kind'))
         ?.isCustom !== true;
     return resultOf(diagnostics.filter(({ code }) => isBuiltIn && code === 'unknown-field'));
   },
 });
+
+function isUnknownFieldOfListItem({ code, path }: Problem, patch: JsonObject): boolean {
+  const isInListItem = typeof path.at(-2) === 'number';
+  // A patch deletes a field by setting it to null. Deleting an unknown field is not a mistake.
+  const isDeletion = memberAt(patch, path) === null;
+  return code === 'unknown-field' && isInListItem && !isDeletion;
+}

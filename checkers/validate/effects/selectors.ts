@@ -1,11 +1,21 @@
-// Lists the selectors of a tree's patches, replacements and images, and estimates whether each
-// matches anything. unmatched-edits.ts confirms the doubtful ones with a build.
+// Estimates whether the patches, replacements and `images` entries of a build match anything.
+//
+// The part of such an edit that chooses what it changes is called its selector here. In this patch,
+// the selector is the `target`:
+//
+//   patches:
+//     - path: replicas.yaml
+//       target: {kind: Deployment, name: shopp}
+//
+// If the only Deployment is `shop`, `seemsToMatch` is false, and `explain` returns the field `name`
+// with the choice `shop`. This is an estimate, because kustomize matches a selector midway through
+// the build, and only the files and the final output are known. unmatched-edits.ts therefore
+// confirms each mismatch with another build before it reports one.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   parseApiVersion,
   stringOrEmpty,
-  type Json,
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt } from '../../../client/diagnostics/problem.js';
@@ -36,20 +46,30 @@ export interface Selector {
   readonly layer: Layer;
 }
 
-/** A selector in one build. */
+/** A selector in one build. A selector in a shared base has one use for each overlay. */
 export interface SelectorUse extends Selector {
   /** Estimates whether the selector matches. If not, a further build decides. */
   readonly seemsToMatch: () => boolean;
-  /** Returns the field of the selector that is probably wrong, and the values that would match. */
-  readonly explain: () => { readonly at: SourceField; readonly choices: readonly string[] };
+  readonly explain: () => Mismatch;
 }
 
+/** The probable reason why a selector matches nothing. */
+interface Mismatch {
+  /** The wrong field, such as the `name` of a target, or else the whole selector. */
+  readonly at: SourceField;
+  /** The values of that field with which the selector would match. */
+  readonly choices: readonly string[];
+}
+
+/** An object of the tree, against which selectors are matched. */
 interface TreeObject extends Candidate {
+  /** The file in which the object is written. */
   readonly file: string;
-  /** True for the object in the source file, and false for the built object. */
+  /** True for the object as its own file has it, and false for the object as kustomize outputs it. */
   readonly isWritten: boolean;
 }
 
+/** Returns the selectors of one kustomization, and of the transformers that it lists. */
 export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
   const { content } = layer.kustomization;
   const ofType = (type: Selector['type'], holders: SourceField[], path: string): Selector[] =>
@@ -57,15 +77,24 @@ export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
   const replacements = [content, ...layer.plugins].flatMap((holder) =>
     readReplacements(holder, layer, sources),
   );
-  return [
+  const selectors = [
     ...ofType('patch', listPatchEntries(layer), 'target'),
     ...ofType('replacement', replacements, 'targets.select'),
     ...ofType('image', [content], 'images.name'),
-    // A selector inside an inline plugin configuration is left out, because it has no position.
-  ].filter(({ at }) => memberAt(at.document.value, at.path) === at.value);
+  ];
+  return selectors.filter(hasPosition);
 }
 
-/** Returns the uses of a tree's selectors, given the objects of its build. */
+/**
+ * Whether a selector is a field of its file's YAML. That is not so if `transformers` has a whole
+ * configuration inline, as a string. A selector in that string has no position to report.
+ */
+const hasPosition = ({ at }: Selector): boolean =>
+  memberAt(at.document.value, at.path) === at.value;
+
+/**
+ * Returns the selectors of a kustomization and of all that it includes, given the build's objects.
+ */
 export function listUses(
   tree: Tree,
   built: readonly BuiltObject[],
@@ -73,39 +102,48 @@ export function listUses(
 ): SelectorUse[] {
   const selectors = tree.layers.flatMap((layer) => listSelectors(layer, sources));
   if (selectors.length === 0) return [];
-  // A later edit may have deleted or renamed an object, so the written ones count too.
-  const written = tree.resources
-    .flatMap((file) => sources.objectsOf(file))
-    .flatMap((origin) => (isJsonObject(origin.value) ? { object: origin.value, origin } : []));
-  const toTreeObject = (
-    { object, origin }: Pick<BuiltObject, 'object' | 'origin'>,
-    isWritten: boolean,
-  ): TreeObject => ({
-    ...toCandidate(object, origin, tree),
-    file: origin.file,
-    isWritten,
-  });
-  const all = [
-    ...built.map((it) => toTreeObject(it, false)),
-    ...written.map((it) => toTreeObject(it, true)),
-  ];
-  const entries = listImageEntries(tree.layers);
-  const unapplied = findUnappliedImages(
+  const objects = listTreeObjects(tree, built, sources);
+  const imageEntries = listImageEntries(tree.layers);
+  // The last layer is the top kustomization, and the others are its bases and components.
+  const entriesWithoutResult = findUnappliedImages(
     listImageEntries(tree.layers.slice(-1)),
     listImageEntries(tree.layers.slice(0, -1)),
     built.map(({ object }) => object),
   );
   return selectors.map((selector) => {
-    const candidates = (): TreeObject[] => all.filter(({ file }) => selector.layer.scope.has(file));
-    if (selector.type !== 'image') return toTargetUse(selector, candidates);
+    // An edit in a base cannot change the objects that an overlay adds.
+    const listCandidates = (): TreeObject[] =>
+      objects.filter(({ file }) => selector.layer.scope.has(file));
+    if (selector.type !== 'image') return toTargetUse(selector, listCandidates);
     const { document, path } = selector.at;
     const entry = memberAt(document.value, path.slice(0, -1));
-    const isUnapplied = isJsonObject(entry) && unapplied.has(entry);
-    return toImageUse(selector, candidates, {
-      isUnapplied,
-      others: entries.filter((it) => it !== entry),
+    return toImageUse(selector, listCandidates, {
+      showsInOutput: !(isJsonObject(entry) && entriesWithoutResult.has(entry)),
+      otherEntries: imageEntries.filter((it) => it !== entry),
     });
   });
+}
+
+/**
+ * Returns each object both as it is built and as it is written. The built objects alone would not
+ * do, because a selector may have matched an object that a later edit has deleted or renamed.
+ */
+function listTreeObjects(
+  tree: Tree,
+  built: readonly BuiltObject[],
+  sources: SourceFiles,
+): TreeObject[] {
+  const written = tree.resources
+    .flatMap((file) => sources.objectsOf(file))
+    .flatMap((origin) => (isJsonObject(origin.value) ? { object: origin.value, origin } : []));
+  const describe = ({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>) => ({
+    ...toCandidate(object, origin, tree),
+    file: origin.file,
+  });
+  return [
+    ...built.map((it) => ({ ...describe(it), isWritten: false })),
+    ...written.map((it) => ({ ...describe(it), isWritten: true })),
+  ];
 }
 
 const listImageEntries = (layers: readonly Layer[]): JsonObject[] =>
@@ -114,62 +152,81 @@ const listImageEntries = (layers: readonly Layer[]): JsonObject[] =>
     .map(({ value }) => value)
     .filter(isJsonObject);
 
+/** The facts from which the match of one entry of `images` is estimated. */
+interface ImageEntryContext {
+  /** Whether the output has an image that the entry would produce, such as one with its `newTag`. */
+  readonly showsInOutput: boolean;
+  /** The other entries of `images`, from all kustomizations of the tree. */
+  readonly otherEntries: readonly JsonObject[];
+}
+
 function toImageUse(
   selector: Selector,
   listCandidates: () => Candidate[],
-  { isUnapplied, others }: { isUnapplied: boolean; others: readonly JsonObject[] },
+  { showsInOutput, otherEntries }: ImageEntryContext,
 ): SelectorUse {
   const { at } = selector;
   const name = stringOrEmpty(at.value);
-  const listNames = (): string[] =>
+  const listImageNames = (): string[] =>
     listCandidates()
       .flatMap(({ object }) => listImages(object))
       .map(imageNameOf);
-  // Once another entry has renamed an image, the name in the manifest no longer matches.
-  const isRenamed = others.some(
+  // If a base renames `shop` to `mirror/shop`, an overlay's entry for `shop` matches nothing,
+  // although the manifest still has that name.
+  const isRenamedByOtherEntry = otherEntries.some(
     (it) => getString(it, 'name') === name && ![name, ''].includes(getString(it, 'newName')),
   );
   return {
     ...selector,
     seemsToMatch: () =>
-      !isUnapplied || (!isRenamed && listNames().some((it) => matchesName(name, it))),
-    explain: () => ({ at, choices: listNames().filter((it) => it !== name) }),
+      showsInOutput ||
+      (!isRenamedByOtherEntry && listImageNames().some((it) => matchesName(name, it))),
+    explain: () => ({ at, choices: listImageNames().filter((it) => it !== name) }),
   };
 }
 
+/** Returns the use of a patch's `target` or of a replacement's `select`. */
 function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): SelectorUse {
-  const { at, layer } = selector;
-  const listMatches = (target: Json | undefined): TreeObject[] =>
-    listCandidates().filter((candidate) => isSelected(candidate, target));
-  const explain: SelectorUse['explain'] = () => {
-    const fields = membersOf(at);
-    // A field is probably the wrong one if the target matches an object without it.
-    const blamed = Object.entries(valuesByKey).flatMap(([key, valuesOf]) => {
-      const field = fields.find((it) => fieldNameOf(it) === key);
-      const others = fields
-        .filter((it) => it !== field)
-        .map((it) => [fieldNameOf(it), it.value ?? null] as const);
-      const choices = listMatches(Object.fromEntries(others)).flatMap(valuesOf);
-      return field === undefined || choices.length === 0 ? [] : { at: field, choices };
-    });
-    const hasTypo = ({ at: field, choices }: (typeof blamed)[number]): boolean =>
-      findSimilarName(stringOrEmpty(field.value), choices) !== undefined;
-    return blamed.find(hasTypo) ?? blamed[0] ?? { at, choices: [] };
+  const { type, at: target, layer } = selector;
+  // Kustomize applies the patches of a kustomization before its prefix, namespace and labels. With
+  // `namePrefix: a-`, the target `a-shop` thus matches nothing, although the output has `a-shop`.
+  // A target that tests such a field must match the object as it is written.
+  const keysChangedLater = listChangedKeys([layer]);
+  const mustMatchAsWritten =
+    type === 'patch' && membersOf(target).some((it) => keysChangedLater.includes(fieldNameOf(it)));
+  const matchesAsWritten = ({ isWritten, object, file }: TreeObject): boolean =>
+    isWritten && isSelected(toCandidate(object, { file, value: object }), target.value);
+  return {
+    ...selector,
+    seemsToMatch: () =>
+      listCandidates().some(
+        (it) => isSelected(it, target.value) && (!mustMatchAsWritten || matchesAsWritten(it)),
+      ),
+    explain: () => explainTarget(target, listCandidates()),
   };
-  // Kustomize applies a layer's patches before its prefix, namespace and labels. A target that
-  // tests one of those must therefore match the written object, and not only the built one.
-  const ownFields = listChangedKeys([layer]);
-  const needsOwnField =
-    selector.type === 'patch' && membersOf(at).some((it) => ownFields.includes(fieldNameOf(it)));
-  const matchesAsWritten = (it: TreeObject): boolean =>
-    it.isWritten &&
-    isSelected(toCandidate(it.object, { file: it.file, value: it.object }), at.value);
-  const seemsToMatch = (): boolean =>
-    listMatches(at.value).some((it) => !needsOwnField || matchesAsWritten(it));
-  return { ...selector, seemsToMatch, explain };
 }
 
-/** The values that each field of a target could have for an object. */
+/**
+ * Leaves out one field of the target at a time. If the target then matches an object, that field is
+ * probably the wrong one. Of several such fields, one that looks like a typo is preferred.
+ */
+function explainTarget(target: SourceField, candidates: readonly Candidate[]): Mismatch {
+  const fields = membersOf(target);
+  const mismatches = Object.entries(valuesByKey).flatMap(([key, valuesOf]): Mismatch[] => {
+    const field = fields.find((it) => fieldNameOf(it) === key);
+    if (field === undefined) return [];
+    const withoutField = Object.fromEntries(
+      fields.filter((it) => it !== field).map((it) => [fieldNameOf(it), it.value ?? null]),
+    );
+    const choices = candidates.filter((it) => isSelected(it, withoutField)).flatMap(valuesOf);
+    return choices.length === 0 ? [] : [{ at: field, choices }];
+  });
+  const isTypo = ({ at, choices }: Mismatch): boolean =>
+    findSimilarName(stringOrEmpty(at.value), choices) !== undefined;
+  return mismatches.find(isTypo) ?? mismatches[0] ?? { at: target, choices: [] };
+}
+
+/** For each field of a target, returns the values with which that field would match an object. */
 const valuesByKey: Readonly<Record<string, (candidate: Candidate) => readonly string[]>> = {
   name: ({ writtenName }) => [writtenName],
   kind: ({ object }) => [getString(object, 'kind')],

@@ -1,7 +1,15 @@
-// Finds the patches, replacements and images that match nothing, in two steps. First, selectors.ts
-// estimates which edits are suspects. Then each tree with suspects is built again without them, and
-// an edit is reported only if no output changes. Most runs have no suspects, and need no more
-// builds.
+// Warns of the patches, replacements and `images` entries that match nothing, such as a patch with
+// `target: {name: shopp}` for the Deployment `shop`. Kustomize ignores such an edit without an
+// error.
+//
+// 1. selectors.ts estimates whether each edit's selector (its `target`, `select` or image `name`)
+//    matches an object. A selector that seems to match nothing is a suspect.
+// 2. Each tree (a kustomization with all that it includes) that has suspects is built again, with
+//    those edits disabled. A suspect that changes the output is cleared.
+// 3. The remaining suspects are reported.
+//
+// Several trees may share a selector, as through a base. It is cleared for all of them as soon as
+// it matches in one. Most runs have no suspects, and so need no further build.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -19,12 +27,73 @@ import type { RunContext, TreeOutcome } from '../kustomize/tree-outcome.js';
 import { buildWithout, stringifyObjects } from './build-without.js';
 import { listSelectors, listUses, type Selector, type SelectorUse } from './selectors.js';
 
-/** Identifies a selector in all trees. */
+/** How much of the repository a run covers, which decides the edits that it can judge. */
+interface Scope {
+  /** Whether a file is at or below one of the command's path arguments. */
+  readonly isNamed: (file: string) => boolean;
+  /** Whether nothing is excluded, so that the run has built every tree that uses a named file. */
+  readonly hasAllUsers: boolean;
+}
+
+type Outcomes = ReadonlyMap<SelectedTree, TreeOutcome>;
+
+export async function findUnmatchedEdits(
+  outcomes: Outcomes,
+  scope: Scope,
+  context: RunContext,
+): Promise<KustomizeProblem[]> {
+  const suspects = findSuspects(outcomes, scope);
+  if (suspects.list().length === 0) return [];
+  await clearEffectiveSuspects(suspects, outcomes, context);
+  return suspects.list().map(toProblem);
+}
+
+/** The selectors that seem to match nothing. */
+class Suspects {
+  readonly usesByTree = new Map<SelectedTree, SelectorUse[]>();
+  /** The IDs of the selectors that are never reported: they match somewhere, or cannot be judged. */
+  readonly #clearedIds = new Set<string>();
+
+  clear(selector: Selector): void {
+    this.#clearedIds.add(idOf(selector));
+  }
+
+  isCleared(selector: Selector): boolean {
+    return this.#clearedIds.has(idOf(selector));
+  }
+
+  /** Returns each selector that is still a suspect once. By default, it covers all trees. */
+  list(uses: readonly SelectorUse[] = [...this.usesByTree.values()].flat()): SelectorUse[] {
+    return uniqueBy(uses, idOf).filter((use) => !this.isCleared(use));
+  }
+}
+
+/** Identifies a selector by where it is written, so that its ID is the same in all trees. */
 const idOf = ({ at }: Selector): string => [at.file, at.document.firstLine, ...at.path].join('\n');
 
+function findSuspects(outcomes: Outcomes, scope: Scope): Suspects {
+  const suspects = new Suspects();
+  for (const [selected, outcome] of outcomes) {
+    const { tree, index } = selected;
+    // If some objects of a tree are unknown, as those of a remote base are, any selector may match.
+    if (outcome.type !== 'built' || tree.buildBlockers.length > 0 || awaitsBootstrap(selected)) {
+      for (const layer of tree.layers)
+        for (const selector of listSelectors(layer, index.sources)) suspects.clear(selector);
+      continue;
+    }
+    for (const use of listUses(tree, outcome.objects, index.sources)) {
+      if (suspects.isCleared(use)) continue;
+      const isSuspect = canJudge(use, selected, scope) && !use.seemsToMatch();
+      if (isSuspect) append(suspects.usesByTree, selected, use);
+      else suspects.clear(use);
+    }
+  }
+  return suspects;
+}
+
 /**
- * Whether gotk-components.yaml is still empty. Flux's guide has users commit patches for it before
- * `flux bootstrap` fills it, so they cannot match yet.
+ * Whether the tree's gotk-components.yaml is still empty. Flux's guide has users commit patches for
+ * that file before `flux bootstrap` fills it, so those patches cannot match yet.
  */
 const awaitsBootstrap = ({ tree, index }: SelectedTree): boolean =>
   tree.resources.some(
@@ -32,67 +101,43 @@ const awaitsBootstrap = ({ tree, index }: SelectedTree): boolean =>
       basename(file) === 'gotk-components.yaml' && index.sources.objectsOf(file).length === 0,
   );
 
-interface Scope {
-  /** Whether the user has named a file. */
-  readonly isNamed: (file: string) => boolean;
-  /** Whether no tree is excluded, so that the run has built every tree that uses a named file. */
-  readonly hasAllUsers: boolean;
+/** Whether the run has built enough trees to tell that a selector matches nothing. */
+function canJudge(
+  { at, layer: { kustomization } }: Selector,
+  { requestedAs }: SelectedTree,
+  { isNamed, hasAllUsers }: Scope,
+): boolean {
+  // An edit in a Component or in a separate file may be meant for only one of the trees that use
+  // it, so it can be judged only if all of those trees were built.
+  const isShared = kustomization.isComponent || at.file !== kustomization.file;
+  if (isShared) return hasAllUsers && isNamed(at.file);
+  const isArgumentOfK = requestedAs !== undefined;
+  return isArgumentOfK || isNamed(kustomization.file);
 }
 
-export async function findUnmatchedEdits(
-  outcomes: ReadonlyMap<SelectedTree, TreeOutcome>,
-  { isNamed, hasAllUsers }: Scope,
-  context: RunContext,
-): Promise<KustomizeProblem[]> {
-  /**
-   * The IDs of the selectors that are not reported: they match in some tree, or cannot be judged.
-   */
-  const cleared = new Set<string>();
-  const suspects = new Map<SelectedTree, SelectorUse[]>();
-  for (const [selected, outcome] of outcomes) {
-    const { tree, index, requestedAs } = selected;
-    if (outcome.type !== 'built' || tree.buildBlockers.length > 0 || awaitsBootstrap(selected)) {
-      for (const layer of tree.layers)
-        for (const selector of listSelectors(layer, index.sources)) cleared.add(idOf(selector));
-      continue;
-    }
-    for (const use of listUses(tree, outcome.objects, index.sources)) {
-      const { file, isComponent } = use.layer.kustomization;
-      // An edit in a Component or in a separate file may be meant for only one of the trees that
-      // use it, so it can be judged only if all of them were built.
-      const isShared = isComponent || use.at.file !== file;
-      const canJudge = isShared
-        ? hasAllUsers && isNamed(use.at.file)
-        : requestedAs !== undefined || isNamed(file);
-      if (cleared.has(idOf(use))) continue;
-      if (canJudge && !use.seemsToMatch()) append(suspects, selected, use);
-      else cleared.add(idOf(use));
-    }
-  }
-  const listOpen = (uses: readonly SelectorUse[]): SelectorUse[] =>
-    uniqueBy(uses, idOf).filter((use) => !cleared.has(idOf(use)));
-  if (listOpen([...suspects.values()].flat()).length === 0) return [];
-
+/** Builds each tree without its suspects, and clears the suspects that turn out to have an effect. */
+async function clearEffectiveSuspects(
+  suspects: Suspects,
+  outcomes: Outcomes,
+  runContext: RunContext,
+): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
-  const ask = async ([selected, uses]: [SelectedTree, SelectorUse[]]): Promise<void> => {
+  const context = { ...runContext, directory };
+  const testTree = async ([selected, uses]: [SelectedTree, SelectorUse[]]): Promise<void> => {
     const outcome = outcomes.get(selected);
-    const effective = await findEffective(listOpen(uses), selected, outcome, {
-      ...context,
-      directory,
-    });
-    for (const use of effective) cleared.add(idOf(use));
+    const effective = await findEffective(suspects.list(uses), selected, outcome, context);
+    for (const selector of effective) suspects.clear(selector);
   };
   try {
-    await inParallel([...suspects], ask, maxParallelRenderers);
+    await inParallel([...suspects.usesByTree], testTree, maxParallelRenderers);
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
-  return listOpen([...suspects.values()].flat()).map(toProblem);
 }
 
 /**
- * Returns the selectors whose removal changes the build, or all of them if the copy cannot be
- * built.
+ * Returns the selectors without which the tree builds differently. If even an unchanged copy of the
+ * tree cannot be built, nothing is proven, and all the selectors are returned.
  */
 async function findEffective(
   selectors: readonly Selector[],
@@ -101,19 +146,22 @@ async function findEffective(
   context: Omit<BuildContext, 'index'>,
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
-  const withoutAll = await buildWithout(selectors, selected, context);
-  // For a root, the result is compared with the build that the run already has. A delivery needs a
-  // new build, because its own settings could hide the effect of an edit.
-  const isRoot = outcome?.type === 'built' && selected.delivery === undefined;
-  if (isRoot && withoutAll === stringifyObjects(outcome.objects)) return [];
-  const whole = await buildWithout([], selected, context);
-  if (whole === undefined) return selectors;
-  const bisect = async (part: readonly Selector[]): Promise<readonly Selector[]> => {
-    const without = part === selectors ? withoutAll : await buildWithout(part, selected, context);
-    if (without === whole) return [];
-    if (part.length === 1) return part;
-    const middle = part.length >> 1;
-    return [...(await bisect(part.slice(0, middle))), ...(await bisect(part.slice(middle)))];
+  const outputWithoutAll = await buildWithout(selectors, selected, context);
+  // Comparing with the output that the run already has saves a build. That output is not comparable
+  // if it was built for a Flux or Argo CD object, whose own patches could undo the effect of an
+  // edit.
+  const isPlainBuild = outcome?.type === 'built' && selected.delivery === undefined;
+  if (isPlainBuild && outputWithoutAll === stringifyObjects(outcome.objects)) return [];
+  const fullOutput = await buildWithout([], selected, context);
+  if (fullOutput === undefined) return selectors;
+  // If disabling a group of selectors changes the output, each half of the group is tested in turn.
+  const bisect = async (group: readonly Selector[]): Promise<readonly Selector[]> => {
+    const output =
+      group === selectors ? outputWithoutAll : await buildWithout(group, selected, context);
+    if (output === fullOutput) return [];
+    if (group.length === 1) return group;
+    const middle = Math.floor(group.length / 2);
+    return [...(await bisect(group.slice(0, middle))), ...(await bisect(group.slice(middle)))];
   };
   return bisect(selectors);
 }
@@ -123,24 +171,6 @@ const messages: Readonly<Record<Selector['type'], string>> = {
   replacement: 'the target of the replacement matches no object',
   image: 'the images entry matches no container',
 };
-
-function advise(
-  type: Selector['type'],
-  key: string,
-  written: string,
-  choices: readonly string[],
-): string | undefined {
-  // Kustomize applies patches before the prefix and the namespace of their own kustomization.
-  if (type === 'patch' && key !== 'name' && choices.includes(written))
-    return `the patch is applied before this kustomization sets the ${key}`;
-  const lastSegment = (image: string): string => image.slice(image.lastIndexOf('/') + 1);
-  const sameImage = choices.find(
-    (it) => type === 'image' && lastSegment(it) === lastSegment(written),
-  );
-  if (sameImage !== undefined) return `did you mean "${sameImage}"?`;
-  const intro = type === 'image' || key === 'kind' ? undefined : `the ${key} could be`;
-  return suggest(written, choices, intro).replace(/^; /, '') || undefined;
-}
 
 function toProblem(use: SelectorUse): KustomizeProblem {
   const { at, choices } = use.explain();
@@ -154,4 +184,30 @@ function toProblem(use: SelectorUse): KustomizeProblem {
     hint: advise(use.type, fieldNameOf(at), written, choices),
     changes: intended === undefined ? [] : [setTo(intended)],
   };
+}
+
+/**
+ * Returns the hint for a selector whose field `key`, such as `name`, has the value `written`.
+ * @param choices The values that the objects have for that field.
+ */
+function advise(
+  type: Selector['type'],
+  key: string,
+  written: string,
+  choices: readonly string[],
+): string | undefined {
+  // An object does have the written value, such as the namespace `prod`, but gets it too late:
+  // kustomize applies patches before the `namespace` of their own kustomization.
+  if (type === 'patch' && key !== 'name' && choices.includes(written))
+    return `the patch is applied before this kustomization sets the ${key}`;
+  // The entry has a wrong registry or none, such as `shop` for `example.com/shop`.
+  const lastSegment = (image: string): string => image.slice(image.lastIndexOf('/') + 1);
+  const inOtherRegistry = choices.find(
+    (it) => type === 'image' && lastSegment(it) === lastSegment(written),
+  );
+  if (inOtherRegistry !== undefined) return `did you mean "${inOtherRegistry}"?`;
+  // If no choice is similar, the hint lists the choices, except for images and kinds.
+  const listIntro = type === 'image' || key === 'kind' ? undefined : `the ${key} could be`;
+  // `suggest` returns the end of a message, such as `; did you mean "shop"?`, or an empty string.
+  return suggest(written, choices, listIntro).replace(/^; /, '') || undefined;
 }

@@ -1,5 +1,16 @@
-// Turns the selected trees into inputs: the objects of each build, the files of each tree that was
-// not built, and the findings about the kustomizations themselves.
+// Turns the outcomes of kustomize's builds into inputs, which are the things that `validate`
+// checks. A tree is a kustomization, such as overlays/prod, with all that it includes. It gives
+// three kinds of input:
+//
+// 1. If the tree was built, each object of the output is an input. Its problems are reported in the
+//    resource file or the patch that causes them.
+// 2. Each file of the tree is an input. If a build covers the file's objects, only its YAML text is
+//    checked. Otherwise, as when the tree has a remote base, the file gets a "standalone check" of its
+//    objects as they are written. That check leaves out the problems that an edit may cure: a base
+//    may lack an image if a patch adds one.
+// 3. Each finding about the kustomizations themselves, such as a missing file, is an input.
+//
+// A delivery is a Flux or Argo CD object that applies a tree, and may add patches of its own.
 import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -49,8 +60,11 @@ interface CheckedTree extends SelectedTree {
   readonly name: string;
 }
 
-/** The role of a file in one tree. */
-interface Use {
+/**
+ * One tree's use of a file, as a resource or a patch, for example. A file in a shared base has one
+ * use for each overlay.
+ */
+interface FileUse {
   readonly role: TreeRole;
   readonly checked: CheckedTree;
 }
@@ -59,14 +73,17 @@ export class TreeInputs {
   readonly inputs: Input[] = [];
   /** Why an argument of `-k` could not be checked. */
   readonly errors: string[] = [];
+  /** The number of kustomizations that were built, or that needed no build. */
   readonly rootCount: number;
+  /** Whether a tree was not built because neither kubectl nor kustomize is installed. */
   readonly lacksProgram: boolean;
   readonly #givenNames: ReadonlyMap<string, string>;
-  readonly #usesByFile = new Map<string, Use[]>();
+  readonly #usesByFile = new Map<string, FileUse[]>();
   readonly #inputsByTree = new Map<SelectedTree['tree'], Input[]>();
-  readonly #visited = new Set<string>();
+  readonly #finishedChecks = new Set<string>();
   /**
-   * Caches the results of valid built-in objects by their text, because many roots share a base.
+   * Caches the results of valid built-in objects by their text. Overlays that share a base output
+   * many equal objects, which are then checked only once.
    */
   readonly #validObjects = new Map<string, FileResult>();
 
@@ -83,6 +100,7 @@ export class TreeInputs {
     for (const [file, uses] of this.#usesByFile) this.#addFile(file, uses);
   }
 
+  /** Whether any tree includes the file with this real path. */
   has(file: string): boolean {
     return this.#usesByFile.has(file);
   }
@@ -105,9 +123,12 @@ export class TreeInputs {
     return [...trees].flatMap((tree) => this.#inputsByTree.get(tree) ?? []);
   }
 
-  /** Returns the names of the files in the trees that were selected as a whole. */
+  /**
+   * Returns the names of all files of the trees that the user has selected as a whole: with `-k`,
+   * or through a path that covers the top kustomization.
+   */
   listFilesOfSelectedRoots(): string[] {
-    const isSelected = ({ checked }: Use): boolean =>
+    const isSelected = ({ checked }: FileUse): boolean =>
       checked.requestedAs !== undefined || this.#givenNames.has(checked.tree.top.file);
     return [...this.#usesByFile].flatMap(([file, uses]) => {
       const use = uses.find(isSelected);
@@ -119,8 +140,9 @@ export class TreeInputs {
     return this.#givenNames.get(file) ?? displayNameOf(file, index.repository);
   }
 
-  #add(given: Input, trees: readonly CheckedTree[]): void {
-    const input = { deployedAs: listTops(trees), ...given };
+  /** Adds an input that belongs to these trees. */
+  #add(original: Input, trees: readonly CheckedTree[]): void {
+    const input = { deployedAs: listTops(trees), ...original };
     this.inputs.push(input);
     for (const { tree } of trees) append(this.#inputsByTree, tree, input);
   }
@@ -138,7 +160,9 @@ export class TreeInputs {
     this.#addTreeProblems(checked);
   }
 
-  /** A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the run. */
+  /**
+   * A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the run.
+   */
   #addArgumentErrors({ requestedAs, tree, outcome }: CheckedTree): void {
     if (requestedAs === undefined) return;
     if (outcome.type === 'no-program') this.errors.push(describeMissingProgram(requestedAs));
@@ -150,6 +174,8 @@ export class TreeInputs {
   #addTreeProblems(checked: CheckedTree): void {
     const { tree, outcome, name } = checked;
     const nameOf = (file: string): string => this.#nameOf(file, checked);
+    // If one of the tree's files has an error such as broken YAML, the report shows that error
+    // instead of the failed build.
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
     for (const problem of listBuildProblems(checked, outcome)) {
       const diagnostic = placeProblem(problem, nameOf);
@@ -160,11 +186,15 @@ export class TreeInputs {
       this.#add(findingInput(placeProblem(problem, nameOf), name), [checked]);
   }
 
+  /**
+   * Adds the objects of a build, and the checks for mistakes that leave those objects valid: a
+   * reference that lacks a generator's hash, and a misspelled merge key in a patch.
+   */
   #addBuild(objects: readonly BuiltObject[], checked: CheckedTree): void {
     const { tree, index, placement, name } = checked;
     for (const object of objects) this.#add(this.#builtInput(object, checked), [checked]);
-    for (const [object, problem] of findStaleReferences(objects)) {
-      const diagnostic = placement.atBuiltField(problem, [], object);
+    for (const { referrer, problem } of findStaleReferences(objects)) {
+      const diagnostic = placement.atBuiltField(problem, [], referrer);
       this.#add(findingInput(diagnostic, name), [checked]);
     }
     for (const layer of tree.layers.filter((it) => this.#isFirstVisit('patches', it)))
@@ -172,6 +202,7 @@ export class TreeInputs {
         this.#add(patchFieldsInput(patch, this.#nameOf(patch.file, checked)), [checked]);
   }
 
+  /** Adds the warnings about quotes and comments in the env files of a tree's generators. */
   #addEnvFiles(checked: CheckedTree): void {
     const files = checked.tree.layers
       .filter((layer) => this.#isFirstVisit('envs', layer))
@@ -189,12 +220,15 @@ export class TreeInputs {
    */
   #isFirstVisit(check: 'patches' | 'envs', { kustomization }: Layer): boolean {
     const key = `${check} ${kustomization.file}`;
-    const isFirst = !this.#visited.has(key);
-    this.#visited.add(key);
+    const isFirst = !this.#finishedChecks.has(key);
+    this.#finishedChecks.add(key);
     return isFirst;
   }
 
-  /** Adds a problem that belongs to all the trees that include its file. */
+  /**
+   * Adds a problem that belongs to all the trees that include its file, such as a patch that
+   * matches nothing in any of them.
+   */
   addSharedProblem(problem: KustomizeProblem): void {
     const trees = (this.#usesByFile.get(problem.at.file) ?? []).map(({ checked }) => checked);
     const [first] = trees;
@@ -203,6 +237,10 @@ export class TreeInputs {
     this.#add(findingInput(diagnostic, undefined), trees);
   }
 
+  /**
+   * Returns the input for one object of a build. The object may lack required fields only if a
+   * delivery that could not be rendered may patch it.
+   */
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
     const { origin, document, isExternal } = built;
     const { placement, delivery, tree } = checked;
@@ -220,6 +258,7 @@ export class TreeInputs {
       role: mayBeCompleted ? 'incomplete' : 'complete',
       ...(mayBeCompleted && { completingDelivery, incompleteReason: unrenderedDeliveryReason }),
       root: checked.name,
+      // An object from a remote base has no position in the repository, so its text identifies it.
       objectId: isExternal
         ? document.text
         : [contentLineOf(origin.document), ...origin.path].join(),
@@ -228,8 +267,9 @@ export class TreeInputs {
       check: (catalog, options) => {
         const known = this.#validObjects.get(cacheKey);
         if (known !== undefined) return known;
-        // If a CRD has several copies, the catalog uses the one nearest to the checked file. Passing
-        // the root's kustomization as that file selects the root's own copy.
+        // If the repository has several copies of a CRD, the catalog uses the copy that is nearest
+        // to the checked file. Passing the top kustomization as that file selects this tree's own
+        // copy.
         const top = this.#nameOf(checked.tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
@@ -238,6 +278,7 @@ export class TreeInputs {
           isListed: true,
           writtenIn: name,
           isLiteral: delivery?.isLiteral === true,
+          // The output has all edits applied, except for a namespace that Flux may add later.
           isOverridden: (problem, object) =>
             isCompletedByFlux(problem, object, checked) &&
             !isUnresolvedSubject(problem, built, checked),
@@ -256,7 +297,7 @@ export class TreeInputs {
    * checked as they are written. Otherwise the builds cover them, and only the file's text is
    * checked.
    */
-  #addFile(file: string, uses: readonly Use[]): void {
+  #addFile(file: string, uses: readonly FileUse[]): void {
     const [first] = uses;
     if (first === undefined) return;
     const name = this.#nameOf(file, first.checked);
@@ -270,6 +311,7 @@ export class TreeInputs {
         deployedAs: listTops(check.trees),
         completingDelivery: findFirstCompletingDelivery(file, check),
         incompleteReason: explainIncomplete(check.trees[0] ?? first.checked),
+        // While an editor has postponed a build, the names of the file's objects are estimated.
         listBuiltNames: (written) =>
           trees.flatMap((it) =>
             isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
@@ -277,38 +319,57 @@ export class TreeInputs {
       };
       this.#add(input, trees);
     } else if (uses.every(({ role }) => role === 'data')) {
+      // A data file, such as one in the `files` of a configMapGenerator, may have any content.
       this.#add(skippedInput(name, 'other'), trees);
     } else {
-      const isUnbuilt = unbuilt.some(({ role }) => role !== 'data');
-      this.#add(textInput(name, file, first, isUnbuilt), trees);
+      const isInUnbuiltTree = unbuilt.some(({ role }) => role !== 'data');
+      this.#add(textInput(name, file, first, { isInUnbuiltTree }), trees);
     }
   }
 }
 
+/** Whether a tree is fully checked: kustomize has built it, or it only lists files. */
 const isBuiltOrListed = ({ type }: TreeOutcome): boolean => type === 'built' || type === 'listed';
 
-/** CRDs, variables and the namespaces of a binding's subjects may differ between roots. */
+/**
+ * Whether an object is valid, and an equal object of another tree would be valid too. That is not
+ * certain for a custom resource, an object with variables or a role binding, because trees may
+ * differ in their CRDs, their variables and the namespace that they give a binding's subjects.
+ */
 function isValidInEveryRoot({ object }: BuiltObject, result: FileResult): boolean {
   const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
   const dependsOnRoot = 'subjects' in object || result.unknownValues > 0;
   return isBuiltIn && !dependsOnRoot && result.invalidObjects === 0;
 }
 
-function isUnbuiltUse({ role, checked: { outcome, delivery, tree } }: Use): boolean {
+/** Whether the content of a file has not reached the output of a tree's build. */
+function isUnbuiltUse({ role, checked: { outcome, delivery, tree } }: FileUse): boolean {
   if (outcome.type !== 'built') return true;
-  // A delivery is built without its remote bases. A patch for such a base was then never applied,
-  // so it counts as unbuilt too.
+  // For a delivery, a tree is built even if it has remote bases, which are left out. A patch may be
+  // meant for one of those bases, and was then never applied.
   return role === 'patch' && delivery !== undefined && tree.buildBlockers.length > 0;
 }
 
 /** A check of a file as it is written, in place of the builds of some trees. */
 interface StandaloneCheck {
+  /**
+   * - `complete`: the file is a resource to which nothing adds fields, so it must have all of them.
+   * - `partial`: the file is a resource, and an edit may add the fields that it lacks.
+   * - `patch`: the file is a patch, which has only some fields of an object.
+   */
   readonly completeness: Completeness;
+  /** The trees that use the file in that way. */
   readonly trees: readonly CheckedTree[];
 }
 
-/** Returns the strictest check that any use calls for. Only resources and patches get one. */
-function chooseStandaloneCheck(file: string, unbuilt: readonly Use[]): StandaloneCheck | undefined {
+/**
+ * Returns the strictest check that any use of a file calls for. It returns undefined if no unbuilt
+ * tree uses the file as a resource or a patch.
+ */
+function chooseStandaloneCheck(
+  file: string,
+  unbuilt: readonly FileUse[],
+): StandaloneCheck | undefined {
   const treesWith = (role: TreeRole): CheckedTree[] =>
     unbuilt.filter((use) => use.role === role).map(({ checked }) => checked);
   const asResource = treesWith('resource');
@@ -320,24 +381,39 @@ function chooseStandaloneCheck(file: string, unbuilt: readonly Use[]): Standalon
   return checks.find(({ trees }) => trees.length > 0);
 }
 
+/** A file must be valid in each of its trees, so a problem is left out only if all may cure it. */
 function standaloneOptions(file: string, { completeness, trees }: StandaloneCheck): FileOptions {
   const isOverridden: FileOptions['isOverridden'] = (problem, object) =>
-    trees.every(
-      (checked) =>
-        checked.placement.mayBeOverridden(problem, object, file) ||
-        (isPostponedWithKnownEdits(checked) &&
-          checked.placement.mayBeSuppliedByLabels(problem, object, file)) ||
-        isCompletedByFlux(problem, object, checked),
-    );
+    trees.every((checked) => mayBeCured(problem, object, file, checked));
   const isComplete: FileOptions['isComplete'] = (object) =>
-    completeness === 'partial' &&
-    trees.some(
-      (it) =>
-        isCompleteObject(it, object, file) ||
-        (isPostponedWithKnownEdits(it) && !it.placement.mayComplete(object, file)),
-    );
+    completeness === 'partial' && trees.some((checked) => isCompleteObject(checked, object, file));
   const applying = completeness === 'complete' && applyingOf(trees);
   return { completeness, isComplete, isListed: true, isOverridden, ...applying };
+}
+
+/** Whether a problem of a written object may be gone once the tree is built and applied. */
+function mayBeCured(
+  problem: Problem,
+  object: JsonObject,
+  file: string,
+  checked: CheckedTree,
+): boolean {
+  const { placement } = checked;
+  return (
+    placement.mayBeOverridden(problem, object, file) ||
+    (isPostponedWithKnownEdits(checked) &&
+      placement.mayBeSuppliedByLabels(problem, object, file)) ||
+    isCompletedByFlux(problem, object, checked)
+  );
+}
+
+/** Whether nothing adds fields to one object of a file, so that it must have all required fields. */
+function isCompleteObject(checked: CheckedTree, object: JsonObject, file: string): boolean {
+  if (hasCompleteFiles(checked) && findCompletingDeliveryOf(object, file, checked) === undefined)
+    return true;
+  // While the user types, an editor still reports the missing fields of objects that no edit
+  // targets.
+  return isPostponedWithKnownEdits(checked) && !checked.placement.mayComplete(object, file);
 }
 
 function findFirstCompletingDelivery(
@@ -349,29 +425,27 @@ function findFirstCompletingDelivery(
 }
 
 /** Returns the unrendered deliveries whose patches may add fields to the objects of a file. */
-const listCompletingDeliveries = (
-  { index, tree, findCompletingDelivery }: CheckedTree,
-  file: string,
-): string[] =>
-  index.sources
+const listCompletingDeliveries = (checked: CheckedTree, file: string): string[] =>
+  checked.index.sources
     .objectsOf(file)
-    .flatMap(({ value }) =>
-      isJsonObject(value)
-        ? (findCompletingDelivery?.(toCandidate(value, { file, value }, tree)) ?? [])
-        : [],
-    );
+    .map(({ value }) => value)
+    .filter(isJsonObject)
+    .flatMap((object) => findCompletingDeliveryOf(object, file, checked) ?? []);
+
+const findCompletingDeliveryOf = (
+  object: JsonObject,
+  file: string,
+  { tree, findCompletingDelivery }: CheckedTree,
+): string | undefined =>
+  findCompletingDelivery?.(toCandidate(object, { file, value: object }, tree));
 
 const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
   hasCompleteFiles(checked) && listCompletingDeliveries(checked, file).length === 0;
 
-const isCompleteObject = (checked: CheckedTree, object: JsonObject, file: string): boolean =>
-  hasCompleteFiles(checked) &&
-  checked.findCompletingDelivery?.(toCandidate(object, { file, value: object }, checked.tree)) ===
-    undefined;
-
 /**
- * Whether no edit adds fields to a tree's objects, so that each file must be valid as it is
- * written.
+ * Whether no known edit adds fields to a tree's objects, so that each file must be valid as it is
+ * written. That cannot be said of a Component, whose objects the including kustomization may patch,
+ * or of a tree whose delivery has failed to build.
  */
 const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolean =>
   !tree.top.isComponent &&
@@ -379,36 +453,43 @@ const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolea
   outcome.type !== 'undelivered' &&
   addsNoFields(tree);
 
+/** Says why missing fields are not reported for a file, as a clause that can follow "because". */
 function explainIncomplete({ outcome: { type }, tree }: CheckedTree): string {
   if (type === 'unused-component') return 'no kustomization includes this component';
   if (type === 'listed') return unrenderedDeliveryReason;
   return `${portableNameOf(tree.top.file)} ${type === 'built' ? 'was built only in part' : 'was not built'}`;
 }
 
-/** Whether an editor has not yet built the tree, or not yet rendered its deliveries. */
+/**
+ * Whether an editor has not yet built the tree, or not yet rendered its deliveries. That happens
+ * while a file is unsaved, and in a workspace that is not trusted.
+ */
 const isPostponed = ({ outcome: { type }, deliveryEdits }: CheckedTree): boolean =>
   type === 'postponed' ||
   type === 'untrusted' ||
   (type === 'listed' && deliveryEdits !== undefined);
 
-/** Whether an editor has postponed a root whose edits are all known. */
+/** Whether an editor has postponed a tree, and all edits of its objects can be read from files. */
 const isPostponedWithKnownEdits = (checked: CheckedTree): boolean =>
   isPostponed(checked) &&
   !checked.tree.top.isComponent &&
   checked.deliveryEdits?.hasUnknownEdits !== true;
 
 /**
- * Whether the problem is a binding's subject without a namespace, which Flux's `targetNamespace`
- * will fill in. Flux does so if the subject is `default` or a ServiceAccount of the same build.
+ * Whether the problem is a subject without a namespace in a role binding, and the `targetNamespace`
+ * of a Flux Kustomization will fill that namespace in. Flux does so if the subject is named
+ * `default`, or is a ServiceAccount of the same build.
  */
 function isCompletedByFlux(
   { code, path }: Problem,
   object: JsonObject,
   { tree, index, outcome, delivery }: CheckedTree,
 ): boolean {
+  // If the tree was built for a delivery, the build has already applied `targetNamespace`.
   if (delivery !== undefined) return false;
-  if (code !== 'missing-field' || path[0] !== 'subjects' || path.at(-1) !== 'namespace')
-    return false;
+  const lacksSubjectNamespace =
+    code === 'missing-field' && path[0] === 'subjects' && path.at(-1) === 'namespace';
+  if (!lacksSubjectNamespace) return false;
   const objects =
     outcome.type === 'built'
       ? outcome.objects.map((built) => built.object)
@@ -421,8 +502,10 @@ function isCompletedByFlux(
 }
 
 /**
- * Whether a subject has kept its name although the root has a prefix or a suffix. Kustomize has
- * then not linked it to a ServiceAccount, and will not give it a namespace either.
+ * Whether a binding's subject has kept its name although the top kustomization has a prefix or a
+ * suffix. With `namePrefix: prod-`, kustomize renames the subject `web` to `prod-web` if it refers
+ * to a ServiceAccount of the build. A subject that is still `web` was not linked to one, so it will
+ * not get a namespace either.
  */
 function isUnresolvedSubject(
   { path }: Problem,
@@ -438,12 +521,18 @@ function isUnresolvedSubject(
 }
 
 /**
- * Returns an input that checks only a file's syntax and repeated keys, because a build covers its
- * objects. A repeated key is a warning. A syntax error is reported only if no build has accepted
- * the file.
+ * Returns an input that checks only a file's YAML text, and not its objects. A repeated key is a
+ * warning. A syntax error is reported only if a tree with the file was not built, because otherwise
+ * kustomize has accepted the file.
  */
-function textInput(name: string, file: string, { role, checked }: Use, isUnbuilt: boolean): Input {
-  // Kustomize uses the first value in a strategic merge patch, so the hint must not name the last.
+function textInput(
+  name: string,
+  file: string,
+  { role, checked }: FileUse,
+  { isInUnbuiltTree }: { isInUnbuiltTree: boolean },
+): Input {
+  // The hint for a repeated key says which value is kept. That is usually the last one, but
+  // kustomize keeps the first in a strategic merge patch.
   const keptValue = role === 'patch' ? 'one' : 'the last';
   return {
     name,
@@ -453,7 +542,7 @@ function textInput(name: string, file: string, { role, checked }: Use, isUnbuilt
       const diagnostics = checkText(name, documents, keptValue).flatMap(
         (diagnostic): Diagnostic[] => {
           if (diagnostic.code === 'repeated-key') return [{ ...diagnostic, severity: 'warning' }];
-          return isUnbuilt ? [diagnostic] : [];
+          return isInUnbuiltTree ? [diagnostic] : [];
         },
       );
       return resultOf(diagnostics);
