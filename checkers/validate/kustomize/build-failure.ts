@@ -1,6 +1,16 @@
-// Turns kustomize's error into a short message at the line that causes it. The error has no
-// position and no code, so this file searches its text. A wrong guess affects only the wording and
-// the line, never the verdict.
+// Turns the error of a failed kustomize build into a short message at the line that causes it.
+// For example, kustomize prints:
+//
+//   accumulating resources: accumulation err='accumulating resources from '../base': …': couldn't
+//   make target for path '/repo/base': invalid Kustomization: json: unknown field "pth"
+//
+// The error has no position and no code, so this file works on its text:
+//
+// 1. The prefixes name the kustomization that has failed, which is /repo/base.
+// 2. The rest is shortened to `invalid Kustomization: json: unknown field "pth"`.
+// 3. The files of that kustomization are searched for what the error mentions, the key `pth`.
+//
+// A wrong guess affects only the wording and the line. The build is reported as failed in any case.
 import { sep } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
@@ -21,18 +31,20 @@ import { listPatchEntries, readPatches, readReplacements } from './edits.js';
 const maxReasonLength = 300;
 
 /**
- * Matches the prefixes that kustomize adds to an error, one for each kustomization from the root
- * down. The group captures the directory of the innermost one.
+ * Matches the prefixes that kustomize adds to an error, one for each kustomization on the way to
+ * the one that has failed. The group captures the directory in the last prefix.
  */
-const wrapping = /^.*(?:(?:accumulation of|merging from|target for) path '([^']+)': )/s;
+const pathPrefixes = /^.*(?:(?:accumulation of|merging from|target for) path '([^']+)': )/s;
 
 /**
- * The parts of an error that are removed. Several quote a patch or an object, which may be a
- * Secret.
+ * The parts of an error that are removed. Some say nothing useful. Others quote a patch or an
+ * object, which may be a Secret.
  */
 const noise: readonly RegExp[] = [
+  // These wrap the actual error.
   /^(?:error: )?(?:accumulating \w+: )?(?:accumulation err=')?(?:accumulating resources from )?/i,
   /': must build at directory.*/s,
+  // These quote a plugin's configuration, a patch, a generator's literals, a value or an object.
   /trouble configuring builtin \w+ with config: `.*`: /s,
   /(?<=\[)patch: .*(?=\])/s,
   /:? node contents:.*/s,
@@ -41,11 +53,16 @@ const noise: readonly RegExp[] = [
   / in object (?:\{\{|map\[).*/s,
   /map\[string\]interface \{\}\{.*\}: (?=json: )/s,
   /merging from generator &\S+ \S+ /,
+  // These repeat the ID of a patch that has no object.
   /: no matches for Id .*|; failed to find unique target.*/s,
+  // This is the stack trace of a panic.
   /\s+goroutine \d+ .*/s,
 ];
 
-/** Replaces the messages that name Go's types or hide the cause. The first match is used. */
+/**
+ * Patterns and their replacements, for the errors that name Go's types or hide the cause. Only the
+ * first pattern that matches is used.
+ */
 const rewordings: readonly (readonly [RegExp, string])[] = [
   [/^.*failed to run '[^']* fetch [^']*': (?:fatal: )?/, 'git fetch: '],
   [/^.*unsupported type: map\[interface.*/, 'a key must be a string; put it in quotes'],
@@ -65,34 +82,22 @@ const rewordings: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-function reword(reason: string): string {
-  const rewording = rewordings.find(([pattern]) => pattern.test(reason));
-  return rewording === undefined ? reason : reason.replace(...rewording);
-}
-
+/** @param error What kustomize has printed for the build of `tree`. */
 export function explainBuildFailure(
   error: string,
   tree: Tree,
   sources: SourceFiles,
 ): KustomizeProblem {
-  const [prefix = '', directory = tree.top.directory] = wrapping.exec(error) ?? [];
-  const inner = error.slice(prefix.length);
-  const text = prefix.includes('"') || error.startsWith('"') ? unquote(inner) : inner;
-  const layer = tree.layers.find(({ kustomization }) => kustomization.directory === directory);
-  const reason = noise
-    .reduce((rest, pattern) => rest.replace(pattern, ''), text)
-    .replaceAll(directory + sep, '')
-    .replaceAll(/\s+/g, ' ');
-  // A word that the abbreviation has cut is dropped. It could be the start of a Secret's value,
-  // which the filter for Secrets would no longer recognize.
-  const shown = abbreviate(hideUrlSecrets(reword(reason)), maxReasonLength).replace(
-    /\S+(?=\.{3}$)/,
-    '',
-  );
+  const [prefixes = '', directory = tree.top.directory] = pathPrefixes.exec(error) ?? [];
+  const innerError = error.slice(prefixes.length);
+  const isQuoted = prefixes.includes('"') || error.startsWith('"');
+  const text = isQuoted ? unquote(innerError) : innerError;
+  const failedLayer = tree.layers.find((it) => it.kustomization.directory === directory);
+  const faultyField = failedLayer && findFaultyField(text, failedLayer, sources);
   return {
-    at: (layer && findPlace(text, layer, sources)) ?? (layer?.kustomization ?? tree.top).content,
+    at: faultyField ?? (failedLayer?.kustomization ?? tree.top).content,
     code: 'build-failed',
-    message: `kustomize fails: ${shown}`,
+    message: `kustomize fails: ${shorten(text, directory)}`,
   };
 }
 
@@ -105,31 +110,59 @@ function unquote(text: string): string {
     .replaceAll(/^"|(?<!\\)"$/g, '')
     .replaceAll(/\\+n/g, ' ')
     .replaceAll(/\\+(?=")/g, '');
-  const isBalanced = unescaped.split('"').length % 2 === 1;
-  return isBalanced ? unescaped : unescaped.replace(/"$/, '');
+  // An error that was quoted twice still ends with a quote whose partner was in the removed
+  // prefixes.
+  const hasPairedQuotes = unescaped.split('"').length % 2 === 1;
+  return hasPairedQuotes ? unescaped : unescaped.replace(/"$/, '');
 }
 
-/** Returns the field that an error is about. The most specific clue is tried first. */
-function findPlace(text: string, layer: Layer, sources: SourceFiles): SourceField | undefined {
+/** Returns an error as one short line, with its paths relative to the failed kustomization. */
+function shorten(text: string, directory: string): string {
+  const reason = noise
+    .reduce((remaining, pattern) => remaining.replace(pattern, ''), text)
+    .replaceAll(directory + sep, '')
+    .replaceAll(/\s+/g, ' ');
+  const abbreviated = abbreviate(hideUrlSecrets(reword(reason)), maxReasonLength);
+  // The word before a final `...` is dropped. It could be the first half of a Secret's value, and
+  // the report hides only the values that it finds whole.
+  return abbreviated.replace(/\S+(?=\.{3}$)/, '');
+}
+
+function reword(reason: string): string {
+  const rewording = rewordings.find(([pattern]) => pattern.test(reason));
+  return rewording === undefined ? reason : reason.replace(...rewording);
+}
+
+/**
+ * Searches the failed kustomization, its patches and its resources for the field that an error is
+ * about. The most specific clue is tried first.
+ */
+function findFaultyField(
+  text: string,
+  layer: Layer,
+  sources: SourceFiles,
+): SourceField | undefined {
   const { content } = layer.kustomization;
-  const patches = listPatchEntries(layer).flatMap((it) => readPatches(it, layer, sources));
   const settings = [content, ...layer.plugins, ...readReplacements(content, layer, sources)];
+  const settingFields = settings.flatMap(listDescendants);
+  const patches = listPatchEntries(layer).flatMap((it) => readPatches(it, layer, sources));
+  // A JSON patch is a list of operations, and a strategic merge patch is a map.
   const operations = patches.filter(({ value }) => Array.isArray(value)).flatMap(membersOf);
+  const operationPaths = operations.map((operation) => fieldAt(operation, 'path'));
   const objects = [...layer.scope].flatMap((file) => sources.objectsOf(file));
-  if (text.includes('unsupported type: map['))
-    return [...objects, ...patches].flatMap(findNonStringKeys)[0];
-  const isAboutPatch = /no matches for Id|unique target/.test(text);
+
+  const isAboutNonStringKey = text.includes('unsupported type: map[');
+  if (isAboutNonStringKey) return [...objects, ...patches].flatMap(findNonStringKeys)[0];
+  const isAboutPatchWithoutObject = /no matches for Id|unique target/.test(text);
+  const isAboutOnlyPatch = patches.length === 1 && /patch|merge key/i.test(text);
   return (
-    findMentionedKey(text, settings.flatMap(listDescendants)) ??
+    findMentionedKey(text, settingFields) ??
     operations.map(findMalformedMember).find((field) => field !== undefined) ??
-    findMentionedText(
-      text,
-      operations.map((operation) => fieldAt(operation, 'path')),
-    ) ??
-    findMentionedObject(text, isAboutPatch ? patches : objects) ??
+    findMentionedText(text, operationPaths) ??
+    findMentionedObject(text, isAboutPatchWithoutObject ? patches : objects) ??
     findNamelessObject(text, [...objects, ...patches]) ??
-    findMentionedText(text, settings.flatMap(listDescendants)) ??
-    (patches.length === 1 && /patch|merge key/i.test(text) ? patches[0] : undefined)
+    findMentionedText(text, settingFields) ??
+    (isAboutOnlyPatch ? patches[0] : undefined)
   );
 }
 
@@ -152,25 +185,37 @@ export function findNonStringKeys(object: SourceField): SourceField[] {
   return listDescendants(object).filter(({ path }) => keys.some((key) => key === path.at(-1)));
 }
 
-/** Finds the field of `unknown field "pth"`, or of `number into Go struct field Image.newTag`. */
+/** Finds the field whose key is named in an error of Go's JSON decoder. */
 function findMentionedKey(text: string, fields: readonly SourceField[]): SourceField | undefined {
-  const [, unknown] = /unknown field "([^"]+)"/.exec(text) ?? [];
-  if (unknown !== undefined) return fields.findLast((field) => fieldNameOf(field) === unknown);
-  const [, type = '', key] = /unmarshal (\w+) into Go struct field \S*?([^.\s]+) /.exec(text) ?? [];
-  const hasType = ({ value }: SourceField): boolean => jsonKind(value).startsWith(type);
-  const named = fields.filter((field) => fieldNameOf(field) === key);
-  return named.find(hasType) ?? named.flatMap(membersOf).find(hasType) ?? named[0];
+  const [, unknownKey] = /unknown field "([^"]+)"/.exec(text) ?? [];
+  if (unknownKey !== undefined) return fields.findLast((it) => fieldNameOf(it) === unknownKey);
+  // For `newTag: 2`, the error says `cannot unmarshal number into Go struct field Image.newTag`.
+  const [, wrongType = '', key] =
+    /unmarshal (\w+) into Go struct field \S*?([^.\s]+) /.exec(text) ?? [];
+  const hasWrongType = ({ value }: SourceField): boolean => jsonKind(value).startsWith(wrongType);
+  const withKey = fields.filter((field) => fieldNameOf(field) === key);
+  // For a wrong value in a map or a list, such as `commonLabels`, the error names only the
+  // container.
+  return withKey.find(hasWrongType) ?? withKey.flatMap(membersOf).find(hasWrongType) ?? withKey[0];
 }
 
-/** Finds the longest string, such as a path or a name, that the text has as a whole word. */
+/**
+ * Finds a field whose value, such as a path or a name, is a whole word of the error. The longest
+ * value wins, because it is the least likely to match by chance.
+ */
 function findMentionedText(text: string, fields: readonly SourceField[]): SourceField | undefined {
   const words = new Set(text.split(/[\s'"`]+/).map((word) => word.replace(/[:,;]$/, '')));
-  const lengthOf = ({ value }: SourceField): number =>
+  const mentionedLength = ({ value }: SourceField): number =>
     typeof value === 'string' && words.has(value) ? value.length : 0;
-  return fields.filter((field) => lengthOf(field) > 0).sort((a, b) => lengthOf(b) - lengthOf(a))[0];
+  return fields
+    .filter((field) => mentionedLength(field) > 0)
+    .sort((a, b) => mentionedLength(b) - mentionedLength(a))[0];
 }
 
-/** Finds the object of an ID such as `Deployment.v1.apps/web.[noNs]`. */
+/**
+ * Finds the `metadata.name` of the object whose ID is in the error. An ID has the form
+ * `Kind.version.group/name.namespace`, as in `Deployment.v1.apps/web.[noNs]`.
+ */
 function findMentionedObject(
   text: string,
   objects: readonly SourceField[],
@@ -183,6 +228,10 @@ function findMentionedObject(
   return object && fieldAt(object, 'metadata', 'name');
 }
 
+/**
+ * Finds an object or a patch without `metadata.name`, if the error is one that this mistake causes.
+ * A Kustomization or a Component needs no name.
+ */
 function findNamelessObject(
   text: string,
   objects: readonly SourceField[],

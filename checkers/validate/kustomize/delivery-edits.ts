@@ -1,7 +1,15 @@
-// Estimates what Flux and Argo CD objects change in a directory, without rendering them. For
-// example, a Deployment may lack its image if a patch in its Flux Kustomization targets it. The
-// estimate is needed for an unsaved file in an editor, and for a delivery that cannot be rendered.
-// If it is unclear whether a patch applies, it counts as applied.
+// Estimates what deliveries (Flux Kustomizations, Argo CD Applications and their templates) change
+// in the manifests that they apply, without rendering them. For example, apps/web.yaml may lack its
+// image without being wrong if this Flux Kustomization exists:
+//
+//   spec:
+//     path: ./apps
+//     patches: [{target: {name: web}, patch: …}]
+//
+// Usually `validate` renders the delivery and checks the result. The estimate serves two cases in
+// which it cannot: a file is unsaved in an editor (`findDeliveryEdits`), or the delivery cannot be
+// rendered (`createCompletingDeliveryFinder`). If it is unclear whether a patch applies, it counts
+// as applied, so that the estimate causes no false error.
 import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -40,19 +48,27 @@ import { mayOverride } from './trace-field.js';
 
 export interface DeliveryEdits {
   readonly edits: readonly Edit[];
-  /** Whether something that cannot be followed, such as a remote component, may add any field. */
+  /**
+   * Whether changes that are not in `edits`, such as those of a remote component, may add any
+   * field.
+   */
   readonly hasUnknownEdits: boolean;
+  /** Whether a delivery, or a patch of one, sets the namespace of the objects. */
   readonly setsNamespace: boolean;
-  /** The namespace that each delivery sets. It is empty for one that sets none. */
+  /** The namespace that each delivery sets. The string is empty for a delivery that sets none. */
   readonly namespaces: readonly string[];
 }
 
-/** One finder is cached for each survey, because an editor needs its results at each keystroke. */
+/**
+ * One finder is cached for each scan of a repository, because an editor needs the results at each
+ * keystroke.
+ */
 const findersBySurvey = new WeakMap<Survey['gitOps'], EditFinder>();
 
 /**
  * Returns the combined edits of all deliveries that apply a path, or undefined if there is none.
- * @param path The real path of a root's directory, or of a file that no kustomization lists.
+ * @param path The real path of a kustomization's directory, or of a file that no kustomization
+ *   lists.
  */
 export function findDeliveryEdits(
   path: string,
@@ -77,8 +93,9 @@ const finderOf = (survey: Survey, sources: SourceFiles): EditFinder =>
 export type CompletingDeliveryFinder = (candidate: Candidate) => string | undefined;
 
 /**
- * Returns undefined if every delivery that names the path was rendered, so nothing needs
- * estimating.
+ * Returns the finder for the objects of a directory or a file. It returns undefined if the run has
+ * rendered every delivery that names the path, because nothing then needs estimating.
+ * @param deployed For each repository, the deliveries that the run has rendered.
  */
 export function createCompletingDeliveryFinder(
   path: string,
@@ -92,30 +109,44 @@ export function createCompletingDeliveryFinder(
   if (survey.gitOps.listFilesNaming(path, { includesRoot: false }).every(isRendered))
     return undefined;
   return (candidate) => {
-    const kind = getString(candidate.object, 'kind');
-    // `isCompletedByFlux` in tree-inputs.ts handles this case more exactly: it knows which subjects
-    // of a binding get Flux's `targetNamespace`.
-    const isBindingInFluxRoot = ({ value }: SourceField): boolean =>
-      kind === 'ClusterRoleBinding' &&
-      hasKustomization(path) &&
-      getString(value, 'spec', 'targetNamespace') !== '';
-    const mayComplete = ({ owner, edits, hasUnknownEdits, setsNamespace }: OwnerEdits): boolean =>
-      hasUnknownEdits ||
-      (setsNamespace && kind in namespacedReferences && !isBindingInFluxRoot(owner)) ||
-      edits.some(({ target }) => mayBeSelected(candidate, target));
-    const found = finderOf(survey, sources)
+    const completing = finderOf(survey, sources)
       .find(path)
-      .find((it) => !isRendered(it.owner.file) && mayComplete(it));
-    return found && describeOwner(found.owner);
+      .find((it) => !isRendered(it.owner.file) && mayComplete(it, candidate, path));
+    return completing && describeOwner(completing.owner);
   };
 }
 
+/** Whether a delivery of `path` may add a required field to an object. */
+function mayComplete(delivery: OwnerEdits, candidate: Candidate, path: string): boolean {
+  const { owner, edits, hasUnknownEdits, setsNamespace } = delivery;
+  if (hasUnknownEdits) return true;
+  // The delivery's namespace also fills in references, such as that to a webhook's Service.
+  const kind = getString(candidate.object, 'kind');
+  if (setsNamespace && kind in namespacedReferences) {
+    // One case is left to `isCompletedByFlux` in tree-inputs.ts, which knows exactly which subjects
+    // of a binding get Flux's `targetNamespace`.
+    const isBindingWithTargetNamespace =
+      kind === 'ClusterRoleBinding' &&
+      hasKustomization(path) &&
+      getString(owner.value, 'spec', 'targetNamespace') !== '';
+    if (!isBindingWithTargetNamespace) return true;
+  }
+  return edits.some(({ target }) => mayBeSelected(candidate, target));
+}
+
+/**
+ * Returns a name such as `Kustomization apps`. A template that is not valid YAML has only its file.
+ */
 const describeOwner = ({ value, file }: SourceField): string =>
   isJsonObject(value)
     ? `${getString(value, 'kind')} ${getString(value, 'metadata', 'name')}`
     : `the template ${portableNameOf(file)}`;
 
-/** Returns how to check a delivered file that no kustomization lists. */
+/**
+ * Returns the options for checking a file that a delivery applies directly, without a
+ * kustomization. An object must be complete unless an edit targets it, and a problem is left out if
+ * an edit may correct its field.
+ */
 export function toFileOptions(
   { edits, hasUnknownEdits, setsNamespace }: DeliveryEdits,
   file: string,
@@ -132,7 +163,9 @@ export function toFileOptions(
   };
 }
 
-/** Returns an object's name in each of its deliveries. */
+/**
+ * Returns an object's name once for each delivery, with the namespace that the delivery gives it.
+ */
 export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): ObjectName[] {
   if (edits === undefined || edits.namespaces.length === 0) return [object];
   return edits.namespaces.map((it) => ({ ...object, namespace: it || object.namespace }));
@@ -143,7 +176,7 @@ interface OwnerEdits extends DeliveryEdits {
   readonly owner: SourceField;
 }
 
-/** The kustomize settings in one "holder", which is a delivery or a patch of a delivery. */
+/** The kustomize settings that are written in a delivery, or in a patch that changes a delivery. */
 interface Settings {
   readonly patches: readonly Edit[];
   readonly setsComponents: boolean;
@@ -151,12 +184,17 @@ interface Settings {
   readonly setsNamespace: boolean;
 }
 
+/**
+ * Collects the edits of each delivery from three places: its own `patches`, its `components`, and
+ * the patches that change the delivery itself. For example, the Flux Kustomization of a cluster
+ * often patches all the Kustomizations that it applies, and may give them further `patches`.
+ */
 class EditFinder {
   readonly #survey: Survey;
   readonly #sources: SourceFiles;
   readonly #owners: OwnerFinder;
   readonly #editsByOwner = new WeakMap<SourceField, OwnerEdits>();
-  readonly #settingsByHolder = new WeakMap<SourceField, Settings>();
+  readonly #settingsCache = new WeakMap<SourceField, Settings>();
   readonly #patchesByTree = new Map<Tree, Edit[]>();
 
   constructor(survey: Survey, sources: SourceFiles) {
@@ -165,6 +203,7 @@ class EditFinder {
     this.#owners = new OwnerFinder(survey, sources);
   }
 
+  /** Returns the edits of each delivery that may apply a file or a directory. */
   find(path: string): OwnerEdits[] {
     return this.#owners
       .find(path)
@@ -173,63 +212,75 @@ class EditFinder {
 
   #readEdits(owner: SourceField): OwnerEdits {
     const components = this.#readComponents(owner);
-    const patches = this.#listPatchesOf(owner).map((it) => this.#settingsOf(it));
-    const holders = [this.#settingsOf(owner), ...patches];
+    const fromPatchesOfOwner = this.#listPatchesOf(owner).map((it) => this.#settingsOf(it));
+    const allSettings = [this.#settingsOf(owner), ...fromPatchesOfOwner];
     return {
       owner,
       edits: [
-        ...holders.flatMap((it) => it.patches),
+        ...allSettings.flatMap((it) => it.patches),
         ...components.flatMap((it) => (it === 'unknown' ? [] : listEdits(it, this.#sources))),
       ],
       hasUnknownEdits:
         components.some((it) => it === 'unknown' || hasUnknownEffects(it)) ||
         hasTemplatedEdits(owner) ||
-        patches.some((it) => it.setsComponents) ||
-        holders.some((it) => it.setsLabels),
-      setsNamespace: holders.some((it) => it.setsNamespace),
+        // Only the owner's own components are read, and not those that a patch gives it.
+        fromPatchesOfOwner.some((it) => it.setsComponents) ||
+        // `commonLabels` can add a missing selector to any workload.
+        allSettings.some((it) => it.setsLabels),
+      setsNamespace: allSettings.some((it) => it.setsNamespace),
       namespaces: [namespaceOf(owner)],
     };
   }
 
   /**
-   * Returns the patches that may change the delivery itself: those of the deliveries above it, and
-   * of the kustomizations that include any of them. All count, whatever their targets.
+   * Returns the patches that may change a delivery itself. They come from its ancestors, and from
+   * the kustomizations that include the delivery or an ancestor. The patches' targets are not
+   * compared: every patch counts.
    */
   #listPatchesOf(owner: SourceField): SourceField[] {
-    const treesOf = ({ file }: SourceField): readonly Tree[] =>
-      this.#survey.index?.treesByFile.get(file) ?? [];
-    const parentsOf = (child: SourceField): SourceField[] =>
-      [child.file, ...treesOf(child).map(({ top }) => top.directory)].flatMap((it) =>
-        this.#owners.find(it),
-      );
-    const ancestors = [...closureOf(parentsOf(owner), parentsOf)];
-    const ofOverlays = [...new Set([owner, ...ancestors].flatMap(treesOf))].flatMap((tree) =>
+    const ancestors = this.#listAncestors(owner);
+    const trees = new Set([owner, ...ancestors].flatMap((it) => this.#listTreesIncluding(it)));
+    const ofAncestors = ancestors.flatMap((it) => this.#settingsOf(it).patches);
+    const ofKustomizations = [...trees].flatMap((tree) =>
       getOrCompute(this.#patchesByTree, tree, () => listEdits(tree, this.#sources)),
     );
-    // A patch of a delivery may itself add `patches` to it.
-    const withNested = ({ at }: Edit): SourceField[] => [
-      at,
-      ...this.#settingsOf(at).patches.flatMap(withNested),
+    // A patch may add `patches` to a delivery, and those may change a further delivery in turn.
+    const withNestedPatches = ({ at: patch }: Edit): SourceField[] => [
+      patch,
+      ...this.#settingsOf(patch).patches.flatMap(withNestedPatches),
     ];
-    return [...ancestors.flatMap((it) => this.#settingsOf(it).patches), ...ofOverlays].flatMap(
-      withNested,
-    );
+    return [...ofAncestors, ...ofKustomizations].flatMap(withNestedPatches);
   }
 
-  /** The result is cached, because many deliveries share the patches above them. */
-  #settingsOf(holder: SourceField): Settings {
-    return getOrCompute(this.#settingsByHolder, holder, () => {
-      const maps = listMaps(holder);
-      const entries = maps.filter(({ value }) => getString(value, 'patch') !== '');
+  /**
+   * Returns the deliveries that apply a delivery's own manifest, those that apply theirs, and so
+   * on.
+   */
+  #listAncestors(owner: SourceField): SourceField[] {
+    const listParents = (child: SourceField): SourceField[] => {
+      const directories = this.#listTreesIncluding(child).map(({ top }) => top.directory);
+      return [child.file, ...directories].flatMap((path) => this.#owners.find(path));
+    };
+    return [...closureOf(listParents(owner), listParents)];
+  }
+
+  #listTreesIncluding({ file }: SourceField): readonly Tree[] {
+    return this.#survey.index?.treesByFile.get(file) ?? [];
+  }
+
+  /** The result is cached, because many deliveries share the patches of their ancestors. */
+  #settingsOf(deliveryOrPatch: SourceField): Settings {
+    return getOrCompute(this.#settingsCache, deliveryOrPatch, () => {
+      const maps = listMaps(deliveryOrPatch);
+      // An item of `patches` is recognized at any depth by its key `patch`. It is always inline, so
+      // there are no file references to resolve.
+      const patchEntries = maps.filter(({ value }) => getString(value, 'patch') !== '');
+      const noFiles = { references: [] };
       const isSet = (name: string): boolean =>
-        maps.some((it) => selectFields(it, name).length > 0) || isOperationOn(holder, name);
+        maps.some((it) => selectFields(it, name).length > 0) ||
+        isOperationOn(deliveryOrPatch, name);
       return {
-        patches: listPatchEdits(
-          entries,
-          { references: [] },
-          this.#sources,
-          withVariablesAsWildcards,
-        ),
+        patches: listPatchEdits(patchEntries, noFiles, this.#sources, withVariablesAsWildcards),
         setsComponents: isSet('components'),
         setsLabels: isSet('commonLabels'),
         setsNamespace: namespaceSettings.some(isSet),
@@ -237,6 +288,9 @@ class EditFinder {
     });
   }
 
+  /**
+   * Reads a delivery's `components`. One that is not in the repository, such as a URL, is unknown.
+   */
   #readComponents(owner: SourceField): (Tree | 'unknown')[] {
     const { index, repository } = this.#survey;
     const directory = join(repository.root, listPaths(owner)[0] ?? '');
@@ -247,5 +301,6 @@ class EditFinder {
   }
 }
 
+/** Whether a component may add fields in a way that its list of edits does not show. */
 const hasUnknownEffects = ({ buildBlockers, layers }: Tree): boolean =>
   buildBlockers.length > 0 || layers.some((it) => hasOpaquePlugin(it) || setsSelectors(it));

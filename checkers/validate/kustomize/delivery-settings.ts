@@ -1,42 +1,53 @@
-// Reads settings such as `path` and `components` from a delivery that was not rendered. The "holder"
-// of a setting is a Flux or Argo CD object, or a patch of one.
+// Reads settings such as `path`, `components` and `targetNamespace` from a delivery (a Flux
+// Kustomization, an Argo CD Application or a template of those) without rendering it.
+//
+// Each kind keeps a setting in another place. For example, `components` is below `spec` in Flux,
+// below `spec.source.kustomize` in an Application, and below `spec.template.spec.source.kustomize`
+// in an ApplicationSet. So a setting is searched by its name, at every depth of the object. The
+// same search works on a patch that changes a delivery.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
 import { membersOf, selectFields, type SourceField } from '../../repository/files/source-files.js';
 
-/** A delivery with none of these fields adds no field to an object, apart from a namespace. */
-const completingField = /\b(?:patches|components)["']?\s*:/;
+/**
+ * Matches the keys `patches:` and `components:` in a text. Without them, a delivery adds no field
+ * to an object, apart from a namespace.
+ */
+const patchesOrComponentsKey = /\b(?:patches|components)["']?\s*:/;
 
 /**
- * Whether a template may produce a delivery with patches, which cannot be read before it is
- * rendered. The template is a document of a chart, or a string in an ApplicationSet or a
- * ResourceSet.
+ * Whether a template may produce a delivery with patches or components. Those cannot be read before
+ * the template is rendered, so only its text is searched. The template is the `templatePatch` of an
+ * ApplicationSet, the `resourcesTemplate` of a ResourceSet, or a whole document of a Helm chart,
+ * which is recognized by not being valid YAML.
  */
 export function hasTemplatedEdits({ document, value }: SourceField): boolean {
   const templates =
     document.error === undefined
       ? ['templatePatch', 'resourcesTemplate'].map((name) => getString(value, 'spec', name))
       : [document.text];
-  return templates.some((text) => completingField.test(text));
+  return templates.some((text) => patchesOrComponentsKey.test(text));
 }
 
+/** Returns the directories that a delivery applies, as they are written, such as `./apps`. */
 export const listPaths = (object: SourceField): string[] =>
   findSettings(object, 'spec.path', 'source.path', 'sources.path').map(({ value }) =>
     stringOrEmpty(value),
   );
 
+/**
+ * The settings with which Flux and Argo CD, in this order, override the namespace of all objects.
+ */
 export const namespaceSettings = ['targetNamespace', 'kustomize.namespace'];
 
-export const namespaceOf = (owner: SourceField): string =>
-  stringOrEmpty(findSettings(owner, ...namespaceSettings)[0]?.value);
+/** Returns the namespace that a delivery gives its objects, or an empty string if it sets none. */
+export const namespaceOf = (delivery: SourceField): string =>
+  stringOrEmpty(findSettings(delivery, ...namespaceSettings)[0]?.value);
 
-/** The settings below these keys apply only to a chart. */
+/** The search skips these keys, because what is below them applies only to a Helm chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
 
-/**
- * Returns the maps at every depth of a field. Settings are searched in all of them, because
- * `patches`, for example, is below `spec` in Flux and below `spec.source.kustomize` in Argo CD.
- */
+/** Returns a field, if it is a map, and all the maps at any depth below it. */
 export function listMaps(field: SourceField): SourceField[] {
   const { value, path } = field;
   if (typeof value !== 'object' || path.some((key) => helmKeys.has(key))) return [];
@@ -44,11 +55,18 @@ export function listMaps(field: SourceField): SourceField[] {
   return isJsonObject(value) ? [field, ...nested] : nested;
 }
 
-export function findSettings(holder: SourceField, ...names: string[]): SourceField[] {
-  const maps = listMaps(holder);
+/**
+ * Returns the settings with any of the names, at any depth. A name may have several keys, such as
+ * `source.path`. A setting that is a list is returned item by item.
+ */
+export function findSettings(deliveryOrPatch: SourceField, ...names: string[]): SourceField[] {
+  const maps = listMaps(deliveryOrPatch);
   return names.flatMap((name) => maps.flatMap((field) => selectFields(field, name)));
 }
 
-/** Whether a JSON patch sets the setting, as with `path: /spec/components`. */
+/**
+ * Whether a JSON patch of a delivery changes a setting, as with `path: /spec/components`.
+ * `findSettings` would miss that, because the setting's name is not a key there.
+ */
 export const isOperationOn = ({ document }: SourceField, name: string): boolean =>
   document.text.includes(`/spec/${name}`);

@@ -1,5 +1,14 @@
-// Lists the edits of a tree: the patches, replacements, labels and other entries that set fields of
-// objects. They are used to find the line that causes a mistake. Only kustomize applies them.
+// Reads the entries of a kustomization that change objects (patches, replacements, labels,
+// generators and so on), and describes them all in one form, the `Edit`. For example, this entry
+//
+//   patches:
+//     - target: {kind: Deployment}
+//       patch: '[{op: replace, path: /spec/replicas, value: two}]'
+//
+// becomes an edit of the type `set`, whose `match` accepts `spec.replicas` of any Deployment.
+//
+// Nothing here applies an edit. Only kustomize does. When a built object has a wrong field,
+// trace-field.ts asks each edit whether it matches that field, to find the line to report.
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -25,34 +34,49 @@ export interface EditedField extends Candidate {
 
 export interface Edit {
   /**
-   * - `merge`: the members of `at` are added, as by a strategic merge patch.
-   * - `set`: `at` replaces the field, as by a JSON patch.
-   * - `copy`: the field gets a value from elsewhere, as by a replacement.
+   * - `merge`: the value of `at` is merged into the object, as by a strategic merge patch.
+   * - `set`: the value of `at` replaces the field, as by a JSON patch.
+   * - `copy`: the field gets a value that is not the value of `at`, as by a replacement.
    * - `remove`: the field is deleted.
    */
   readonly type: 'merge' | 'set' | 'copy' | 'remove';
   /** Where the edit is written. */
   readonly at: SourceField;
-  /** The `target` of a patch or a replacement, which may add fields to the objects that it chooses. */
+  /**
+   * The objects that a patch or a replacement chooses, and to which it may add required fields.
+   * Other edits, such as `namespace`, have no target.
+   */
   readonly target?: Json | undefined;
   /**
-   * Returns the depth at which the edit applies to a field's path, or undefined if it does not
-   * apply. For example, an edit of `/spec/ports` gives 2 for `spec.ports[0].name`.
+   * Returns undefined if the edit does not apply to a field. Otherwise it returns how many keys of
+   * the field's path lead to the place that the edit changes. For `spec.ports[0].name`, a JSON
+   * patch of `/spec/ports` gives 2. A strategic merge patch starts at the top of the object, and
+   * gives 0.
    */
   readonly match: (field: EditedField) => number | undefined;
 }
 
-/** An edit with the files to whose objects it can apply. */
+/**
+ * An edit with the files whose objects it can change. An edit in a base, for example, cannot change
+ * the resources that an overlay adds.
+ */
 export interface ScopedEdit extends Edit {
   readonly scope: Layer['scope'];
 }
 
-/** Returns the edits in the order in which kustomize applies them. */
+/**
+ * Returns the edits of a kustomization and of all that it includes, in the order in which kustomize
+ * applies them.
+ */
 export const listEdits = (tree: Tree, sources: SourceFiles): ScopedEdit[] =>
   tree.layers.flatMap((layer) =>
     listEditsOf(layer, sources).map((edit) => ({ ...edit, scope: layer.scope })),
   );
 
+/**
+ * Returns the edits of one kustomization. `layer.plugins` has the configurations from its
+ * `generators`, `transformers` and `validators`, such as a PatchTransformer.
+ */
 function listEditsOf(layer: Layer, sources: SourceFiles): Edit[] {
   const { content } = layer.kustomization;
   const patchesOf = (entries: readonly SourceField[]): Edit[] =>
@@ -71,7 +95,7 @@ function listEditsOf(layer: Layer, sources: SourceFiles): Edit[] {
   ];
 }
 
-/** Returns the items of `patches` and the like, and the configurations of the layer's plugins. */
+/** Returns all entries of a kustomization that may hold or name a patch, including its plugins. */
 export const listPatchEntries = ({ kustomization, plugins }: Layer): SourceField[] => [
   ...['patchesStrategicMerge', 'patches', 'patchesJson6902'].flatMap((name) =>
     selectFields(kustomization.content, name),
@@ -79,25 +103,35 @@ export const listPatchEntries = ({ kustomization, plugins }: Layer): SourceField
   ...plugins,
 ];
 
-/** Whether a layer has a plugin whose edits `listEdits` does not know. */
+/**
+ * Whether a kustomization has a plugin whose changes `listEdits` does not know. It knows only the
+ * patch and replacement transformers.
+ */
 export const hasOpaquePlugin = ({ plugins }: Layer): boolean =>
   plugins.some(({ value }) => !/^(?:Patch|Replacement)/.test(getString(value, 'kind')));
 
-/** Whether a layer also adds its labels to selectors or to templates. */
+/**
+ * Whether a kustomization adds its labels to selectors or Pod templates, and not only to
+ * `metadata`.
+ */
 export const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
   ['commonLabels', 'labels.includeSelectors', 'labels.includeTemplates']
     .flatMap((name) => selectFields(content, name))
     .some(({ value }) => value !== false);
 
-/** The resolved paths of a layer, in which the file of a patch or a replacement is looked up. */
-type Paths = Pick<Layer, 'references'>;
+/** The paths that a kustomization names, each resolved to its file. */
+type ResolvedPaths = Pick<Layer, 'references'>;
 
+/** Changes a patch's target before it is matched, for example to turn variables into wildcards. */
 type TargetReader = (written: Json | undefined) => Json | undefined;
 
-/** @param entries Items of `patches` or the like, or configurations of plugins. */
+/**
+ * Returns the edits of some patches.
+ * @param entries Items of `patches` or the like, or configurations of plugins.
+ */
 export const listPatchEdits = (
   entries: readonly SourceField[],
-  layer: Paths,
+  layer: ResolvedPaths,
   sources: SourceFiles,
   readTarget: TargetReader = (written) => written,
 ): Edit[] =>
@@ -105,8 +139,12 @@ export const listPatchEdits = (
     readPatches(entry, layer, sources).flatMap((patch) => toPatchEdits(patch, entry, readTarget)),
   );
 
-/** Returns the documents of the file that a field names, or of the text that it holds. */
-function readNamed(field: SourceField, layer: Paths, sources: SourceFiles): readonly SourceField[] {
+/** Returns the documents of the file that a string field names, or else of the YAML in the string. */
+function readFileOrInline(
+  field: SourceField,
+  layer: ResolvedPaths,
+  sources: SourceFiles,
+): readonly SourceField[] {
   const target = layer.references.find(
     ({ at }) => at.document === field.document && isSamePath(at.path, field.path),
   )?.target;
@@ -118,34 +156,63 @@ function readNamed(field: SourceField, layer: Paths, sources: SourceFiles): read
  * keeps its own line in the file. In any other string, all fields get the position of the string.
  */
 export function readInline(field: SourceField): SourceField[] {
-  const { file, document, path } = field;
+  const { file, document } = field;
   const text = stringOrEmpty(field.value).trimEnd();
-  const inlineLines = text.split('\n');
-  const lines = document.text.split('\n');
-  const keyIndex = (findFieldLine(document.text, 1, path) ?? 1) - 1;
-  const start = lines.findIndex(
-    (_, index) =>
-      index > keyIndex && inlineLines.every((line, n) => lines[index + n]?.trim() === line.trim()),
-  );
+  const outerLines = document.text.split('\n');
+  const blockStart = findBlockStart(field, text.split('\n'), outerLines);
   return parseFields(file, text).map(({ value, document: inline }) => {
-    if (start < 0) return { ...field, value };
-    const from = start + inline.firstLine - 1;
-    const indented = lines.slice(from, from + inline.text.trimEnd().split('\n').length).join('\n');
-    const firstLine = document.firstLine + from;
+    if (blockStart === undefined) return { ...field, value };
+    // The inline document is parsed again from the file's own lines, which are indented. Its
+    // positions then have the lines and the columns of the file.
+    const start = blockStart + inline.firstLine - 1;
+    const lineCount = inline.text.trimEnd().split('\n').length;
+    const indented = outerLines.slice(start, start + lineCount).join('\n');
+    const firstLine = document.firstLine + start;
     const source = { text: `${indented}\n`, format: 'yaml', firstLine, firstColumn: 1 } as const;
     return { file, document: parseDocument(source), path: [], value };
   });
 }
 
-/** @param entry An item of `patches` or the like, or the configuration of a plugin. */
-export function readPatches(entry: SourceField, layer: Paths, sources: SourceFiles): SourceField[] {
+/**
+ * Returns the index in `outerLines`, the lines of the field's document, at which the lines of the
+ * field's string follow its key. It returns undefined if they do not, as for a quoted string.
+ */
+function findBlockStart(
+  { document, path }: SourceField,
+  stringLines: readonly string[],
+  outerLines: readonly string[],
+): number | undefined {
+  const keyIndex = (findFieldLine(document.text, 1, path) ?? 1) - 1;
+  const startsAt = (index: number): boolean =>
+    stringLines.every((line, offset) => outerLines[index + offset]?.trim() === line.trim());
+  const start = outerLines.findIndex((_, index) => index > keyIndex && startsAt(index));
+  return start < 0 ? undefined : start;
+}
+
+/** The keys under which a kustomization's entry or a patch transformer holds or names its patches. */
+const patchKeys = ['path', 'paths', 'patch', 'patches', 'jsonOp'];
+
+/**
+ * Returns the patches of one entry, whether they are in a file or inline.
+ * @param entry An item of `patches` or the like, or the configuration of a plugin. An item of
+ *   `patchesStrategicMerge` is a plain string.
+ */
+export function readPatches(
+  entry: SourceField,
+  layer: ResolvedPaths,
+  sources: SourceFiles,
+): SourceField[] {
   const fields =
     typeof entry.value === 'string'
       ? [entry]
-      : ['path', 'paths', 'patch', 'patches', 'jsonOp'].flatMap((key) => selectFields(entry, key));
-  return fields.flatMap((field) => readNamed(field, layer, sources));
+      : patchKeys.flatMap((key) => selectFields(entry, key));
+  return fields.flatMap((field) => readFileOrInline(field, layer, sources));
 }
 
+/**
+ * Returns the `replacements` of a kustomization or of a ReplacementTransformer. An entry is either
+ * a replacement, or the `path` of a file with one replacement or a list of them.
+ */
 export const readReplacements = (
   holder: SourceField,
   layer: Layer,
@@ -154,111 +221,146 @@ export const readReplacements = (
   selectFields(holder, 'replacements').flatMap((entry) => {
     const [path] = selectFields(entry, 'path');
     if (path === undefined) return entry;
-    return readNamed(path, layer, sources).flatMap((it) =>
+    return readFileOrInline(path, layer, sources).flatMap((it) =>
       Array.isArray(it.value) ? membersOf(it) : it,
     );
   });
 
+/** Converts a patch. A JSON patch gives one edit for each operation, and a merge patch gives one. */
 function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: TargetReader): Edit[] {
-  const target = readTarget(selectFields(entry, 'target')[0]?.value);
+  const explicitTarget = readTarget(selectFields(entry, 'target')[0]?.value);
   if (Array.isArray(patch.value))
-    return membersOf(patch).flatMap((operation) => toOperationEdit(operation, target));
-  const selector =
-    target ??
+    return membersOf(patch).flatMap((operation) => toOperationEdit(operation, explicitTarget));
+  // Without a `target`, a strategic merge patch applies to the object with its own kind and name.
+  const target =
+    explicitTarget ??
     readTarget({
       kind: getString(patch.value, 'kind'),
-      name: getString(patch.value, 'metadata', 'name').replaceAll(/\W/g, '\\$&'),
+      name: toLiteralPattern(getString(patch.value, 'metadata', 'name')),
       namespace: getString(patch.value, 'metadata', 'namespace'),
     });
-  // The kind, name and namespace of a patch only select its object, so they are not edits.
-  const isIdentity = ([first, second]: FieldPath): boolean =>
-    first === 'metadata'
-      ? second === 'name' || second === 'namespace'
-      : first === undefined || first === 'kind' || first === 'apiVersion';
   const match: Edit['match'] = (field) =>
-    isSelected(field, selector) && !isIdentity(field.path) ? 0 : undefined;
-  return [{ type: 'merge', at: patch, target: selector, match }];
+    isSelected(field, target) && !identifiesObject(field.path) ? 0 : undefined;
+  return [{ type: 'merge', at: patch, target, match }];
 }
 
-/** Converts an operation of a JSON patch (RFC 6902). */
+/** Escapes a name, because the `name` of a target is a regular expression. */
+const toLiteralPattern = (name: string): string => name.replaceAll(/\W/g, '\\$&');
+
+/**
+ * Whether a path is that of the whole object, or of its apiVersion, kind, name or namespace. A
+ * merge patch has those fields only to select its object, so it is not blamed for them.
+ */
+const identifiesObject = ([first, second]: FieldPath): boolean =>
+  first === 'metadata'
+    ? second === 'name' || second === 'namespace'
+    : first === undefined || first === 'kind' || first === 'apiVersion';
+
+/** Converts an operation of a JSON patch (RFC 6902). A `test` changes nothing, and gives no edit. */
 function toOperationEdit(operation: SourceField, target: Json | undefined): Edit[] {
-  const name = getString(operation.value, 'op');
-  if (name === 'test') return [];
+  const op = getString(operation.value, 'op');
+  if (op === 'test') return [];
+  // The path is a JSON pointer (RFC 6901), in which `~1` stands for `/`, and `~0` for `~`.
   const keys = getString(operation.value, 'path')
     .split('/')
     .slice(1)
     .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-  const match: Edit['match'] = (field) =>
-    isSelected(field, target) ? matchKeys(keys, field) : undefined;
-  // An operation without a value sets null.
-  const { value = null, ...place } = fieldAt(operation, 'value');
-  if (name === 'add' || name === 'replace')
-    return [{ type: 'set', at: { ...place, value }, target, match }];
-  return [
-    { type: name === 'remove' ? 'remove' : 'copy', at: fieldAt(operation, 'path'), target, match },
-  ];
+  const match = createMatcher(target, keys);
+  if (op === 'add' || op === 'replace') {
+    // An operation without a value sets null.
+    const { value = null, ...position } = fieldAt(operation, 'value');
+    return [{ type: 'set', at: { ...position, value }, target, match }];
+  }
+  // The operations `copy` and `move` both take their value from another field.
+  const type = op === 'remove' ? 'remove' : 'copy';
+  return [{ type, at: fieldAt(operation, 'path'), target, match }];
 }
 
+/** Returns one edit for each of the `fieldPaths` in each of a replacement's `targets`. */
 function toReplacementEdits(replacement: SourceField): Edit[] {
-  return selectFields(replacement, 'targets').flatMap((target) => {
-    const selector = selectFields(target, 'select')[0]?.value;
-    const fieldPaths = selectFields(target, 'fieldPaths');
-    return (fieldPaths.length > 0 ? fieldPaths : [target]).map((at): Edit => {
-      // A path such as `.spec.containers.[name=web].image` has its special keys in brackets.
-      const text = stringOrEmpty(at.value) || 'metadata.name';
-      const keys = [...text.matchAll(/\[([^\]]*)\]|[^.]+/g)].map(([all, inner]) => inner ?? all);
-      const match: Edit['match'] = (field) =>
-        isSelected(field, selector) ? matchKeys(keys, field) : undefined;
-      return { type: 'copy', at, target: selector, match };
+  return selectFields(replacement, 'targets').flatMap((entry) => {
+    const target = selectFields(entry, 'select')[0]?.value;
+    const fieldPaths = selectFields(entry, 'fieldPaths');
+    // An entry without `fieldPaths` changes `metadata.name`, and is itself the place to report.
+    return (fieldPaths.length > 0 ? fieldPaths : [entry]).map((at): Edit => {
+      const keys = splitFieldPath(stringOrEmpty(at.value) || 'metadata.name');
+      return { type: 'copy', at, target, match: createMatcher(target, keys) };
     });
   });
 }
 
-/**
- * Implements `Edit.match` for the keys of a JSON pointer or of a replacement's path. A list item is
- * matched by its index, by `-`, by `*` or by a key such as `name=web`.
- */
-function matchKeys(keys: readonly string[], { object, path }: EditedField): number | undefined {
-  const matchesAt = (key: string, index: number): boolean => {
-    const own = path[index];
-    if (typeof own !== 'number') return key === own;
-    const [, member, value] = /^([^=]+)=(.*)$/.exec(key) ?? [];
-    if (member === undefined) return key === '-' || key === '*' || key === String(own);
-    return memberAt(object, [...path.slice(0, index + 1), member]) === value;
-  };
-  return keys.length <= path.length && keys.every(matchesAt) ? keys.length : undefined;
+/** Splits `spec.containers.[name=web].image` into `spec`, `containers`, `name=web` and `image`. */
+const splitFieldPath = (fieldPath: string): string[] =>
+  [...fieldPath.matchAll(/\[([^\]]*)\]|[^.]+/g)].map(([key, inBrackets]) => inBrackets ?? key);
+
+/** Returns the `match` of an edit that changes the field at `keys` in each object of a target. */
+function createMatcher(target: Json | undefined, keys: readonly string[]): Edit['match'] {
+  return (field) =>
+    isSelected(field, target) && startsWithKeys(field, keys) ? keys.length : undefined;
 }
 
+/**
+ * Whether a field's path starts with the keys of a JSON pointer or of a replacement's field path. A
+ * list item is matched by its index, by `-`, by `*` or by a condition such as `name=web`.
+ */
+function startsWithKeys({ object, path }: EditedField, keys: readonly string[]): boolean {
+  const matchesAt = (key: string, depth: number): boolean => {
+    const pathKey = path[depth];
+    if (typeof pathKey !== 'number') return key === pathKey;
+    const [, member, value] = /^([^=]+)=(.*)$/.exec(key) ?? [];
+    if (member === undefined) return key === '-' || key === '*' || key === String(pathKey);
+    return memberAt(object, [...path.slice(0, depth + 1), member]) === value;
+  };
+  return keys.length <= path.length && keys.every(matchesAt);
+}
+
+const validPrefix = /^(?:[a-z][a-z\d-]*)?$/;
+const validSuffix = /^(?:[a-z\d-]*[a-z\d])?$/;
+/** The keys of the maps to which kustomize may add a label. */
+const labelMaps = ['labels', 'matchLabels', 'selector'];
+
+/**
+ * Returns the edits for a kustomization's namespace, name prefix and suffix, labels and
+ * annotations.
+ */
 function listMetadataEdits(content: SourceField): Edit[] {
-  const setting = (at: SourceField, isEdited: (field: EditedField) => boolean): Edit => ({
-    type: 'set',
-    at,
-    match: (field) => (isEdited(field) ? field.path.length : undefined),
-  });
-  const entriesOf = (name: string, maps: readonly unknown[]): Edit[] =>
-    selectFields(content, name)
-      .flatMap(membersOf)
-      .map((at) =>
-        setting(at, ({ path }) => path.at(-1) === fieldNameOf(at) && maps.includes(path.at(-2))),
-      );
-  // A prefix or suffix counts as an edit only if it is invalid itself. Otherwise, an invalid name
-  // is reported where the name is written.
-  const affixOf = (name: string, valid: RegExp): Edit[] =>
-    selectFields(content, name)
-      .filter(({ value }) => !valid.test(stringOrEmpty(value)))
-      .map((at) => ({ ...setting(at, ({ path }) => isName(path)), type: 'copy' }));
-  const labelMaps = ['labels', 'matchLabels', 'selector'];
+  const namespaces = selectFields(content, 'namespace').filter(({ value }) => value !== '');
   return [
-    ...selectFields(content, 'namespace')
-      .filter(({ value }) => value !== '')
-      .map((at) => setting(at, isNamespaceField)),
-    ...affixOf('namePrefix', /^(?:[a-z][a-z\d-]*)?$/),
-    ...affixOf('nameSuffix', /^(?:[a-z\d-]*[a-z\d])?$/),
-    ...entriesOf('labels.pairs', labelMaps),
-    ...entriesOf('commonLabels', labelMaps),
-    ...entriesOf('commonAnnotations', ['annotations']),
+    ...namespaces.map((at) => toFieldEdit('set', at, isNamespaceField)),
+    ...listAffixEdits(selectFields(content, 'namePrefix'), validPrefix),
+    ...listAffixEdits(selectFields(content, 'nameSuffix'), validSuffix),
+    ...listPairEdits(selectFields(content, 'labels.pairs'), labelMaps),
+    ...listPairEdits(selectFields(content, 'commonLabels'), labelMaps),
+    ...listPairEdits(selectFields(content, 'commonAnnotations'), ['annotations']),
   ];
 }
+
+/**
+ * A prefix or a suffix counts as an edit only if it is invalid itself, such as `Prod_`. Otherwise,
+ * an invalid name is reported where the name is written.
+ */
+const listAffixEdits = (affixes: readonly SourceField[], valid: RegExp): Edit[] =>
+  affixes
+    .filter(({ value }) => !valid.test(stringOrEmpty(value)))
+    .map((at) => toFieldEdit('copy', at, ({ path }) => isName(path)));
+
+/**
+ * Returns an edit for each label or annotation in `maps`. With the parent key `matchLabels`, the
+ * pair `app: web` matches every field whose path ends with `matchLabels.app`.
+ */
+const listPairEdits = (maps: readonly SourceField[], parentKeys: readonly unknown[]): Edit[] =>
+  maps.flatMap(membersOf).map((pair) => {
+    const isEdited = ({ path }: EditedField): boolean =>
+      path.at(-1) === fieldNameOf(pair) && parentKeys.includes(path.at(-2));
+    return toFieldEdit('set', pair, isEdited);
+  });
+
+/** Returns an edit without a target, which applies to each field that `isEdited` accepts. */
+const toFieldEdit = (
+  type: Edit['type'],
+  at: SourceField,
+  isEdited: (field: EditedField) => boolean,
+): Edit => ({ type, at, match: (field) => (isEdited(field) ? field.path.length : undefined) });
 
 const isName = (path: FieldPath): boolean => isSamePath(path, ['metadata', 'name']);
 
@@ -266,31 +368,33 @@ const isName = (path: FieldPath): boolean => isSamePath(path, ['metadata', 'name
 const isNamespaceField = ({ object, path }: EditedField): boolean =>
   isSamePath(path, ['metadata', 'namespace']) || (object['kind'] === 'Namespace' && isName(path));
 
+/** Converts an entry of `replicas`, such as `{name: web, count: 3}`. */
 const toReplicasEdit = (entry: SourceField): Edit => ({
   type: 'set',
   at: fieldAt(entry, 'count'),
-  match: (field) =>
-    isSelected(field, { name: selectString(entry, 'name') })
-      ? matchKeys(['spec', 'replicas'], field)
-      : undefined,
+  match: createMatcher({ name: selectString(entry, 'name') }, ['spec', 'replicas']),
 });
 
-/** Returns an edit for the name of each generated object, and for each of its data keys. */
+/**
+ * Returns an edit for the name of each generated object, and for each of its data keys.
+ * @param kind `ConfigMap` or `Secret`. `selectFields` ignores case, and so finds `configMapGenerator`.
+ */
 function listGeneratorEdits(content: SourceField, kind: string): Edit[] {
   return selectFields(content, `${kind}Generator`).flatMap((entry) => {
-    const selector = { kind, name: selectString(entry, 'name').replaceAll(/\W/g, '\\$&') };
-    const copying = (at: SourceField, keys: readonly string[]): Edit => ({
+    const target = { kind, name: toLiteralPattern(selectString(entry, 'name')) };
+    const toEdit = (at: SourceField, keys: readonly string[]): Edit => ({
       type: 'copy',
       at,
-      match: (field) => (isSelected(field, selector) ? matchKeys(keys, field) : undefined),
+      match: createMatcher(target, keys),
     });
-    const dataKeyOf = ({ value }: SourceField): string =>
-      /^[^=]*(?==)|[^/]*$/.exec(stringOrEmpty(value))?.[0] ?? '';
+    const dataItems = [...selectFields(entry, 'literals'), ...selectFields(entry, 'files')];
     return [
-      ...selectFields(entry, 'name').map((at) => copying(at, ['metadata', 'name'])),
-      ...[...selectFields(entry, 'literals'), ...selectFields(entry, 'files')].map((at) =>
-        copying(at, ['data', dataKeyOf(at)]),
-      ),
+      ...selectFields(entry, 'name').map((at) => toEdit(at, ['metadata', 'name'])),
+      ...dataItems.map((at) => toEdit(at, ['data', dataKeyOf(at)])),
     ];
   });
 }
+
+/** Returns the `KEY` of `KEY=value`, or the `app.conf` of a file such as `config/app.conf`. */
+const dataKeyOf = ({ value }: SourceField): string =>
+  /^[^=]*(?==)|[^/]*$/.exec(stringOrEmpty(value))?.[0] ?? '';

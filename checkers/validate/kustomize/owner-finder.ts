@@ -1,5 +1,9 @@
-// Finds the Flux and Argo CD objects that may deliver a path, without rendering them. If it is unclear
-// whether an object delivers the path, the object is included.
+// Finds the Flux and Argo CD objects that may apply a file or a directory, without rendering them.
+// Such an object is called an owner of the path. For example, a Flux Kustomization with
+// `path: ./apps` is an owner of apps/web/pod.yaml.
+//
+// delivery-edits.ts reads the owners' patches, which may add the fields that a manifest lacks. To
+// miss an owner would cause a false error, so a doubtful object counts as an owner.
 import { join, posix } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
@@ -10,6 +14,17 @@ import type { SourceField, SourceFiles } from '../../repository/files/source-fil
 import { Checkout, hasNamedSegment } from '../../repository/model/checkout.js';
 import type { Survey } from '../host.js';
 import { findSettings, hasTemplatedEdits, listPaths } from './delivery-settings.js';
+
+/** The path whose owners are searched. */
+interface SearchedPath {
+  /** Whether the path is at or below a directory that an object names, such as `./apps`. */
+  readonly isBelow: (directory: string) => boolean;
+  /**
+   * The files with a `path:` that covers the path, according to a search of their text. That search
+   * also understands variables and templates, as in `path: apps/{{name}}`.
+   */
+  readonly namingFiles: readonly string[];
+}
 
 export class OwnerFinder {
   readonly #survey: Survey;
@@ -23,69 +38,77 @@ export class OwnerFinder {
     this.#sources = sources;
   }
 
-  /** @param path The real path of a file or a directory. */
+  /** Returns the owners of a file or a directory, given its real path. */
   find(path: string): SourceField[] {
     return getOrCompute(this.#ownersByPath, path, () => {
-      const { gitOps } = this.#survey;
-      const namingFiles = gitOps.listFilesNaming(path, { includesRoot: false });
-      // The answers are cached, because the deliveries of different clusters mostly have the same
-      // paths.
-      const answers = new Map<string, boolean>();
-      const isBelow = (name: string): boolean =>
-        getOrCompute(answers, name, () =>
-          gitOps.sourceRoots.some((root) => isInside(join(root, posix.join('/', name)), path)),
-        );
-      return [...gitOps.deliveries]
-        .flatMap((it) => this.#sources.objectsOf(it))
-        .filter((object) => this.#mayDeliver(object, isBelow, namingFiles));
+      const searched = this.#toSearchedPath(path);
+      return [...this.#survey.gitOps.deliveries]
+        .flatMap((file) => this.#sources.objectsOf(file))
+        .filter((object) => this.#mayDeliver(object, searched));
     });
   }
 
-  /**
-   * Whether an object may deliver the path that `find` is looking for.
-   * @param isBelow Whether that path is in a directory such as `./apps`.
-   * @param namingFiles The files whose text mentions that path.
-   */
-  #mayDeliver(
-    object: SourceField,
-    isBelow: (name: string) => boolean,
-    namingFiles: readonly string[],
-  ): boolean {
+  #toSearchedPath(path: string): SearchedPath {
+    const { gitOps } = this.#survey;
+    // The answers are cached, because the objects of different clusters mostly name the same
+    // directories.
+    const answers = new Map<string, boolean>();
+    return {
+      isBelow: (directory) =>
+        getOrCompute(answers, directory, () =>
+          gitOps.sourceRoots.some((root) => isInside(join(root, posix.join('/', directory)), path)),
+        ),
+      namingFiles: gitOps.listFilesNaming(path, { includesRoot: false }),
+    };
+  }
+
+  #mayDeliver(object: SourceField, { isBelow, namingFiles }: SearchedPath): boolean {
+    // The fields of a template cannot be read, so the search of its file's text decides.
     if (hasTemplatedEdits(object)) return namingFiles.includes(object.file);
     if (!isDeliveryKind(object)) return false;
-    const names = getOrCompute(this.#pathsByOwner, object, () => listPaths(object));
-    // Without a path, the object may deliver anything: the default is the repository root, and a
-    // patch may set another path.
-    if (names.length === 0) return this.#mayHaveLocalSource(object, '*');
-    return names.some((name) => {
-      if (name.includes('{')) return namingFiles.includes(object.file);
-      // A path such as `./` exists in every repository, so only the source tells whether it is this
-      // one.
-      if (!hasNamedSegment(name)) return this.#mayHaveLocalSource(object, name);
-      return isBelow(name);
+    const directories = getOrCompute(this.#pathsByOwner, object, () => listPaths(object));
+    // An object without a path may apply any directory of its source: the default is the repository
+    // root, and a patch may set another path.
+    if (directories.length === 0) return this.#mayHaveLocalSource(object, '*');
+    return directories.some((directory) => {
+      const hasVariable = directory.includes('{');
+      if (hasVariable) return namingFiles.includes(object.file);
+      // A directory such as `./` exists in every repository. Only the object's source tells whether
+      // it means the repository that is being checked.
+      if (!hasNamedSegment(directory)) return this.#mayHaveLocalSource(object, directory);
+      return isBelow(directory);
     });
   }
 
   /**
-   * Whether the object's source may be this repository. If it has none, a patch may add any source.
+   * Whether an object's source may be the repository that is being checked. Flux names the source
+   * in `sourceRef`, and Argo CD in `repoURL`.
+   * @param relativePath The directory that the object applies, or `*` if that is unknown.
    */
   #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
     const checkout = (this.#checkout ??= new Checkout(this.#survey.repository.root));
     const mayBeLocalUrl = (url: string): boolean =>
       variable.test(url) || checkout.confidenceIn({ url }, relativePath) !== 'none';
     const mayBeLocalReference = ({ value }: SourceField): boolean => {
-      const [kind, name] = [getString(value, 'kind'), getString(value, 'name')];
+      const kind = getString(value, 'kind');
+      const name = getString(value, 'name');
       if (kind === 'OCIRepository' || kind === 'Bucket') return false;
-      if (kind !== 'GitRepository' || name === 'flux-system' || variable.test(name)) return true;
+      // `flux bootstrap` creates the GitRepository `flux-system` for the repository that it sets
+      // up.
+      if (name === 'flux-system') return true;
+      const hasUnknownUrl = kind !== 'GitRepository' || variable.test(name);
+      if (hasUnknownUrl) return true;
       return this.#listGitUrls(name).some(mayBeLocalUrl);
     };
     const answers = [
       ...findSettings(object, 'sourceRef').map(mayBeLocalReference),
       ...findSettings(object, 'repoURL').map(({ value }) => mayBeLocalUrl(stringOrEmpty(value))),
     ];
+    // If the object names no source, a patch may add any.
     return answers.length === 0 || answers.includes(true);
   }
 
+  /** Returns the URL of each GitRepository with this name, in any namespace. */
   #listGitUrls(name: string): string[] {
     const { sources, deliveries } = this.#survey.gitOps;
     return [...sources, ...deliveries]

@@ -1,6 +1,11 @@
-// Relates the objects of a tree to the edits that change them. After a build, it finds the line
-// that the user must correct: a wrong image, for example, is reported in the last patch that sets
-// it. Without a build, it estimates whether an edit would remove a problem.
+// Decides where in the user's files a problem of a kustomize build is reported, which is called
+// placing it. A `Placement` knows the edits (patches, replacements, labels and so on) of one tree,
+// which is a kustomization with all that it includes. It answers two kinds of question:
+//
+// - After a build, which line must the user correct? If the output has `replicas: two`, `atBuiltField`
+//   reports that in the last patch that sets `replicas`, or else in the Deployment's own file.
+// - Without a build, as for an unsaved file in an editor, might an edit cure a problem? If the base
+//   has `replicas: two` but a patch replaces the value, `mayBeOverridden` is true.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -23,6 +28,7 @@ import {
   readText,
   selectFields,
   selectString,
+  type SourceField,
   type SourceFiles,
 } from '../../repository/files/source-files.js';
 import { withFact } from '../findings/facts.js';
@@ -37,47 +43,22 @@ import { listChangedKeys, mayBeSelected, toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
-/**
- * Turns a problem that already has its source field, such as a missing resource, into a diagnostic.
- */
-export function placeProblem(
-  { at, ...problem }: KustomizeProblem,
-  nameOf: (file: string) => string,
-): Diagnostic {
-  const locator = new Locator(nameOf(at.file), at.document, () => false);
-  const { fixes = [], ...placed } = locator.atFieldWithFixes(
-    { ...problem, path: at.path },
-    { object: {}, path: [] },
-  );
-  const diagnostic = fixes.length > 0 ? { ...placed, fixes } : placed;
-  const isReference = problem.code === 'missing-file' || problem.code === 'missing-reference';
-  return isReference && mayBeFilledIn(stringOrEmpty(at.value))
-    ? withFact(diagnostic, 'from-placeholder')
-    : diagnostic;
-}
-
+/** The edits of a tree, with the results that stay valid for as long as those edits do. */
 interface TreeEdits {
-  /**
-   * The unsaved text of the tree's patches and kustomizations. If it changes, `edits` is outdated.
-   */
-  readonly stamp: string;
+  /** The unsaved text of the files that can hold edits. If it changes, `edits` is outdated. */
+  readonly unsavedText: string;
   readonly edits: readonly ScopedEdit[];
-  /** A cache of the results of `mayComplete`. */
-  readonly completable: WeakMap<JsonObject, boolean>;
+  /** The results of `mayComplete`. */
+  readonly mayCompleteCache: WeakMap<JsonObject, boolean>;
 }
 
-/** The edits are cached, because an editor checks the same tree again at each keystroke. */
-const editsByTree = new WeakMap<Tree, TreeEdits>();
-
-function findTreeEdits(tree: Tree, sources: SourceFiles): TreeEdits {
-  const stamp = [...sources.unsavedTexts]
-    .filter(([file]) => tree.roles.has(file) && tree.roles.get(file) !== 'resource')
-    .join('\0');
-  const known = editsByTree.get(tree);
-  if (known?.stamp === stamp) return known;
-  const found: TreeEdits = { stamp, edits: listEdits(tree, sources), completable: new WeakMap() };
-  editsByTree.set(tree, found);
-  return found;
+/** The field of the user's files at which a problem of a built object is reported. */
+interface ProblemSource {
+  readonly at: SourceField;
+  /** The number of keys of the problem's path that lead to `at`. */
+  readonly depth: number;
+  /** Whether a fix for the built object can be applied to the text at `at`. */
+  readonly isFixable: boolean;
 }
 
 export class Placement {
@@ -102,13 +83,13 @@ export class Placement {
     this.#nameOf = nameOf;
   }
 
-  /** Finds the source of a field of a built object. */
+  /** Finds the resource file or the edit that sets a field of a built object. */
   trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
     const field = { ...toCandidate(object, origin, this.#tree), path };
     // No edit sets `kind`. This shortcut avoids reading the edits for each `missing-schema`
-    // warning.
+    // warning, which is reported at that field.
     if (path[0] === 'kind') return traceField(field, origin, []);
-    // An object from `helmCharts` is in no file of the tree, so the edits of any layer may apply.
+    // An object from `helmCharts` is in no file of the tree, so any of the tree's edits may apply.
     const edits = this.#tree.roles.has(origin.file)
       ? this.#editsFor(origin.file)
       : this.#treeEdits.edits;
@@ -125,79 +106,104 @@ export class Placement {
     builtObject: BuiltObject,
   ): Diagnostic {
     const { object, document } = builtObject;
-    const { path, related } = problem;
-    const trace = this.trace(builtObject, path);
-    const cause = this.#delivery?.findCause(problem, object, trace);
-    const { edit } = trace;
-    const { at, depth } = cause === undefined ? trace : { at: cause, depth: path.length };
-    const other = related && this.trace(builtObject, related.path);
-    const isWrittenAsBuilt =
-      edit.type !== 'copy' && equalJson(at.value, memberAt(object, path.slice(0, depth)));
-    const role = this.#tree.roles.get(at.file);
-    // A fix is offered only if a resource or a patch file has the value exactly as it was built.
-    // Anywhere else, as in an inline patch, the fix might not fit the text.
-    const isEditable =
-      isWrittenAsBuilt &&
-      cause === undefined &&
-      edit.type === 'merge' &&
-      at.path.length === depth &&
-      (role === 'resource' || role === 'patch');
-    const { fixes = [], ...placed } = this.#locatorOf(at.file, at.document).atFieldWithFixes(
+    const { path } = problem;
+    const { at, depth, isFixable } = this.#findSource(problem, builtObject);
+    // A missing field has keys that the source lacks. They are appended to the source's path,
+    // unless they start with a list index, which may mean another item in the source than in the
+    // output.
+    const pathInSource =
+      typeof path[depth] === 'number' ? at.path : [...at.path, ...path.slice(depth)];
+    const sourceLocator = this.#locatorOf(at.file, at.document);
+    const { fixes = [], ...placed } = sourceLocator.atFieldWithFixes(
       {
         ...problem,
-        // The path stops before a list index that was not traced, because patches can reorder
-        // items.
-        path: typeof path[depth] === 'number' ? at.path : [...at.path, ...path.slice(depth)],
-        related:
-          related !== undefined && other?.at.document === at.document
-            ? { label: related.label, path: other.at.path }
-            : undefined,
-        changes: isEditable ? problem.changes : undefined,
+        path: pathInSource,
+        related: this.#traceRelated(problem, builtObject, at.document),
+        changes: isFixable ? problem.changes : undefined,
       },
       { object, path: [] },
     );
-    // A JSON patch of a Secret has no `kind`, so its own locator would not hide the values. Such a
-    // diagnostic gets no excerpt and no fixes.
-    const built = this.#locatorOf(at.file, document);
-    const isRevealing = built.holdsSecret && !this.#locatorOf(at.file, at.document).holdsSecret;
-    const ownFixes = fixes
-      .filter(({ title }) => !isRevealing && workingFixes.some((it) => it.title === title))
+    // A JSON patch of a Secret has no `kind: Secret`, so the source's locator would not hide the
+    // values in it. Such a diagnostic gets no excerpt and no fixes.
+    const builtLocator = this.#locatorOf(at.file, document);
+    const wouldRevealSecret = builtLocator.holdsSecret && !sourceLocator.holdsSecret;
+    const offeredFixes = fixes
+      .filter(({ title }) => !wouldRevealSecret && workingFixes.some((it) => it.title === title))
       .map((fix) => withLineBreaksOf(readText(at.file), fix));
+    // The usual advice to add quotes does not help for `value: "${PORT}"`, which becomes a number.
     const lacksQuotesInVariable = needsQuotes(problem) && hasPlaceholder(at.value);
     return {
       ...placed,
-      field: built.fieldName(path),
+      field: builtLocator.fieldName(path),
       ...(lacksQuotesInVariable && {
         hint: 'Flux removes quotes around a variable, so put them into its value',
       }),
-      ...(isRevealing && { excerpt: undefined }),
-      ...(ownFixes.length > 0 && { fixes: ownFixes }),
+      ...(wouldRevealSecret && { excerpt: undefined }),
+      ...(offeredFixes.length > 0 && { fixes: offeredFixes }),
     };
   }
 
+  #findSource(problem: Problem, builtObject: BuiltObject): ProblemSource {
+    const { object } = builtObject;
+    const { path } = problem;
+    const trace = this.trace(builtObject, path);
+    // A setting of the Flux or Argo CD object, such as `targetNamespace`, overrides the tree's
+    // files.
+    const deliverySetting = this.#delivery?.findCause(problem, object, trace);
+    if (deliverySetting !== undefined)
+      return { at: deliverySetting, depth: path.length, isFixable: false };
+    // A fix is computed for the built object. It fits only a resource file or a merge patch file
+    // that has the same value at the same depth, and not, for example, an inline patch.
+    const { edit, at, depth } = trace;
+    const role = this.#tree.roles.get(at.file);
+    const isFixable =
+      (role === 'resource' || role === 'patch') &&
+      edit.type === 'merge' &&
+      at.path.length === depth &&
+      equalJson(at.value, memberAt(object, path.slice(0, depth)));
+    return { at, depth, isFixable };
+  }
+
   /**
-   * Whether a problem of a written object could disappear in the build, as when a patch replaces the
-   * value.
+   * Traces the second field of a problem, such as the first of two duplicates. That field is
+   * dropped unless it is written in `document`, because a diagnostic shows only one document.
+   */
+  #traceRelated(
+    { related }: Problem,
+    builtObject: BuiltObject,
+    document: ParsedDocument,
+  ): Problem['related'] {
+    if (related === undefined) return undefined;
+    const { at } = this.trace(builtObject, related.path);
+    return at.document === document ? { label: related.label, path: at.path } : undefined;
+  }
+
+  /**
+   * Whether a problem of an object that was not built could disappear in the build, as when a patch
+   * replaces the value.
+   * @param file The resource file or the patch file that has the object.
    */
   mayBeOverridden({ path, code }: Problem, object: JsonObject, file: string): boolean {
     if (code === 'wrong-type' && this.#becomesString(object, path, file)) return true;
     if (code === 'missing-field' && path.at(-1) === 'namespace' && this.#setsNamespace(file))
       return true;
     const field = { ...toCandidate(object, { file, value: object }, this.#tree), path };
-    const text = stringifyJson(memberAt(object, path) ?? null);
+    const valueText = stringifyJson(memberAt(object, path) ?? null);
+    const usesVar = this.#listVarNames().some((name) => valueText.includes(`$(${name})`));
+    // The edits in `file` itself are skipped, or else a patch would override its own mistakes.
     return (
-      this.#listVariables().some((name) => text.includes(`$(${name})`)) ||
+      usesVar ||
       this.#editsFor(file).some((edit) => edit.at.file !== file && mayOverride(edit, field))
     );
   }
 
-  /** Whether a patch, a replacement or a plugin may add a field to a written object. */
+  /** Whether a patch, a replacement or a plugin may add a field to an object that was not built. */
   mayComplete(object: JsonObject, file: string): boolean {
-    const { completable } = this.#treeEdits;
-    return getOrCompute(completable, object, () => this.#isTarget(object, file));
+    const { mayCompleteCache } = this.#treeEdits;
+    return getOrCompute(mayCompleteCache, object, () => this.#mayBeTargeted(object, file));
   }
 
-  #isTarget(object: JsonObject, file: string): boolean {
+  #mayBeTargeted(object: JsonObject, file: string): boolean {
     const candidate = toCandidate(object, { file, value: object }, this.#tree);
     const changedKeys = listChangedKeys(this.#layersOf(file));
     return (
@@ -230,6 +236,7 @@ export class Placement {
     return listDeliveredNames({ ...written, name, namespace }, this.#deliveryEdits);
   }
 
+  /** Returns the kustomizations that can change the objects of a file, from the base to the top. */
   #layersOf(file: string): Layer[] {
     return this.#tree.layers.filter(({ scope }) => scope.has(file));
   }
@@ -240,6 +247,7 @@ export class Placement {
    */
   #becomesString(object: JsonObject, path: Problem['path'], file: string): boolean {
     if (path.length === 3 && path[0] === 'metadata' && path[1] === 'annotations') return true;
+    // The parsed value does not tell `yes` from `true`, so the text of the object is searched.
     const name = getString(object, 'metadata', 'name');
     return (
       typeof memberAt(object, path) === 'boolean' &&
@@ -252,12 +260,12 @@ export class Placement {
 
   #setsNamespace(file: string): boolean {
     if (this.#deliveryEdits?.setsNamespace === true) return true;
-    return this.#tree.layers.some(
-      ({ kustomization, scope }) =>
-        scope.has(file) && selectString(kustomization.content, 'namespace') !== '',
+    return this.#layersOf(file).some(
+      ({ kustomization }) => selectString(kustomization.content, 'namespace') !== '',
     );
   }
 
+  /** Returns the edits that can change the objects of a file, in the order of the build. */
   #editsFor(file: string): Edit[] {
     const own = this.#treeEdits.edits.filter(({ scope }) => scope.has(file));
     return [...own, ...(this.#deliveryEdits?.edits ?? [])];
@@ -270,7 +278,8 @@ export class Placement {
     ));
   }
 
-  #listVariables(): string[] {
+  /** Returns the names in kustomize's `vars`, for which the build replaces `$(NAME)`. */
+  #listVarNames(): string[] {
     return this.#tree.layers
       .flatMap(({ kustomization }) => selectFields(kustomization.content, 'vars'))
       .map(({ value }) => getString(value, 'name'));
@@ -280,12 +289,34 @@ export class Placement {
     return getOrCompute(
       this.#locators,
       document,
-      () => new Locator(this.#nameOf(file), document, () => false),
+      () => new Locator(this.#nameOf(file), document, assumeNoSecretInFile),
     );
   }
 }
 
-/** Adds the patches of a delivery to the top layer, in the form of PatchTransformers. */
+/** The edits are cached, because an editor checks the same tree again at each keystroke. */
+const editsByTree = new WeakMap<Tree, TreeEdits>();
+
+function findTreeEdits(tree: Tree, sources: SourceFiles): TreeEdits {
+  const unsavedText = [...sources.unsavedTexts]
+    .filter(([file]) => tree.roles.has(file) && tree.roles.get(file) !== 'resource')
+    .join('\0');
+  const known = editsByTree.get(tree);
+  if (known?.unsavedText === unsavedText) return known;
+  const found: TreeEdits = {
+    unsavedText,
+    edits: listEdits(tree, sources),
+    mayCompleteCache: new WeakMap(),
+  };
+  editsByTree.set(tree, found);
+  return found;
+}
+
+/**
+ * Returns a tree whose top kustomization also has the `patches` of a Flux or Argo CD object. Each
+ * entry is added as a plugin, because it has the fields of a PatchTransformer: `patch` and
+ * `target`.
+ */
 export function withPatchesOf(delivery: TreeDelivery | undefined, tree: Tree): Tree {
   if (delivery === undefined) return tree;
   const patches = delivery.listPatches();
@@ -297,7 +328,35 @@ export function withPatchesOf(delivery: TreeDelivery | undefined, tree: Tree): T
   return { ...tree, layers };
 }
 
-/** Places a failed build of which only the line is known. */
+/**
+ * Turns a problem of a kustomization itself, such as a missing resource, into a diagnostic. Such a
+ * problem needs no tracing, because `at` already is the field to report.
+ */
+export function placeProblem(
+  { at, ...problem }: KustomizeProblem,
+  nameOf: (file: string) => string,
+): Diagnostic {
+  const locator = new Locator(nameOf(at.file), at.document, assumeNoSecretInFile);
+  const { fixes = [], ...placed } = locator.atFieldWithFixes(
+    { ...problem, path: at.path },
+    { object: {}, path: [] },
+  );
+  const diagnostic = fixes.length > 0 ? { ...placed, fixes } : placed;
+  // A name such as `${ENV}.yaml` may exist once another tool has replaced the placeholder. The fact
+  // lets findings/filters.ts decide what becomes of the finding.
+  const isReference = problem.code === 'missing-file' || problem.code === 'missing-reference';
+  return isReference && mayBeFilledIn(stringOrEmpty(at.value))
+    ? withFact(diagnostic, 'from-placeholder')
+    : diagnostic;
+}
+
+/**
+ * Tells a `Locator` to judge by the document alone whether its values must be hidden. By default,
+ * it assumes that a document without a `kind`, such as a JSON patch, may be a part of a Secret.
+ */
+const assumeNoSecretInFile = (): boolean => false;
+
+/** Returns the diagnostic for a failed build of which only the file and the line are known. */
 export const placeAtLine = (
   message: string,
   { file, line = 1 }: FilePosition,

@@ -1,5 +1,11 @@
-// Finds the roots that include the selected files, and which must therefore be built. It also
-// classifies the selected files that no kustomization lists.
+// Decides which kustomizations must be built to check the files that the user has selected.
+//
+// For `validate base/deployment.yaml`, these are the overlays, such as prod and staging, that
+// include the file. Only a root is built, which is a kustomization that no other includes. A root
+// with all that it includes is a tree.
+//
+// A selected file that no kustomization lists is "unlisted", and is checked alone. This module also
+// sorts those files, so that an unused patch, for example, is not checked as a complete object.
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -22,19 +28,26 @@ import {
 } from './delivery-edits.js';
 import type { Trace } from './trace-field.js';
 
+/**
+ * A tree to check, with what is known about its deliveries: the Flux and Argo CD objects that apply
+ * it, and that may add patches of their own.
+ */
 export interface SelectedTree {
   readonly tree: Tree;
   readonly index: KustomizationIndex;
-  /** The argument of `-k`, if that has selected the tree. */
+  /** The argument of `-k`, if the user has named the tree with that flag. */
   readonly requestedAs?: string;
   /**
-   * Present if a delivery applies the tree but could not be rendered, so its patches may add
-   * fields.
+   * Returns the name of a delivery that could not be rendered, and whose patches may add fields to
+   * an object. It is absent if no such delivery applies the tree.
    */
   readonly findCompletingDelivery?: CompletingDeliveryFinder | undefined;
   /** Whether Flux may build the tree, although no delivery that was rendered does. */
   readonly mayBeBuiltByFlux?: () => boolean;
-  /** The estimated edits of the tree's deliveries, while an editor cannot render those. */
+  /**
+   * An estimate of what the tree's deliveries change. Only an editor needs it, while it cannot
+   * render them, as for an unsaved file.
+   */
   readonly deliveryEdits?: DeliveryEdits | undefined;
   /** Present if the tree was built for a Flux or Argo CD object, with that object's settings. */
   readonly delivery?: TreeDelivery;
@@ -50,33 +63,40 @@ export interface TreeDelivery {
   listPatches(): SourceField[];
   /**
    * Returns the delivery's setting or variable that causes a problem, such as an invalid
-   * `targetNamespace`. The problem is then reported there, and not at `trace`.
+   * `targetNamespace`. The problem is then reported there, and not in the manifest or the patch
+   * that `trace` has found.
    */
   findCause(problem: Problem, object: JsonObject, trace: Trace): SourceField | undefined;
 }
 
 export interface Selection {
   readonly trees: readonly SelectedTree[];
-  /** The real paths of the selected files that no kustomization lists, but that are patches. */
+  /** The real paths of the unlisted files that look like patches. */
   readonly unlistedPatches: ReadonlySet<string>;
-  /** The real paths of the selected files that lie beside a kustomization, but that none lists. */
+  /** The real paths of the unlisted files in a directory that has a kustomization. */
   readonly unlistedFiles: ReadonlySet<string>;
-  /** The real paths of the unlisted files with Flux objects that lie beside listed files. */
+  /**
+   * The real paths of the unlisted files with Flux objects, in a directory that has listed files.
+   */
   readonly unlistedFluxFiles: ReadonlySet<string>;
-  /** The roots of the repositories that have a selected tree, but were not searched as a whole. */
+  /**
+   * The top directories of the repositories that have a selected tree, but of which the user has
+   * selected only a part. The run still loads the CRDs in the other parts.
+   */
   readonly partlyCheckedRoots: ReadonlySet<string>;
 }
 
-/** Returns the trees that include a selected file. */
+interface SelectOptions {
+  /** Whether kustomize and Helm must not run, as in an editor while a file is unsaved. */
+  readonly isWithoutPrograms?: boolean;
+  /** For each repository, the deliveries that the run has rendered. */
+  readonly deployed?: readonly { readonly coverage: ClusterCoverage }[];
+}
+
+/** Returns the trees that include a selected file, and the selected files that no tree includes. */
 export function selectTrees(
   repositories: readonly SurveyedRepository[],
-  {
-    isWithoutPrograms = false,
-    deployed = [],
-  }: {
-    isWithoutPrograms?: boolean;
-    deployed?: readonly { readonly coverage: ClusterCoverage }[];
-  } = {},
+  options: SelectOptions = {},
 ): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
@@ -86,56 +106,67 @@ export function selectTrees(
   for (const survey of repositories) {
     const { repository, index, selectedFiles, isSearched } = survey;
     if (index === undefined) continue;
-    const files = new Set(selectedFiles.map(realPathOf));
-    const all = index.listTrees();
-    const { treesByFile } = index;
-    const listing = new Set([...files].flatMap((file) => treesByFile.get(file) ?? []));
-    const unlisted = [...files].filter((file) => !treesByFile.has(file));
-    // After a rename, a pre-commit hook passes only the new name, while the kustomization still
-    // lists the old one. So an unlisted file also selects a broken kustomization around it.
-    const nearUnlisted = new Set(unlisted.map((file) => index.findDirectoryAround(file)));
-    const isReached = (tree: Tree): boolean =>
-      listing.has(tree) ||
-      listBrokenDirectories(tree).some((directory) => nearUnlisted.has(directory));
-    const reached = all.filter(isReached);
-    for (const tree of reached) {
-      const { directory } = tree.top;
-      const deliveryEdits = isWithoutPrograms
-        ? findDeliveryEdits(directory, survey, index.sources)
-        : undefined;
-      // If all edits are known, `deliveryEdits` decides for each field, which is more exact.
-      const findCompletingDelivery =
-        deliveryEdits?.hasUnknownEdits === false
-          ? undefined
-          : createCompletingDeliveryFinder(directory, survey, index.sources, deployed);
-      trees.push({
-        tree,
-        index,
-        deliveryEdits,
-        findCompletingDelivery,
-        mayBeBuiltByFlux: () => mayFluxBuild(tree, survey),
-      });
-    }
-    if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
-    if (unlisted.length === 0) continue;
-    const commented = index.listCommentedFiles();
-    const listed = [...treesByFile.keys()];
-    const directories = new Set(listed.filter(isKustomizationFile).map((it) => dirname(it)));
-    for (const file of unlisted) {
-      if (commented.has(file) || isEvidentPatch(file, index, all)) unlistedPatches.add(file);
-      if (directories.has(dirname(file))) unlistedFiles.add(file);
-    }
-    for (const file of listUnlistedFluxFiles(unlisted, listed)) unlistedFluxFiles.add(file);
+    const files = [...new Set(selectedFiles.map(realPathOf))];
+    const unlisted = files.filter((file) => !index.treesByFile.has(file));
+    const affected = findAffectedTrees(files, unlisted, index);
+    for (const tree of affected) trees.push(toSelectedTree(tree, index, survey, options));
+    if (affected.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
+    const { patches, besideKustomization, withFluxObjects } = classifyUnlisted(unlisted, index);
+    for (const file of patches) unlistedPatches.add(file);
+    for (const file of besideKustomization) unlistedFiles.add(file);
+    for (const file of withFluxObjects) unlistedFluxFiles.add(file);
   }
   return { trees, unlistedPatches, unlistedFiles, unlistedFluxFiles, partlyCheckedRoots };
 }
 
+/** Returns the trees that include one of the files, or that probably should include one. */
+function findAffectedTrees(
+  files: readonly string[],
+  unlisted: readonly string[],
+  index: KustomizationIndex,
+): Tree[] {
+  const includingTrees = new Set(files.flatMap((file) => index.treesByFile.get(file) ?? []));
+  // After `git mv a.yaml b.yaml`, a pre-commit hook passes only b.yaml, while the kustomization
+  // still lists a.yaml. To report that, an unlisted file also selects the nearest kustomization
+  // above it, if that kustomization is broken.
+  const aboveUnlisted = new Set(unlisted.map((file) => index.findDirectoryAround(file)));
+  const isBrokenAboveUnlisted = (tree: Tree): boolean =>
+    listBrokenDirectories(tree).some((directory) => aboveUnlisted.has(directory));
+  return index.listTrees().filter((it) => includingTrees.has(it) || isBrokenAboveUnlisted(it));
+}
+
+function toSelectedTree(
+  tree: Tree,
+  index: KustomizationIndex,
+  survey: SurveyedRepository,
+  { isWithoutPrograms = false, deployed = [] }: SelectOptions,
+): SelectedTree {
+  const { directory } = tree.top;
+  const deliveryEdits = isWithoutPrograms
+    ? findDeliveryEdits(directory, survey, index.sources)
+    : undefined;
+  // The finder only tells whether a delivery may patch an object at all. If all edits are known, it
+  // is not needed, because `deliveryEdits` tells that for each field.
+  const areAllEditsKnown = deliveryEdits?.hasUnknownEdits === false;
+  return {
+    tree,
+    index,
+    deliveryEdits,
+    findCompletingDelivery: areAllEditsKnown
+      ? undefined
+      : createCompletingDeliveryFinder(directory, survey, index.sources, deployed),
+    mayBeBuiltByFlux: () => mayFluxBuild(tree, survey),
+  };
+}
+
 /**
- * Whether Flux may build a tree. Unlike kubectl, Flux allows files outside the tree's directory.
+ * Whether Flux may build a tree. This matters because Flux, unlike kubectl, allows a kustomization
+ * to list files outside its directory.
  */
 function mayFluxBuild({ top, resources }: Tree, { index, gitOps }: SurveyedRepository): boolean {
   if (index?.usesFlux !== true) return false;
-  // Flux can build a Component or a cluster's entrypoint although no `spec.path` names it.
+  // Flux can build two kinds of tree that no `spec.path` names: a Component, and a directory such
+  // as clusters/prod, which lists the Flux Kustomizations themselves.
   if (top.isComponent || resources.some((it) => gitOps.deliveries.has(it))) return true;
   return (
     index.isBelowFluxPath(top.directory) ||
@@ -148,8 +179,9 @@ function mayFluxBuild({ top, resources }: Tree, { index, gitOps }: SurveyedRepos
 export function selectRequestedTree(path: string): SelectedTree | { readonly error: string } {
   try {
     const directory = realpathSync.native(requireKustomization(path));
-    const root = findGitRoot(requireKustomization(path));
-    const repository = { root: root ?? directory, trustsBases: root === undefined };
+    const gitRoot = findGitRoot(requireKustomization(path));
+    // Without git, the extent of the repository is unknown, so a base may be in any directory.
+    const repository = { root: gitRoot ?? directory, trustsBases: gitRoot === undefined };
     const index = new KustomizationIndex(repository, []);
     const tree = index.findTree(directory);
     if (tree === undefined) return { error: `${path} leads out of the repository` };
@@ -159,9 +191,27 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
   }
 }
 
+/** Sorts the unlisted files of one repository into the groups of `Selection`, which may overlap. */
+function classifyUnlisted(
+  unlisted: readonly string[],
+  index: KustomizationIndex,
+): Record<'patches' | 'besideKustomization' | 'withFluxObjects', string[]> {
+  if (unlisted.length === 0) return { patches: [], besideKustomization: [], withFluxObjects: [] };
+  // A file in a disabled entry, such as `#- path: patches/ca.yaml`, is taken for a patch.
+  const commentedOut = index.listCommentedFiles();
+  const listed = [...index.treesByFile.keys()];
+  const directories = new Set(listed.filter(isKustomizationFile).map((it) => dirname(it)));
+  return {
+    patches: unlisted.filter((file) => commentedOut.has(file) || isEvidentPatch(file, index)),
+    besideKustomization: unlisted.filter((file) => directories.has(dirname(file))),
+    withFluxObjects: listUnlistedFluxFiles(unlisted, listed),
+  };
+}
+
 /**
- * Returns the unlisted files with Flux objects that lie among listed ones. Patches often supply
- * fields such as `interval`, so those files are not meant to be complete.
+ * Returns the unlisted files that have Flux objects and share a directory with a listed file. In
+ * such a directory, patches often supply required fields such as `interval`. A file that is not in
+ * use gets no patches, so its missing fields are only warnings.
  */
 function listUnlistedFluxFiles(unlisted: readonly string[], listed: readonly string[]): string[] {
   const directories = new Set(listed.map((file) => dirname(file)));
@@ -173,8 +223,8 @@ function listUnlistedFluxFiles(unlisted: readonly string[], listed: readonly str
 }
 
 /**
- * Returns the directories of a tree's faulty kustomizations, whose lists of files may be
- * incomplete.
+ * Returns the directories of a tree's kustomizations that have a mistake, such as a missing file or
+ * a syntax error. Such a kustomization may be meant to list a file that appears to be unlisted.
  */
 const listBrokenDirectories = ({ mistakes, layers }: Tree): string[] => [
   ...mistakes.map(({ at }) => dirname(at.file)),
@@ -183,16 +233,20 @@ const listBrokenDirectories = ({ mistakes, layers }: Tree): string[] => [
     .map(({ kustomization }) => kustomization.directory),
 ];
 
+// The next three patterns match a path that is relative to the nearest kustomization.
 const patchesDirectory = /(?:^|[\\/])patches[\\/]/i;
 /** Matches `patch-a.yaml` or `a_patch.yaml` beside the kustomization. */
 const patchFileName = /^patch(?:es)?[._-][^\\/]*$|^[^\\/]*[._-]patch(?:es)?\.\w+$/i;
+/** Matches weaker signs of a patch, such as `patch/a.yaml` or `a-patch-v2.yaml`. */
+const patchWordInPath = /(?:^|[\\/])patch[\\/]|[._-]patch(?:es)?[._-]/i;
+
 const patchDirective = /^[ \t-]*\$patch:/m;
 
 /**
  * Whether an unlisted file is evidently a patch, by its path or its content. For example,
  * Kubebuilder creates `patches/webhook_in_jobs.yaml`, which is unused at first.
  */
-function isEvidentPatch(file: string, index: KustomizationIndex, trees: readonly Tree[]): boolean {
+function isEvidentPatch(file: string, index: KustomizationIndex): boolean {
   const { sources } = index;
   const directory = index.findDirectoryAround(file);
   if (directory === undefined) return false;
@@ -201,23 +255,30 @@ function isEvidentPatch(file: string, index: KustomizationIndex, trees: readonly
   const documents = sources.documentsOf(file);
   if (documents.some(({ document }) => patchDirective.test(document.text))) return true;
 
+  // A name alone proves nothing: `os-patch.yaml` may be a complete CronJob that patches an
+  // operating system. The file must also be a JSON patch, or there must be an object that it could
+  // patch.
+  const trees = index.listTrees();
   const hasPatchName = patchFileName.test(path);
   const isJsonPatch = documents.every(({ value }) => Array.isArray(value));
   if (hasPatchName && (isJsonPatch || hasUnknownObjects(directory, trees))) return true;
 
-  // Otherwise, a name such as `os-patch.yaml` counts only if there is an object to patch.
   const mayBePatch =
     hasPatchName ||
-    /(?:^|[\\/])patch[\\/]|[._-]patch(?:es)?[._-]/i.test(path) ||
+    patchWordInPath.test(path) ||
     trees.flatMap(listBrokenDirectories).includes(directory);
   if (!mayBePatch) return false;
+  // A strategic merge patch has the same kind and name as the resource that it patches.
   const ids = new Set(documents.map(kindAndNameOf));
   return trees
     .flatMap(({ resources }) => resources)
     .some((resource) => sources.objectsOf(resource).some((it) => ids.has(kindAndNameOf(it))));
 }
 
-/** Whether the kustomization of a directory includes what cannot be read, such as a remote base. */
+/**
+ * Whether the kustomization in a directory includes objects that cannot be read, such as those of a
+ * remote base. A patch may be meant for any of them.
+ */
 const hasUnknownObjects = (directory: string, trees: readonly Tree[]): boolean =>
   trees.some(({ layers, buildBlockers }) =>
     layers
@@ -229,15 +290,16 @@ const kindAndNameOf = ({ value }: SourceField): string =>
   `${getString(value, 'kind')}/${getString(value, 'metadata', 'name')}`;
 
 /**
- * Returns the top kustomizations, for `Input.deployedAs`. The list is empty for an argument of
- * `-k`, which the user applies by hand, so it never counts as undeployed.
+ * Returns the top kustomization file of each tree, for `Input.deployedAs`. The run uses that list
+ * to recognize the inputs that no cluster deploys. The list is empty if a tree is an argument of
+ * `-k`, because the user applies that tree by hand, so it must not count as undeployed.
  */
 export const listTops = (trees: readonly SelectedTree[]): string[] =>
   trees.some((it) => it.requestedAs !== undefined) ? [] : trees.map(({ tree }) => tree.top.file);
 
 /**
- * Combines how the trees are applied into the strictest options, because an object must pass in
- * each.
+ * Returns the options for checking an object that all of these trees include. Each option is the
+ * strictest that a tree's delivery needs, because the object must be valid in every tree.
  */
 export function applyingOf(trees: readonly SelectedTree[]): NonNullable<TreeDelivery['applying']> {
   const all = trees.flatMap(({ delivery }) => delivery?.applying ?? []);

@@ -1,6 +1,9 @@
-// Estimates which objects the `target` of a patch, or the `select` of a replacement, matches.
-// Kustomize compares a target with the object as it is midway through the build, which is unknown
-// here. So an uncertain case counts as a match.
+// Estimates whether the `target` of a patch, or the `select` of a replacement, matches an object. A
+// target is a map such as `{kind: Deployment, name: web-.*, labelSelector: tier=front}`.
+//
+// Kustomize compares a target with the object as it is midway through the build, for example after
+// the `namePrefix` of a base but before that of the overlay. That state is unknown here, so a
+// target counts as a match if it fits any name or namespace that the object may have had.
 import {
   getObject,
   getString,
@@ -33,24 +36,34 @@ export interface Candidate {
   readonly namespaces: readonly string[];
 }
 
-/** @param origin The object in its own file, or its generator's entry. */
+/**
+ * Collects the names and namespaces under which a target may find an object.
+ * @param origin The object in its own file, or its generator's entry.
+ * @param tree The build that includes the object. Its kustomizations may set further namespaces.
+ */
 export function toCandidate(
   object: JsonObject,
   origin: Pick<SourceField, 'file' | 'value'>,
   tree?: Tree,
 ): Candidate {
-  const ofLayers = (tree?.layers ?? [])
+  const setByKustomizations = (tree?.layers ?? [])
     .filter(({ scope }) => scope.has(origin.file))
     .map(({ kustomization }) => selectString(kustomization.content, 'namespace'))
     .filter((namespace) => namespace !== '');
-  const own = [object, origin.value].map(
+  const ownNamespaces = [object, origin.value].map(
     (it) => getString(it, 'metadata', 'namespace') || 'default',
   );
-  return { object, writtenName: writtenNameOf(origin), namespaces: [...own, ...ofLayers] };
+  return {
+    object,
+    writtenName: writtenNameOf(origin),
+    namespaces: [...ownNamespaces, ...setByKustomizations],
+  };
 }
 
 /**
- * Whether a target matches an object. Its fields are regular expressions, except for the selectors.
+ * Whether a target matches an object. A field that the target lacks matches everything. The fields
+ * are regular expressions, except for `labelSelector` and `annotationSelector`. An invalid
+ * expression or selector matches nothing.
  */
 export function isSelected(candidate: Candidate, target: Json | undefined): boolean {
   const { object, writtenName, namespaces } = candidate;
@@ -62,15 +75,16 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
       fallBackOnError(false, () => goPattern(`^(?:${pattern})$`).matches(text) === true)
     );
   };
-  const selects = (key: string, map: string): boolean =>
+  const matchesSelector = (key: string, metadataField: string): boolean =>
     fallBackOnError(false, () =>
       parseLabelSelector(getString(target, key)).matches(
-        getStringMap(getObject(object, 'metadata'), map),
+        getStringMap(getObject(object, 'metadata'), metadataField),
       ),
     );
   const name = getString(object, 'metadata', 'name');
+  // If `web` is built as `prod-eu-web`, an overlay may also target it as `eu-web`. For this test,
+  // the target's name is read as plain text, without the escapes of a regular expression.
   const literalName = getString(target, 'name').replaceAll('\\', '');
-  // If `web` is built as `prod-eu-web`, an overlay may also target it as `eu-web`.
   const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
   const { group, version } = parseApiVersion(getString(object, 'apiVersion'));
   return (
@@ -79,15 +93,16 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
     matches('version', version) &&
     (isIntermediateName || matches('name', name) || matches('name', writtenName)) &&
     namespaces.some((namespace) => matches('namespace', namespace)) &&
-    selects('labelSelector', 'labels') &&
-    selects('annotationSelector', 'annotations')
+    matchesSelector('labelSelector', 'labels') &&
+    matchesSelector('annotationSelector', 'annotations')
   );
 }
 
 /**
  * Like `isSelected`, for an object that has not been built. A field of the target is ignored if the
- * build changes what it is compared with, as `namePrefix` does for `name`.
- * @param changedKeys Those fields, from `listChangedKeys`.
+ * build may change what it is compared with. For example, `labelSelector` is ignored if a
+ * kustomization has `commonLabels`, because the written object does not have those labels yet.
+ * @param changedKeys The fields of the target to ignore, from `listChangedKeys`.
  */
 export function mayBeSelected(
   candidate: Candidate,
@@ -96,22 +111,31 @@ export function mayBeSelected(
 ): boolean {
   if (!isJsonObject(target)) return false;
   const name = getString(target, 'name').replaceAll('\\-', '-');
-  // The target `db` cannot match the object `web`, whatever prefix or suffix the build adds.
-  const isOtherName = /^[\w-]+$/.test(name) && !name.includes(candidate.writtenName);
-  const isKnown = (key: string): boolean => key === 'namespace' || (key === 'name' && isOtherName);
-  const wildcards = changedKeys.filter((key) => !isKnown(key)).map((key) => [key, ''] as const);
-  return isSelected(candidate, { ...target, ...Object.fromEntries(wildcards) });
+  const isPlainName = /^[\w-]+$/.test(name);
+  // Two fields are compared even if the build changes them. The candidate lists every namespace
+  // that it may get. And the name `db` cannot match `web`, whatever prefix or suffix the build
+  // adds.
+  const isUnrelatedName = isPlainName && !name.includes(candidate.writtenName);
+  const ignoredKeys = changedKeys.filter(
+    (key) => key !== 'namespace' && !(key === 'name' && isUnrelatedName),
+  );
+  const emptyFields = Object.fromEntries(ignoredKeys.map((key) => [key, '']));
+  return isSelected(candidate, { ...target, ...emptyFields });
 }
 
-/** Replaces the Flux variables in a target with wildcards, so `web-${ENV}` becomes `web-.*`. */
+/**
+ * Replaces the variables of Flux and Argo CD in a target with wildcards, because their values are
+ * unknown. `web-${ENV}` becomes `web-.*`. A label or annotation selector has no wildcards, so one
+ * with a variable is emptied, and then matches everything.
+ */
 export function withVariablesAsWildcards(target: Json | undefined): Json | undefined {
   if (!isJsonObject(target)) return target;
   const entries = Object.entries(target).map(([key, value]) => {
-    // edits.ts escapes a patch's own name to use it as a target, which is undone here for `${}`.
-    const [prefix = '', ...rest] = getString(target, key)
-      .replaceAll(/\\(?=[${}])/g, '')
-      .split(variable);
-    const suffix = rest.at(-1);
+    // For a patch without a target, edits.ts makes one from the patch's escaped name, such as
+    // `web\-\$\{ENV\}`. The variable is recognized only without those escapes.
+    const unescaped = getString(target, key).replaceAll(/\\(?=[${}])/g, '');
+    const [prefix = '', ...textsAfterVariables] = unescaped.split(variable);
+    const suffix = textsAfterVariables.at(-1);
     if (suffix === undefined) return [key, value] as const;
     return [key, key.endsWith('Selector') ? '' : `${prefix}.*${suffix}`] as const;
   });
@@ -126,12 +150,14 @@ const transformersByKey: Readonly<Record<string, readonly string[]>> = {
   annotationSelector: ['commonAnnotations'],
 };
 
-/** Returns the fields of a target, such as `name`, whose result these layers can change. */
-export const listChangedKeys = (layers: readonly Layer[]): string[] =>
-  Object.entries(transformersByKey).flatMap(([key, names]) =>
-    layers.some(({ kustomization }) =>
-      names.some((it) => selectFields(kustomization.content, it).length > 0),
-    )
-      ? key
-      : [],
-  );
+/**
+ * Returns the fields of a target whose result these kustomizations can change. For example, the
+ * list has `name` if one of them sets `namePrefix`.
+ */
+export function listChangedKeys(layers: readonly Layer[]): string[] {
+  const isSetInAnyLayer = (transformer: string): boolean =>
+    layers.some(({ kustomization }) => selectFields(kustomization.content, transformer).length > 0);
+  return Object.entries(transformersByKey)
+    .filter(([, transformers]) => transformers.some(isSetInAnyLayer))
+    .map(([key]) => key);
+}

@@ -1,5 +1,9 @@
-// Runs kustomize on the selected trees. A tree is not built if it cannot be, or if it only lists
-// files, which are faster to check directly.
+// Runs kustomize on each tree (a kustomization with all that it includes) that a run has selected,
+// and returns the outcome of each: its objects, its error, or the reason why it was not built.
+//
+// Kustomize does not run if the build cannot work or is not safe, as with a missing file or a
+// remote base. It also does not run for a tree that only lists files, such as `resources: [a.yaml,
+// b.yaml]`, because checking those files directly is faster and gives the same result.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,9 +36,9 @@ export type TreeOutcome =
   | { readonly type: 'listed' }
   /** The tree has a mistake such as a missing file, or a build blocker such as a remote base. */
   | { readonly type: 'unbuildable' }
-  /** The build of the tree's delivery has failed. deployed/delivery-checks.ts reports why. */
+  /** The build for a Flux or Argo CD object has failed. deployed/delivery-checks.ts reports why. */
   | { readonly type: 'undelivered' }
-  /** A Component that nothing includes has no objects to change. */
+  /** The tree is a Component that nothing includes, so it has no objects to change. */
   | { readonly type: 'unused-component' }
   /** An editor builds the tree later, when its files are saved. */
   | { readonly type: 'postponed' }
@@ -71,8 +75,8 @@ export async function findOutcomes(
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
-  // If several roots share a mistake, the report has the message of the first. Builds finish in any
-  // order, so the given order is restored to keep the report the same in each run.
+  // If several trees share a mistake, the report has the message of the first tree. Builds finish
+  // in any order, so the given order is restored to keep the report the same in each run.
   return new Map([...outcomes].sort(([a], [b]) => selected.indexOf(a) - selected.indexOf(b)));
 }
 
@@ -92,29 +96,38 @@ async function buildRoot(tree: Tree, context: BuildContext): Promise<TreeOutcome
  */
 function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefined {
   const { tree, index, requestedAs } = selected;
-  if (tree.top.isComponent && requestedAs === undefined) return { type: 'unused-component' };
-  // Kustomize accepts some files that our parser rejects. It must not run on those, because their
-  // paths could not be read, and so may lead out of the repository.
-  const hasSyntaxError = [...tree.roles].some(
-    ([file, role]) =>
-      (role === 'kustomization' || role === 'plugin') &&
-      index.sources.documentsOf(file).some(({ document }) => document.error !== undefined),
-  );
-  if (hasSyntaxError || tree.mistakes.length > 0) return { type: 'unbuildable' };
-  if (tree.buildBlockers.length > 0)
-    return mayLeaveRepository(selected) ? undefined : { type: 'unbuildable' };
-  const onlyLists = tree.layers.every(({ kustomization }) =>
+  const isArgumentOfK = requestedAs !== undefined;
+  if (tree.top.isComponent && !isArgumentOfK) return { type: 'unused-component' };
+  if (hasUnparsableSettings(tree, index.sources) || tree.mistakes.length > 0)
+    return { type: 'unbuildable' };
+  if (tree.buildBlockers.length > 0) {
+    // With `-k`, the user asks for the build of `kubectl apply -k`, which does fetch remote bases.
+    // Some blockers, such as `helmCharts`, make that command fail too.
+    const kubectlCanBuild = tree.buildBlockers.every((it) => it.failsPlainBuild !== true);
+    return isArgumentOfK && kubectlCanBuild ? undefined : { type: 'unbuildable' };
+  }
+  const onlyListsFiles = tree.layers.every(({ kustomization }) =>
     hasOnlyFields(kustomization, 'needsNoBuild'),
   );
-  return onlyLists && canSkipBuild(tree, index.sources) ? { type: 'listed' } : undefined;
+  return onlyListsFiles && canSkipBuild(tree, index.sources) ? { type: 'listed' } : undefined;
 }
 
-/** With `-k`, the user asks for the build of `kubectl apply -k`, which also fetches remote bases. */
-const mayLeaveRepository = ({ tree, requestedAs }: SelectedTree): boolean =>
-  requestedAs !== undefined &&
-  !tree.buildBlockers.some(({ failsPlainBuild }) => failsPlainBuild === true);
+/**
+ * Whether a kustomization or the configuration of a plugin has a YAML syntax error. Kustomize
+ * accepts some files that our parser rejects. It must not run on those, because we could not read
+ * the paths in them, which may lead out of the repository.
+ */
+const hasUnparsableSettings = ({ roles }: Tree, sources: SourceFiles): boolean =>
+  [...roles].some(
+    ([file, role]) =>
+      (role === 'kustomization' || role === 'plugin') &&
+      sources.documentsOf(file).some(({ document }) => document.error !== undefined),
+  );
 
-/** Whether the objects of a tree have all their fields in their own files. */
+/**
+ * Whether a build adds no field to any object, apart from a namespace. That is so if the tree's
+ * kustomizations have only fields such as `resources`, `namespace` and `sortOptions`.
+ */
 export const addsNoFields = ({ layers }: Tree): boolean =>
   layers.every(({ kustomization }) => hasOnlyFields(kustomization, 'needsNoBuild', 'keepsObjects'));
 
@@ -124,33 +137,41 @@ export const addsNoFields = ({ layers }: Tree): boolean =>
  */
 export const ambiguousScalar =
   /(?:[:-][ \t]|[[,])[ \t]*(?:y|n|yes|no|on|off|\d{4}-\d\d?-\d\d?)[ \t]*(?:[#,\]}]|$)/im;
+
+/** Matches a DNS label, or the empty string of a kustomization that sets no namespace. */
 const validNamespace = /^(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?)?$/;
 
 /**
- * Whether checking the listed files gives the same verdict as checking their build. Each condition
- * rules out one way in which kustomize would fail or change an object.
+ * Whether checking the files of a tree that only lists them gives the same verdict as checking its
+ * build. That is not so if kustomize would fail, or would change an object in a way that matters.
  */
 function canSkipBuild({ layers, resources }: Tree, sources: SourceFiles): boolean {
-  const contents = layers.map(({ kustomization }) => kustomization.content);
-  const namespaces = contents.map((content) => selectString(content, 'namespace'));
-  const objects = resources.flatMap((file) => sources.objectsOf(file));
+  const kustomizations = layers.map(({ kustomization }) => kustomization.content);
+  const namespaces = kustomizations.map((content) => selectString(content, 'namespace'));
   const setsNamespace = namespaces.some((namespace) => namespace !== '');
-  const ids = objects.map((object) => idOf(object, setsNamespace));
-  const hasResources = (content: SourceField): boolean =>
-    ['resources', 'bases'].some((name) => selectFields(content, name).length > 0);
-  return (
-    contents.every((content) => hasResources(content) && !content.document.overwritesKeys) &&
-    namespaces.every((namespace) => validNamespace.test(namespace)) &&
-    new Set(ids).size === ids.length &&
-    objects.every(({ value }) => getString(value, 'metadata', 'name') !== '') &&
-    !(setsNamespace && objects.some(lacksNamespaceInReference)) &&
-    objects.every((object) => findNonStringKeys(object).length === 0) &&
-    !objects.some(({ document }) => ambiguousScalar.test(document.text))
-  );
+  const objects = resources.flatMap((file) => sources.objectsOf(file));
+  const ids = objects.map((object) => builtIdOf(object, { setsNamespace }));
+  const hasDuplicateObjects = new Set(ids).size < ids.length;
+  const needsBuild =
+    kustomizations.some((content) => listsNothing(content) || hasRepeatedKey(content)) ||
+    namespaces.some((namespace) => !validNamespace.test(namespace)) ||
+    hasDuplicateObjects ||
+    objects.some(({ value }) => getString(value, 'metadata', 'name') === '') ||
+    (setsNamespace && objects.some(lacksNamespaceInReference)) ||
+    objects.some((object) => findNonStringKeys(object).length > 0) ||
+    objects.some(({ document }) => ambiguousScalar.test(document.text));
+  return !needsBuild;
 }
 
+const listsNothing = (kustomization: SourceField): boolean =>
+  ['resources', 'bases'].every((name) => selectFields(kustomization, name).length === 0);
+
+const hasRepeatedKey = ({ document }: SourceField): boolean => document.overwritesKeys;
+
 /**
- * Whether a reference, such as a binding's subject, lacks a namespace that the build may fill in.
+ * Whether an object has a reference without a namespace, which the kustomization's `namespace` may
+ * fill in. Examples are a webhook's Service, and a ServiceAccount among the subjects of a
+ * ClusterRoleBinding. A User or a Group has no namespace.
  */
 const lacksNamespaceInReference = (object: SourceField): boolean =>
   Object.entries(namespacedReferences)
@@ -162,9 +183,10 @@ const lacksNamespaceInReference = (object: SourceField): boolean =>
 let clusterScopedKinds: ReadonlySet<string> | undefined;
 
 /** Returns an object's identity after the build. Kustomize fails if two objects share one. */
-function idOf({ value }: SourceField, setsNamespace: boolean): string {
+function builtIdOf({ value }: SourceField, { setsNamespace }: { setsNamespace: boolean }): string {
   const kind = getString(value, 'kind');
-  // The `namespace` of a kustomization gives all Namespaces the same name.
+  // The `namespace` of a kustomization gives all Namespaces the same name, and moves all other
+  // objects into the same namespace.
   if (setsNamespace && kind === 'Namespace') return kind;
   const { group } = parseApiVersion(getString(value, 'apiVersion'));
   clusterScopedKinds ??= new Set(listClusterScopedKinds());

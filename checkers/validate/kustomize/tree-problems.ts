@@ -1,4 +1,7 @@
-// Lists the problems of a tree's kustomizations, as opposed to those of the objects that they build.
+// Lists the problems of the kustomization files themselves, as opposed to those of the objects that
+// they build: a missing file, a failed build, a remote base that prevents the build, or a file that
+// kustomize's load restrictor refuses. Each function takes one tree, which is a kustomization with
+// all that it includes, and returns problems at entries such as `resources[2]`.
 import { quote } from '../../../client/diagnostics/wording.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import { noProgramReason } from '../../repository/kustomize/program.js';
@@ -12,9 +15,25 @@ export function listBuildProblems(
   { tree, index, delivery }: SelectedTree,
   outcome: TreeOutcome,
 ): KustomizeProblem[] {
-  // For a delivery's build, deployed/delivery-checks.ts reports these problems.
+  // If the tree was built for a Flux or Argo CD object, deployed/delivery-checks.ts reports these.
   if (delivery !== undefined) return [];
-  const notBuilt = ({ at, reason, downloadReason, intended }: BuildBlocker): KustomizeProblem => ({
+  if (outcome.type === 'no-program')
+    return [toNotBuiltWarning({ at: tree.top.content, reason: noProgramReason })];
+  if (outcome.type === 'untrusted')
+    return [toNotBuiltWarning({ at: tree.top.content, reason: 'the workspace is not trusted' })];
+  if (outcome.type === 'failed') {
+    const { reason, hint } = outcome.failure;
+    return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
+  }
+  // A build blocker, such as a remote base, is reported only if it has prevented the build. With
+  // `-k`, for example, kustomize runs although a base is remote.
+  const buildBlockers = outcome.type === 'unbuildable' ? tree.buildBlockers : [];
+  return [...tree.mistakes, ...buildBlockers.map(toNotBuiltWarning)];
+}
+
+function toNotBuiltWarning(blocker: BuildBlocker): KustomizeProblem {
+  const { at, reason, downloadReason, intended } = blocker;
+  return {
     at,
     isAtKey: true,
     severity: 'warning',
@@ -24,22 +43,14 @@ export function listBuildProblems(
       intended === undefined
         ? 'its files are checked alone, so a mistake may go unnoticed'
         : `did you mean ${quote(intended)}?`,
-  });
-  if (outcome.type === 'no-program')
-    return [notBuilt({ at: tree.top.content, reason: noProgramReason })];
-  if (outcome.type === 'untrusted')
-    return [notBuilt({ at: tree.top.content, reason: 'the workspace is not trusted' })];
-  if (outcome.type === 'failed') {
-    const { reason, hint } = outcome.failure;
-    return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
-  }
-  const buildBlockers = outcome.type === 'unbuildable' ? tree.buildBlockers : [];
-  return [...tree.mistakes, ...buildBlockers.map(notBuilt)];
+  };
 }
 
 /**
- * Reports the files outside their kustomization's directory. That is only a warning, because the
- * user may build with --load-restrictor. With `-k`, which means `kubectl apply -k`, it is an error.
+ * Reports each file that a kustomization lists from outside its own directory, such as
+ * `../shared/pod.yaml`. Kustomize refuses such a file by default. That is only a warning, because
+ * the user may build with --load-restrictor. With `validate -k`, which stands for `kubectl apply
+ * -k`, it is an error.
  */
 export function listRestrictions({
   tree,
@@ -47,8 +58,9 @@ export function listRestrictions({
   delivery,
   mayBeBuiltByFlux,
 }: SelectedTree): KustomizeProblem[] {
-  if (tree.restricted.length === 0 || delivery !== undefined || mayBeBuiltByFlux?.() === true)
-    return [];
+  if (tree.restricted.length === 0) return [];
+  // The user does not run `kubectl apply -k` on a tree that Flux or Argo CD builds.
+  if (delivery !== undefined || mayBeBuiltByFlux?.() === true) return [];
   return tree.restricted.map(({ at, name }) => ({
     at,
     ...(requestedAs === undefined && { severity: 'warning' }),
