@@ -1,4 +1,11 @@
-// The values of one case, with the places where they are written.
+// Answers two questions about a case (one chart with one set of values): which value is in effect
+// at a path such as `image.tag`, and where is that value written? Helm merges the values and
+// forgets their origin. This file keeps the sources apart, and searches them in Helm's order of
+// precedence:
+//
+// 1. `--set` flags
+// 2. the values files and inline values that the user gives, the last one first
+// 3. the defaults: the chart's values.yaml, and then those of its subcharts
 import { join } from 'node:path';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -28,7 +35,7 @@ import type { ChartCase } from './chart-case.js';
 import type { TemplateText } from './template-text.js';
 import { listValuePaths } from './template-text.js';
 
-/** A values file, or the inline values of an object. */
+/** A values file, the inline values of an object such as a HelmRelease, or the `--set` flags. */
 interface ValuesSource {
   readonly content: SourceField;
   /**
@@ -37,20 +44,26 @@ interface ValuesSource {
    */
   readonly prefix: FieldPath;
   readonly isDefault: boolean;
+  /** Whether the source has no file of its own. */
   readonly isInline: boolean;
 }
 
-/** One value that is in effect, as its source has it. */
+/**
+ * A scalar, a list or a map in the values. A map has only the keys that its own source gives it.
+ */
 export interface ChartValue {
   /** The path below `.Values` of the top chart. */
   readonly path: FieldPath;
   readonly value: Json;
   readonly isDefault: boolean;
-  /** Returns where it is written, if that is known. */
+  /** Returns the field in the user's files that sets the value, if that is known. */
   readonly locate: () => SourceField | undefined;
 }
 
-/** Whether a value has an unresolved `${NAME}`. In a chart's defaults, such a text is literal. */
+/**
+ * Whether a value has a placeholder such as `${NAME}`, so that its real content is not known. In a
+ * chart's defaults, such a text is literal, as in a shell script.
+ */
 export const isUnknown = (it: ChartValue | undefined): boolean =>
   it?.isDefault === false && hasPlaceholder(it.value);
 
@@ -63,6 +76,9 @@ export class CaseValues {
   readonly #sources: readonly ValuesSource[];
   #all: readonly ChartValue[] | undefined;
 
+  /**
+   * @param findInline Finds where a value without a values file is written, as in a HelmRelease.
+   */
   constructor(
     { run, knownValuesFiles = [] }: Pick<ChartCase, 'run' | 'knownValuesFiles'>,
     files: SourceFiles,
@@ -80,8 +96,8 @@ export class CaseValues {
   }
 
   /**
-   * Returns the values that a piece of a template reads. In the subchart `redis`, `.Values.port`
-   * gives `redis.port`.
+   * Returns the paths of the values that a piece of a template reads, as seen from the top chart.
+   * In a template of the subchart `redis`, `.Values.port` gives `redis.port`.
    */
   listPathsIn(text: string, template: TemplateText): FieldPath[] {
     const scope = this.#scopes.findLast(({ directory }) =>
@@ -112,12 +128,15 @@ export class CaseValues {
     return undefined;
   }
 
-  /** Returns the maps, lists and scalars of all sources, those with the highest precedence first. */
+  /**
+   * Returns the maps, lists and scalars of all sources. Of several values with one path, only that
+   * with the highest precedence is included.
+   */
   list(): readonly ChartValue[] {
     return (this.#all ??= this.#listIn(this.#sources));
   }
 
-  /** Like `list`, without the defaults. */
+  /** Like `list`, but returns only the values that the user has given, without the defaults. */
   listGiven(): ChartValue[] {
     return this.#listIn(this.#sources.filter(({ isDefault }) => !isDefault));
   }
@@ -136,20 +155,21 @@ export class CaseValues {
   }
 
   /**
-   * Whether a dependency's `condition` is false. As in Helm, its first path that has a boolean
-   * decides.
+   * Whether the values turn off a dependency with a `condition` such as
+   * `redis.enabled,global.cache`. As in Helm, the first path that has a boolean decides.
    */
   disables(condition: string): boolean {
     const values = condition.split(',').map((path) => this.find(path.trim().split('.'))?.value);
     return values.find((it) => typeof it === 'boolean') === false;
   }
 
-  /** Returns the run with another value at a path. */
+  /** Returns the arguments with which Helm renders this case with one value changed. */
   withValue(path: FieldPath, value: Json): HelmRun {
-    // Helm merges maps, but replaces a list as a whole.
-    const listIndex = path.findIndex((key) => typeof key === 'number');
-    const listPath = path.slice(0, Math.max(listIndex, 0));
-    const base = listIndex < 0 ? {} : withValueAt({}, listPath, this.find(listPath)?.value ?? []);
+    // The value goes into an added values file. Helm merges maps, but replaces a list as a whole,
+    // so a change to `env[1].name` must repeat the rest of `env`.
+    const listDepth = path.findIndex((key) => typeof key === 'number');
+    const listPath = path.slice(0, Math.max(listDepth, 0));
+    const base = listDepth < 0 ? {} : withValueAt({}, listPath, this.find(listPath)?.value ?? []);
     const content = Buffer.from(stringifyJson(withValueAt(base, path, value)));
     const { args, values } = this.#run;
     const setsSamePath = (flag: string): boolean =>
@@ -162,7 +182,10 @@ export class CaseValues {
     };
   }
 
-  /** Returns the existing key that a path misspells, as `image` for `imgae.tag`. */
+  /**
+   * Returns the existing value that a path probably misspells, such as `image` for `imgae.tag`. A
+   * path is not misspelled if another values file of the chart sets it.
+   */
   findIntended(path: FieldPath): ChartValue | undefined {
     const missingKeyIndex = path.findIndex(
       (_, end) => this.find(path.slice(0, end + 1)) === undefined,
@@ -185,12 +208,16 @@ export class CaseValues {
    */
   findRetyped(path: FieldPath): ChartValue | undefined {
     for (const end of path.keys()) {
-      const value = this.find(path.slice(0, end + 1));
-      const byDefault = this.find(path.slice(0, end + 1), { isDefault: true })?.value ?? null;
-      const isNonMapAncestor = end < path.length - 1 && !isJsonObject(value?.value ?? {});
-      const hasOtherType = byDefault !== null && jsonKind(value?.value) !== jsonKind(byDefault);
-      const deletesMap = value?.value === null && isJsonObject(byDefault);
-      if (isNonMapAncestor || hasOtherType || deletesMap) return value;
+      const partOfPath = path.slice(0, end + 1);
+      const actual = this.find(partOfPath);
+      const defaultValue = this.find(partOfPath, { isDefault: true })?.value ?? null;
+      // The path cannot continue below anything but a map, whether or not there is a default.
+      const isNonMapAncestor = end < path.length - 1 && !isJsonObject(actual?.value ?? {});
+      const hasOtherType =
+        defaultValue !== null && jsonKind(actual?.value) !== jsonKind(defaultValue);
+      // In Helm, a null such as `image:` with nothing below it deletes the default.
+      const deletesMap = actual?.value === null && isJsonObject(defaultValue);
+      if (isNonMapAncestor || hasOtherType || deletesMap) return actual;
     }
     return undefined;
   }
@@ -223,24 +250,26 @@ interface Scope {
   readonly prefix: FieldPath;
 }
 
+const maxSubchartDepth = 4;
+
+/**
+ * Returns a chart, followed by its subcharts at all levels, except for those in archives.
+ * @param prefix The path of the chart's own values, which is empty for the top chart.
+ */
 export function listScopes(chart: string, prefix: FieldPath): Scope[] {
   const dependencies = dependenciesOf(chart);
-  const subcharts = [
-    ...listSubcharts(chart).filter(({ path }) => !isArchive(path)),
-    // The rendering has already checked that these directories are in the repository, and form no
-    // cycle.
-    ...dependencies.flatMap(({ name, directory: path }) =>
-      path === undefined ? [] : { name, path },
-    ),
-  ];
-  const keyOf = (name: string): string =>
+  const unpackedSubcharts = listSubcharts(chart).filter(({ path }) => !isArchive(path));
+  // A `file://` dependency has a directory. The code that prepares a chart for Helm has already
+  // checked that these directories are in the repository, and form no cycle.
+  const localDependencies = dependencies.flatMap(({ name, directory: path }) =>
+    path === undefined ? [] : { name, path },
+  );
+  const subcharts =
+    prefix.length > maxSubchartDepth ? [] : [...unpackedSubcharts, ...localDependencies];
+  const valuesKeyOf = (name: string): string =>
     dependencies.find((it) => it.name === name)?.alias || name;
   return [
     { directory: realPathOf(chart), prefix },
-    ...(prefix.length > maxSubchartDepth ? [] : subcharts).flatMap(({ name, path }) =>
-      listScopes(path, [...prefix, keyOf(name)]),
-    ),
+    ...subcharts.flatMap(({ name, path }) => listScopes(path, [...prefix, valuesKeyOf(name)])),
   ];
 }
-
-const maxSubchartDepth = 4;

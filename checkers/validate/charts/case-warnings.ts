@@ -1,60 +1,79 @@
-// Finds the mistakes of a chart that the check of a single object cannot see: duplicate objects,
-// unknown hooks, and dependencies that Helm refuses.
+// Finds three mistakes of a chart that the check of a single object cannot see, and returns a
+// warning for each: an object that is rendered twice, a `helm.sh/hook` that Helm does not know, and
+// a dependency that `helm dependency build` would refuse.
 import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { groupBy } from '../../../runtime/collections.js';
+import type { SourceField } from '../../repository/files/source-files.js';
 import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import type { OutdatedDependency } from '../../repository/model/chart.js';
+import type { RenderedManifest } from '../../repository/model/rendering.js';
 import { realPathOf } from '../survey.js';
 import { atTemplate, type Namer } from './chart-diagnostics.js';
 import { ChartOutlines } from './chart-outlines.js';
-import { readTemplates } from './template-text.js';
+import { readTemplates, type TemplateLine } from './template-text.js';
 
+/** Warns about objects in one rendering that have the same group, kind, namespace and name. */
 export function findRepeatedObjects(
   { run, manifests }: ChartRendering,
   nameOf: Namer,
 ): Diagnostic[] {
-  // Hooks are left out, because a hook may have the same name as an object of the release.
+  // Hooks are left out, because a hook may have the same name as an object of the release. So are
+  // objects without a name, such as those with `generateName`.
   const installed = manifests.filter(
     ({ object }) =>
       getString(object, 'metadata', 'name') !== '' &&
       getString(object, 'metadata', 'annotations', 'helm.sh/hook') === '',
   );
-  const groups = groupBy(installed, ({ object: { apiVersion, kind, metadata } }) =>
+  const byIdentity = groupBy(installed, ({ object: { apiVersion, kind, metadata } }) =>
     [parseApiVersion(apiVersion).group, kind, metadata.namespace, metadata.name].join('/'),
   );
   const outlines = new ChartOutlines(run.chart);
-  return [...groups.values()].flatMap(([first, second]) => {
+  return [...byIdentity.values()].flatMap(([first, second]) => {
     if (first === undefined || second?.written === undefined) return [];
-    const {
-      apiVersion,
-      kind,
-      metadata: { namespace, name = '' },
-    } = second.object;
     const file = realPathOf(second.written.file);
-    const { text, firstLine } = second.written.document;
-    const line = findFieldLine(text, firstLine, ['metadata', 'name']) ?? firstLine;
-    const at = outlines.findLine({
-      written: { ...second.written, file },
-      line,
-      problem: undefined,
-    })?.line;
-    const warning: Diagnostic = {
-      file,
-      severity: 'warning',
-      code: 'duplicate-object',
-      message: `${kind} ${name} is also rendered by ${first.source}`,
-      hint: 'rename or remove one of them',
-      object: { apiVersion, kind, namespace, name },
-    };
-    // A line of a helper would not show which template repeats the object.
-    return atTemplate(warning, file, at?.template.file === file ? at : undefined, nameOf);
+    const nameLine = findNameLine({ ...second.written, file }, outlines);
+    return atTemplate(toDuplicateWarning(first, second, file), file, nameLine, nameOf);
   });
 }
 
+function toDuplicateWarning(
+  first: RenderedManifest,
+  second: RenderedManifest,
+  file: string,
+): Diagnostic {
+  const { apiVersion, kind, metadata } = second.object;
+  const { namespace, name = '' } = metadata;
+  return {
+    file,
+    severity: 'warning',
+    code: 'duplicate-object',
+    message: `${kind} ${name} is also rendered by ${first.source}`,
+    hint: 'rename or remove one of them',
+    object: { apiVersion, kind, namespace, name },
+  };
+}
+
+/**
+ * Returns the line of an object's own template that prints its `metadata.name`. A line in a file
+ * such as `_helpers.tpl` is not returned, because it would not show which template to change.
+ * @param written The object in Helm's output. Its `file` is the template.
+ */
+function findNameLine(written: SourceField, outlines: ChartOutlines): TemplateLine | undefined {
+  const { text, firstLine } = written.document;
+  const outputLine = findFieldLine(text, firstLine, ['metadata', 'name']) ?? firstLine;
+  const line = outlines.findLine({ written, line: outputLine, problem: undefined })?.line;
+  return line?.template.file === written.file ? line : undefined;
+}
+
+/**
+ * Warns about an annotation such as `helm.sh/hook: pre-instal`, for which Helm drops the object.
+ * Helm names only the hook, so the warning is at the first template line that has the annotation
+ * with that name, or else at Chart.yaml.
+ */
 export const findUnknownHooks = (
   { run, unknownHooks = [] }: ChartRendering,
   nameOf: Namer,
@@ -62,16 +81,18 @@ export const findUnknownHooks = (
   [...new Set(unknownHooks)].map((hook) => {
     const hasHook = (text: string): boolean => text.includes('helm.sh/hook') && text.includes(hook);
     const template = readTemplates(run.chart).find(({ lines }) => lines.some(hasHook));
+    const line = template?.at(template.lines.findIndex(hasHook) + 1);
     const file = join(run.chart, 'Chart.yaml');
     const message = `Helm drops an object, because "${hook}" names a hook that it does not know`;
-    return atTemplate(
-      { file, severity: 'warning', code: 'no-effect', message },
-      file,
-      template?.at(template.lines.findIndex(hasHook) + 1),
-      nameOf,
-    );
+    const warning: Diagnostic = { file, severity: 'warning', code: 'no-effect', message };
+    return atTemplate(warning, file, line, nameOf);
   });
 
+/**
+ * Warns about each dependency that `validate` could render the chart with, but for which the user's
+ * own `helm dependency build` would fail.
+ *
+ */
 export const findRefusedDependencies = (
   outdated: readonly OutdatedDependency[],
   nameOf: Namer,

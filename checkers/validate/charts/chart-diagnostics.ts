@@ -1,5 +1,8 @@
-// Moves a diagnostic from Helm's output to a line of a template, or to a value, and recognizes
-// the diagnostics that repeat one mistake.
+// The user never sees Helm's output, so a position in it is of no use. Other files find the cause
+// of a mistake in that output, and the functions here rewrite its diagnostic to point at the cause:
+// `atTemplate` at a line of a template, and `atValue` at a value, such as `type: Clusterip` in
+// values.yaml. They also choose the lines that the report quotes (the excerpt), without showing
+// credentials. The functions at the end deal with repetitions.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -16,7 +19,10 @@ import { textOf, type TemplateLine } from './template-text.js';
 /** Returns the name that a file has in the report. */
 export type Namer = (file: string) => string;
 
-/** Each document is judged by its own text, and not by a Secret elsewhere in its file. */
+/**
+ * A `Locator` asks this to decide whether to hide text because of a Secret elsewhere in the file.
+ * The answer here is always no, so only the document with the mistake decides.
+ */
 const isInSecretFile = (): boolean => false;
 
 /** Returns the parts of a diagnostic that do not depend on its place. */
@@ -35,6 +41,7 @@ export function atTemplate(
   const { template } = line;
   const text = textOf(line);
   const column = text.search(/\S|$/) + 1;
+  // The range covers the line without the spaces around it, and at least one column.
   const range = { line: line.line, column, endColumn: Math.max(text.trimEnd().length, column) + 1 };
   const source = {
     text: template.lines.join('\n'),
@@ -54,8 +61,10 @@ const locatorOf = ({ file, document }: SourceField): Locator =>
   getOrCompute(locators, document, () => new Locator(file, document, isInSecretFile));
 
 /**
- * Moves a diagnostic to the value `at`.
- * @param output The rendered object. If it is a Secret, no value is shown.
+ * Moves a diagnostic to the field that causes it, which is usually in a values file.
+ * @param problem The mistake as it was found in the rendered object, with the field's path there.
+ * @param at The field to point at.
+ * @param output The rendered object. If it is a Secret, the result has no excerpt and no fixes.
  */
 export function atValue(
   diagnostic: Diagnostic,
@@ -66,7 +75,9 @@ export function atValue(
 ): Diagnostic {
   const { code, message } = diagnostic;
   const file = nameOf(at.file);
-  // A fix for the output also fits the value if the template has copied the value unchanged.
+  // A fix for the rendered field, such as `tcp` to `TCP`, also fits the value if the template has
+  // copied the value unchanged. A fix that moves the field does not, because the values are not
+  // structured like the object.
   const isCopied =
     problem !== undefined && equalJson(memberAt(output?.value, problem.path), at.value);
   const changes = isCopied ? problem.changes?.filter(({ type }) => type !== 'move') : undefined;
@@ -83,7 +94,8 @@ export function atValue(
     isCredentialKey(fieldNameOf(at)) ||
     (output !== undefined && holdsSecret(output.text, isInSecretFile));
   if (isSecret) return placed;
-  // A fix is offered only if the check of the output has offered it too.
+  // The locator has derived these fixes for the values file. Each is offered only if the check of
+  // the rendered object has offered the same fix.
   const confirmedFixes = fixes
     .filter(({ title }) => diagnostic.fixes?.some((it) => it.title === title))
     .map((fix) => withLineBreaksOf(readText(at.file), fix));
@@ -97,7 +109,11 @@ export function atValue(
 /** Matches a line with several values, such as `{user: a, password: b}`. */
 const flowCollection = /[{[].*,/;
 
-/** Neighboring values may be credentials, so the only context shown is a key without a value. */
+/**
+ * Removes the lines of an excerpt that may show another value, which could be a credential. Of the
+ * context, only keys without a value remain, such as `service:`. If the marked line itself has
+ * several values, there is no excerpt.
+ */
 function withoutOtherValues(excerpt: Diagnostic['excerpt'] = []): Diagnostic['excerpt'] {
   const shown = excerpt.filter(({ mark, text }) =>
     mark === undefined ? text.trimEnd().endsWith(':') : !flowCollection.test(text),
@@ -106,8 +122,8 @@ function withoutOtherValues(excerpt: Diagnostic['excerpt'] = []): Diagnostic['ex
 }
 
 /**
- * Helm keeps the last value of a repeated key, so the object is still valid. The usual message would
- * name a line of the output, which the user does not see.
+ * Turns the error for a repeated YAML key into a warning, because Helm keeps the last value and the
+ * object is still valid. The message is replaced, because it names a line of Helm's output.
  */
 export const toRepeatedKeyWarning = (found: Diagnostic): Diagnostic => ({
   ...found,
@@ -115,14 +131,23 @@ export const toRepeatedKeyWarning = (found: Diagnostic): Diagnostic => ({
   message: `repeated key: the template prints ${found.field ?? 'it'} twice`,
 });
 
+/** Turns `env[0].name` into `env.name`. */
 const withoutIndexes = (text: string): string => text.replaceAll(/\[\d+\]/g, '');
 
-/** A line in a `range` causes its warning once for each item, but is only one mistake. */
+/**
+ * Merges the warnings that differ only in a list index. A template line inside `{{ range }}` causes
+ * its warning once for each item, but is only one mistake. Errors are all kept, because each is its
+ * own key.
+ */
 export const withoutRepeatedWarnings = (placed: readonly Diagnostic[]): Diagnostic[] =>
   uniqueBy(placed, (it) =>
     it.severity === 'error' ? it : JSON.stringify([it.file, it.range, withoutIndexes(it.message)]),
   );
 
-/** Identifies a mistake in the output of a template, whatever the values and the item of a list. */
+/**
+ * Returns a key that is equal for the same mistake in different renderings of a template. It leaves
+ * out what depends on the values: the object's name, the message and list indexes.
+ *
+ */
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
   [file, code, object?.kind, withoutIndexes(field)].join('\n');

@@ -1,4 +1,7 @@
-// Reads a chart's templates and helpers for template-outline.ts, which finds the line of a mistake.
+// Finds the template line that has printed a line of Helm's output, for any template of one chart.
+// template-outline.ts does the search, by comparing the indentation structure (the outline) of the
+// template with that of the output. This file reads the templates for it, looks up the helpers
+// (named templates) that they include, and caches the outlines.
 import { getOrCompute } from '../../../runtime/collections.js';
 import { readText } from '../../repository/files/source-files.js';
 import { isArchive } from '../../repository/model/project-format.js';
@@ -7,9 +10,10 @@ import type { OutputMistake } from './chart-placement.js';
 import { TemplateOutline, type PrintingLine } from './template-outline.js';
 import { readTemplates, TemplateText, type TemplateLine } from './template-text.js';
 
-/** Keeps the outlines of one chart's templates, which all its cases share. */
+/** One instance serves all renderings of a chart, because an outline does not depend on values. */
 export class ChartOutlines {
   readonly #chart: string;
+  /** The outline of each template that has been searched so far, by its path. */
   readonly #outlines = new Map<string, TemplateOutline>();
   #templates: readonly TemplateText[] | undefined;
 
@@ -17,19 +21,21 @@ export class ChartOutlines {
     this.#chart = chart;
   }
 
+  /** Returns undefined if no line fits, or if the template is inside a `.tgz` archive. */
   findLine({ written: { file, document }, line }: OutputMistake): PrintingLine | undefined {
     if (isArchive(file)) return undefined;
-    const outline = getOrCompute(
-      this.#outlines,
-      file,
-      () =>
-        new TemplateOutline(new TemplateText(file, readText(file)), (name) =>
-          this.#findHelper(name),
-        ),
-    );
-    return outline.find(document.text.split('\n'), line - document.firstLine);
+    const outline = getOrCompute(this.#outlines, file, () => {
+      const template = new TemplateText(file, readText(file));
+      return new TemplateOutline(template, (name) => this.#findHelper(name));
+    });
+    const indexInDocument = line - document.firstLine;
+    return outline.find(document.text.split('\n'), indexInDocument);
   }
 
+  /**
+   * Returns the lines of `{{ define "NAME" }}` from the chart or a subchart, or none.
+   *
+   */
   #findHelper(name: string): TemplateLine[] {
     this.#templates ??= listScopes(this.#chart, []).flatMap((it) => readTemplates(it.directory));
     const definitions = this.#templates

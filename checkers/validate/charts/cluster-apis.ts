@@ -1,28 +1,41 @@
-// Gives Helm the `.Capabilities` of the cluster that a run stands for: its release, the APIs that it
-// serves, and those of the repository's CRDs.
+// Chooses the `.Capabilities` with which charts are rendered. `validate` contacts no cluster, so it
+// describes one: the Kubernetes version that it checks against, the built-in APIs of that version,
+// and the APIs of the CRDs in the repository. For example,
+// `.Capabilities.APIVersions.Has "example.com/v1/Widget"` is true if a file has the CRD of Widget.
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { capabilitiesOf, matchApi } from '../../repository/helm/api-versions.js';
 import type { Capabilities } from '../../repository/model/chart.js';
 import { readText } from '../../repository/files/source-files.js';
 
+const crdKindLine = /^kind: *["']?CustomResourceDefinition/m;
+
 /** @param files The files to search for CRDs. */
 export function findCapabilities(catalog: KindCatalog, files: readonly string[]): Capabilities {
-  const served = catalog.resources.filter(({ isCustom }) => isCustom !== true);
+  const builtInResources = catalog.resources.filter(({ isCustom }) => isCustom !== true);
   let crdTexts: readonly string[] | undefined;
-  // This searches the text, because CRDs take seconds to parse, and many are templates.
+  // The files are searched as text, because CRDs take seconds to parse, and many of them are Helm
+  // templates, which are not valid YAML.
   const hasCrd = (api: string): boolean => {
-    const { group = '', version = '', kind } = matchApi(api) ?? {};
-    const fields = Object.entries({ group, name: version, ...(kind !== undefined && { kind }) });
-    const patterns = fields.map(([key, value]) => new RegExp(`\\b${key}"?: *["']?${value}\\b`));
-    crdTexts ??= files
-      .map(readText)
-      .filter((it) => /^kind: *["']?CustomResourceDefinition/m.test(it));
+    crdTexts ??= files.map(readText).filter((text) => crdKindLine.test(text));
+    const patterns = listCrdPatterns(api);
     return crdTexts.some((text) => patterns.every((pattern) => pattern.test(text)));
   };
   return {
     kubeVersion: `${catalog.release.name}.0`,
-    apiVersions: [...new Set(served.flatMap(capabilitiesOf))],
+    apiVersions: [...new Set(builtInResources.flatMap(capabilitiesOf))],
     hasCrd,
+    // The user's cluster may have CRDs from elsewhere. If a chart calls `fail`, it is rendered
+    // again with all the APIs that it asks for.
     mayHaveOtherCrds: true,
   };
+}
+
+/**
+ * Returns patterns for the fields that the CRD of an API has, in YAML or JSON. Those for
+ * `example.com/v1/Widget` match `group: example.com`, `name: v1` and `kind: Widget`.
+ */
+function listCrdPatterns(api: string): RegExp[] {
+  const { group = '', version = '', kind } = matchApi(api) ?? {};
+  const fields = Object.entries({ group, name: version, ...(kind !== undefined && { kind }) });
+  return fields.map(([key, value]) => new RegExp(`\\b${key}"?: *["']?${value}\\b`));
 }

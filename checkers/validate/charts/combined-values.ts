@@ -1,5 +1,8 @@
-// A values file may be valid only on top of another one, as when it mounts a volume that the other
-// defines. Nothing in a chart declares that order, so Helm renders each pair.
+// Avoids a false error in a values file that is meant to be used on top of another one. For
+// example, `values-prod-eu.yaml` sets a `nodePort`, which is valid only with the `type: NodePort`
+// from `values-prod.yaml`. Each file is first rendered alone, because nothing in a chart declares
+// which files belong together. If that gives an error, Helm renders the file again on top of the
+// chart's other values files, one at a time, to see whether the error disappears.
 import { basename, parse } from 'node:path';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
@@ -11,43 +14,51 @@ import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-te
 import { withFact } from '../findings/facts.js';
 import type { ChartCase } from './chart-case.js';
 
+/** An error that a values file causes. */
 interface ValuesMistake {
   readonly diagnostic: Diagnostic;
-  /** The document in Helm's output, and its faulty field. */
+  /** The faulty object in Helm's output. */
   readonly written: SourceField;
+  /** The path of the faulty field in that object. */
   readonly path: FieldPath;
 }
 
 /** Trying a file costs one rendering. */
 const maxOtherFiles = 4;
+/** Matches the name of a file for all environments, such as `values-common.yaml`. */
 const sharedName = /[-.](?:common|base|shared|global|defaults?)\.ya?ml$/;
 
 /**
- * Adds a fact to an error that disappears on top of another values file. That file counts as a base if
- * its name says so, as that of `values-prod.yaml` does for `values-prod-eu.yaml`.
+ * Returns the error, with a hint and a fact (a tag for findings/filters.ts) if it disappears on top
+ * of another values file. The error is later dropped if that file is named like a base. Otherwise
+ * it becomes a warning, because the file may belong to another environment.
  */
 export async function tryOnOtherValues(
   { diagnostic, written, path }: ValuesMistake,
-  { run, name = '', otherPartialFiles = [] }: ChartCase,
+  { run, name: ownFile = '', otherPartialFiles = [] }: ChartCase,
   catalog: KindCatalog,
   context: HelmContext,
 ): Promise<Diagnostic> {
+  // These mistakes are in the field itself, so values for other fields cannot correct them.
   if (diagnostic.code === 'unknown-field' || diagnostic.code === 'wrong-type') return diagnostic;
-  const isBase = (file: string): boolean =>
-    sharedName.test(file) ||
-    ['-', '.'].some((separator) => basename(name).startsWith(parse(file).name + separator));
-  const hasSameField = ({ value }: SourceField): boolean =>
-    [['kind'], path].every((it) => equalJson(memberAt(value, it), memberAt(written.value, it)));
+
+  // The faulty object is recognized by its kind and by the content of the faulty field, because the
+  // other file may change its name.
+  const isSameObject = ({ value }: SourceField): boolean =>
+    equalJson(memberAt(value, ['kind']), memberAt(written.value, ['kind'])) &&
+    equalJson(memberAt(value, path), memberAt(written.value, path));
   const hasMistake = ({ document }: SourceField): boolean =>
     checkDocument('', document, catalog, { isListed: true }).diagnostics.some(
       ({ field }) => field === diagnostic.field,
     );
-  const files = otherPartialFiles.toSorted((a, b) => Number(isBase(b)) - Number(isBase(a)));
-  for (const file of files.slice(0, maxOtherFiles)) {
+  const isBase = (file: string): boolean => isNamedLikeBase(file, ownFile);
+  const basesFirst = otherPartialFiles.toSorted((a, b) => Number(isBase(b)) - Number(isBase(a)));
+  for (const file of basesFirst.slice(0, maxOtherFiles)) {
     const values = [{ file, content: Buffer.from(readText(file)) }, ...run.values];
     const { stdout } = await runHelmTemplate({ ...run, values }, context);
-    const objects = parseFields('', stdout).filter(hasSameField);
-    if (objects.length === 0 || objects.some(hasMistake)) continue;
+    const objects = parseFields('', stdout).filter(isSameObject);
+    const isFixed = objects.length > 0 && !objects.some(hasMistake);
+    if (!isFixed) continue;
     const hint = `it is valid only together with ${basename(file)}`;
     return withFact(
       { ...diagnostic, hint },
@@ -55,4 +66,14 @@ export async function tryOnOtherValues(
     );
   }
   return diagnostic;
+}
+
+/**
+ * Whether the name of `file` says that `overridingFile` builds on it. `values-common.yaml` is a
+ * base of any file, and `values-prod.yaml` is a base of `values-prod-eu.yaml`.
+ */
+function isNamedLikeBase(file: string, overridingFile: string): boolean {
+  if (sharedName.test(file)) return true;
+  const stem = parse(file).name;
+  return ['-', '.'].some((separator) => basename(overridingFile).startsWith(stem + separator));
 }

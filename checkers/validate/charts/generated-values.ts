@@ -1,14 +1,26 @@
-// Generates the values with which --all-templates enables more of a chart, such as
-// `ingress.enabled=true`. Round 1 sets well-known keys, and round 2 most other switches and names.
+// Many templates print nothing with a chart's defaults, as one inside
+// `{{ if .Values.ingress.enabled }}` does. To check them, --all-templates renders the chart with
+// made-up values. This file chooses those values. It goes through the defaults that are false, zero
+// or empty, and looks each key up in a table of samples. The result is a list of edits, such as
+// `ingress.enabled=true`.
+//
+// There are two rounds, so that the safer edits are tried first. Round 1 sets well-known keys such
+// as `enabled` and `tolerations`. Round 2 sets most other booleans, numbers and names.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { isSamePath, isWithin, parentOf } from '../../../client/diagnostics/problem.js';
+import {
+  isSamePath,
+  isWithin,
+  parentOf,
+  type FieldPath,
+} from '../../../client/diagnostics/problem.js';
 import { uniqueBy } from '../../../runtime/collections.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import type { CaseValues } from './case-values.js';
+import type { CaseValues, ChartValue } from './case-values.js';
 import { listValuePaths, type TemplateText } from './template-text.js';
 
+/** One value to set, by its path below `.Values`. */
 export interface ValueEdit {
   readonly path: readonly string[];
   readonly value: Json;
@@ -19,12 +31,13 @@ type Round = (typeof rounds)[number];
 
 interface Sample {
   readonly round: Round;
+  /** Matches the last key of the paths to which the sample applies. */
   readonly key: RegExp;
   /** The sample. It replaces only a default of the same type that is false, zero or empty. */
   readonly value: Json;
   /**
-   * Whether to set the key only if a template copies it with `toYaml`. Otherwise its format is
-   * unknown.
+   * Whether to set the key only if a template copies it with `toYaml`. Otherwise the chart may
+   * expect another format than Kubernetes does, such as a map for `env`.
    */
   readonly needsCopy?: boolean;
 }
@@ -35,7 +48,7 @@ const name = sampleText;
 const twoEntries = { 'sample-a': 'a', 'sample-b': 'b' };
 const nodeSelectorTerms = [{ matchExpressions: [{ key: name, operator: 'Exists' }] }];
 
-/** The first sample that fits applies. */
+/** The first row that fits both the key and the default applies. */
 const samples: readonly Sample[] = [
   { round: 1, key: /^(enabled?|create)$/, value: true },
   { round: 1, key: /(annotations|nodeSelector)$/i, value: twoEntries },
@@ -67,10 +80,12 @@ const samples: readonly Sample[] = [
   { round: 2, key: /(name|secret)$/i, value: name },
 ];
 
-function replaces({ value }: Sample, written: Json): boolean {
-  if (typeof value === 'boolean') return written === false;
-  if (typeof value === 'number') return written === 0;
-  return written === null || (jsonKind(written) === jsonKind(value) && isEmpty(written));
+/** Whether a default is the unset form of a sample's type: false, 0, or else null or empty. */
+function canReplace({ value: sample }: Sample, defaultValue: Json): boolean {
+  if (typeof sample === 'boolean') return defaultValue === false;
+  if (typeof sample === 'number') return defaultValue === 0;
+  if (defaultValue === null) return true;
+  return jsonKind(defaultValue) === jsonKind(sample) && isEmpty(defaultValue);
 }
 
 /** Matches `toYaml .Values.a`, and a `with .Values.a` whose next action is `toYaml .`. */
@@ -78,8 +93,8 @@ const copiedValue =
   /toYaml \$?\.Values\.[\w.]+|with \$?\.Values\.[\w.]+(?= *-?\}\}[^{]*\{\{[^}]*toYaml \.[ )])/g;
 
 /**
- * Returns the edits of one round, booleans first. It changes only defaults, and none of a
- * dependency.
+ * Returns the edits of one round, booleans first. No edit changes a value that the user has given,
+ * or a value of a dependency.
  */
 export function listValueEdits(
   round: Round,
@@ -87,40 +102,55 @@ export function listValueEdits(
   values: CaseValues,
   templates: readonly TemplateText[],
 ): ValueEdit[] {
-  const foreign = [
-    ...listSubcharts(chart).map((it) => it.name),
-    ...dependenciesOf(chart).flatMap((it) => [
-      it.alias || it.name,
-      ...it.condition.split(','),
-      'tags',
-    ]),
-  ].map((it) => it.trim().split('.'));
-  const copied = listValuePaths(
+  const dependencyPaths = listDependencyPaths(chart);
+  const isOfDependency = (path: FieldPath): boolean =>
+    dependencyPaths.some((it) => isWithin(path, it));
+  const copiedPaths = listValuePaths(
     templates.flatMap(({ text }) => text.match(copiedValue) ?? []).join(' '),
   );
-  // A template may copy an optional key that values.yaml has only in a comment.
-  const absent = uniqueBy(copied, String)
-    .filter(
-      (path) => values.find(path) === undefined && isJsonObject(values.find(parentOf(path))?.value),
-    )
-    .map((path) => ({ path, value: null, isDefault: true }));
-  const edits = [...values.list(), ...(round === 1 ? absent : [])].flatMap(
-    ({ path, value, isDefault }): ValueEdit[] => {
-      if (!isDefault || !path.every(isPlainKey) || foreign.some((it) => isWithin(path, it)))
-        return [];
-      const sample = samples.find((it) => replaces(it, value) && it.key.test(path.at(-1) ?? ''));
-      if (sample?.round !== round) return [];
-      if (sample.needsCopy === true && !copied.some((it) => isSamePath(it, path))) return [];
-      return [{ path, value: sample.value }];
-    },
-  );
+  const isCopied = (path: FieldPath): boolean => copiedPaths.some((it) => isSamePath(it, path));
+  const candidates = [...values.list(), ...(round === 1 ? listAbsent(copiedPaths, values) : [])];
+  const edits = candidates.flatMap(({ path, value, isDefault }): ValueEdit[] => {
+    if (!isDefault || !path.every(isPlainKey) || isOfDependency(path)) return [];
+    const sample = samples.find((it) => canReplace(it, value) && it.key.test(path.at(-1) ?? ''));
+    if (sample?.round !== round) return [];
+    if (sample.needsCopy === true && !isCopied(path)) return [];
+    return [{ path, value: sample.value }];
+  });
   return edits.sort((a, b) => Number(b.value === true) - Number(a.value === true));
 }
 
+/** Returns the paths that configure or enable a dependency, such as `redis` and `tags`. */
+function listDependencyPaths(chart: string): FieldPath[] {
+  const subchartKeys = listSubcharts(chart).map((it) => it.name);
+  const dependencyKeys = dependenciesOf(chart).flatMap((it) => [
+    it.alias || it.name,
+    ...it.condition.split(','),
+    'tags',
+  ]);
+  return [...subchartKeys, ...dependencyKeys].map((dotted) => dotted.trim().split('.'));
+}
+
+/**
+ * Returns a null default for each path that the values lack, although they have its parent map. A
+ * template may copy an optional key that values.yaml has only in a comment.
+ */
+function listAbsent(paths: readonly FieldPath[], values: CaseValues): Omit<ChartValue, 'locate'>[] {
+  return uniqueBy(paths, String)
+    .filter((path) => values.find(path) === undefined)
+    .filter((path) => isJsonObject(values.find(parentOf(path))?.value))
+    .map((path) => ({ path, value: null, isDefault: true }));
+}
+
+/** Whether a key is no list index, and has no character such as `,` that --set would interpret. */
 const isPlainKey = (key: string | number): key is string =>
   typeof key === 'string' && /^\w[\w./-]*$/.test(key);
 
-/** Unlike --set, --set-json gives a number the type that it has in a values file. */
+/**
+ * Returns the two arguments that pass an edit to Helm, such as `--set` and `ingress.enabled=true`.
+ * A number needs --set-json, which gives it the type that it would have in a values file.
+ *
+ */
 export function toSetFlag({ path, value }: ValueEdit): [flag: string, assignment: string] {
   const key = path.map((it) => it.replaceAll('.', '\\.')).join('.');
   if (typeof value === 'string' || value === true) return ['--set', `${key}=${String(value)}`];

@@ -1,7 +1,15 @@
-// Finds the line of a template that has written a line of Helm's output. Helm does not say, so a
-// copy of the chart is rendered in which each key has a marker: `image:` in line 12 of template 3
-// becomes `zq3x12qzimage:`. A YAML comment would not work, because it would change the effect of
-// `{{-`, and be lost in `fromYaml`.
+// Finds the template line that has printed a line of Helm's output. Helm names only the template's
+// file, so the line is found with a marked copy of the chart:
+//
+// 1. Each key in the copy's templates gets a marker with its position. For example, `image:` in
+//    line 12 of template 3 becomes `zq3x12qzimage:`.
+// 2. Helm renders the copy, and the markers in its output show where each line comes from.
+// 3. `findOutputLine` finds a line of the real output in the marked output.
+// 4. A line without a marker comes from an action (`{{ … }}`) that prints whole lines, such as
+//    `toYaml`. `findInsertingAction` finds that action.
+//
+// A YAML comment would not work as a marker, because it would change the effect of `{{-`, and be
+// lost in `fromYaml`.
 import { rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
@@ -21,10 +29,14 @@ import {
   type TemplateLine,
 } from './template-text.js';
 
+/** Captures the index of the template and the line number. */
 const marker = /zq(\d+)x(\d+)qz/;
 const markers = new RegExp(marker, 'g');
 
-/** Matches the start of a line up to its key, which is a word or the output of an action. */
+/**
+ * Matches the indentation and the dashes before a key. The pattern is for `TemplateText.literals`,
+ * in which each character of an action is `\0`, so the key may also be an action.
+ */
 const beforeKey = /^ *(?:- +)*(?=(?:[\w./-]|\0)+:(?:[ \0]|$))/;
 
 /** The output of one template for one object. */
@@ -33,12 +45,17 @@ export interface MarkedDocument {
   readonly file: string;
   /** The lines of the output, with the markers removed. */
   readonly lines: readonly string[];
-  /** The template line of each of `lines`. There is none if an action, such as `toYaml`, has written its key. */
+  /**
+   * For each of `lines`, the template line that has its key. The entry is undefined if the line has
+   * no marker, as when `toYaml` has printed it.
+   */
   readonly sources: readonly (TemplateLine | undefined)[];
 }
 
 export class MarkedChart {
+  /** The user's own templates. A marker has an index into this list. */
   readonly templates: readonly TemplateText[];
+  /** The directory of the marked copy. */
   readonly #path: string;
   readonly #files: TemplateFiles;
   readonly #context: RenderContext;
@@ -56,9 +73,9 @@ export class MarkedChart {
   }
 
   /**
-   * Creates the marked copy.
-   * @param marksHelpers Whether to mark `_*.tpl` too, which breaks a chart that looks up keys in a
-   *   helper's output.
+   * Creates the marked copy in a temporary directory.
+   * @param marksHelpers Whether to mark files such as `_helpers.tpl` too. That breaks a chart which
+   *   parses a helper's output and looks up keys in it, as in `(include "a" . | fromYaml).port`.
    */
   static async create(
     run: HelmRun,
@@ -73,60 +90,63 @@ export class MarkedChart {
       if (basename(name) === 'values.schema.json') rmSync(join(copy, name));
     const templates: TemplateText[] = [];
     for (const name of listTemplates(copy)) {
-      // A dependency that the renderer has added is in a directory with the suffix `-added-N`.
-      const position = files.locate(
-        `chart/${name
-          .split(sep)
-          .join('/')
-          .replaceAll(/-added-\d+\//g, '/')}`,
-      );
+      const position = files.locate(toSourceName(name));
       if (!isTemplateFile(position)) continue;
-      const written = new TemplateText(realPathOf(position.file), readText(position.file));
-      templates.push(written);
-      if (!marksHelpers && basename(name).startsWith('_')) continue;
+      templates.push(new TemplateText(realPathOf(position.file), readText(position.file)));
+      const isHelperFile = basename(name).startsWith('_');
+      if (isHelperFile && !marksHelpers) continue;
       const copied = new TemplateText(name, readText(join(copy, name)));
       writeFileSync(join(copy, name), addMarkers(copied, templates.length - 1));
     }
     return new MarkedChart(copy, templates, files, context);
   }
 
-  /** The result is empty if the templates fail. With --debug, Helm also prints invalid YAML. */
+  /** Renders the copy with the values of `run`. The result is empty if a template fails. */
   async render(run: HelmRun): Promise<MarkedDocument[]> {
-    const marked = { ...run, path: this.#path, args: [...run.args, '--debug'] };
-    const { stdout } = await runHelmTemplate(marked, this.#context);
-    return stdout
-      .split(/^# Source: /m)
-      .slice(1)
-      .flatMap((output) => {
-        const [name = '', ...rest] = output.split('\n');
-        const file = realPathOf(this.#files.locate(name)?.file ?? name);
-        return rest
-          .join('\n')
-          .split(/^---.*\n?/m)
-          .map((text) => this.#toDocument(file, text));
-      });
+    // With --debug, Helm prints its output even if that is not valid YAML.
+    const markedRun = { ...run, path: this.#path, args: [...run.args, '--debug'] };
+    const { stdout } = await runHelmTemplate(markedRun, this.#context);
+    // Each part of the output starts with a line such as `# Source: web/templates/a.yaml`.
+    const sections = stdout.split(/^# Source: /m).slice(1);
+    return sections.flatMap((section) => {
+      const [sourceName = '', ...lines] = section.split('\n');
+      const file = realPathOf(this.#files.locate(sourceName)?.file ?? sourceName);
+      const documents = lines.join('\n').split(/^---.*\n?/m);
+      return documents.map((text) => this.#toDocument(file, text));
+    });
   }
 
   #toDocument(file: string, text: string): MarkedDocument {
     const lines = text.split('\n');
     const sources = lines.map((line) => {
-      const [, index, number] = marker.exec(line) ?? [];
-      return this.templates[Number(index)]?.at(Number(number));
+      const [, templateIndex, lineNumber] = marker.exec(line) ?? [];
+      return this.templates[Number(templateIndex)]?.at(Number(lineNumber));
     });
     return { file, lines: lines.map((line) => line.replaceAll(markers, '')), sources };
   }
 }
 
-function addMarkers({ lines, literals }: TemplateText, fileIndex: number): string {
+/**
+ * Turns a path in the copy into the form of Helm's `# Source:` lines, which starts with a chart
+ * name. A dependency that was added to the chart for the rendering is in a directory such as
+ * `charts/redis-added-0`, whose suffix is removed.
+ */
+function toSourceName(pathInCopy: string): string {
+  const portablePath = pathInCopy.split(sep).join('/');
+  return `chart/${portablePath.replaceAll(/-added-\d+\//g, '/')}`;
+}
+
+function addMarkers({ lines, literals }: TemplateText, templateIndex: number): string {
   const mark = (text: string, index: number): string => {
-    const start = beforeKey.exec(literals[index] ?? '')?.[0];
-    if (start === undefined) return text;
-    const rest = text.slice(start.length);
-    // A key that starts with an action is marked only if that prints a value, as `{{ $key }}:`
-    // does. A marker before any other action, such as `{{- if`, would change the output.
-    const startsWithAction = literals[index]?.[start.length] === '\0';
-    if (startsWithAction && !/^\{\{\s*[$.(]/.test(rest)) return text;
-    return `${start}zq${fileIndex}x${index + 1}qz${rest}`;
+    const indentation = beforeKey.exec(literals[index] ?? '')?.[0];
+    if (indentation === undefined) return text;
+    const fromKey = text.slice(indentation.length);
+    // A key that starts with an action is marked only if the action prints a value, as
+    // `{{ $key }}:` does. A marker before any other action, such as `{{- if`, would change the
+    // output.
+    const startsWithAction = literals[index]?.[indentation.length] === '\0';
+    if (startsWithAction && !/^\{\{\s*[$.(]/.test(fromKey)) return text;
+    return `${indentation}zq${templateIndex}x${index + 1}qz${fromKey}`;
   };
   return lines.map(mark).join('\n');
 }
@@ -137,56 +157,60 @@ export interface OutputLine {
   readonly index: number;
 }
 
-/** Finds a line of the real output in the marked one, which may differ in random values and in order. */
+/**
+ * Finds a line of Helm's real output in the marked output. The two may differ in random values and
+ * in the order of objects and keys, so the most similar document and line are chosen.
+ */
 export function findOutputLine(
   documents: readonly MarkedDocument[],
   { file, document: { text, firstLine } }: SourceField,
   line: number,
 ): OutputLine | undefined {
-  const lines = text.split('\n');
-  const known = new Set(lines);
-  const scoreOf = (it: MarkedDocument): number =>
-    it.lines.reduce((score, each) => score + (known.has(each) ? 1 : -1), 0);
+  const realLines = text.split('\n');
+  const realLineSet = new Set(realLines);
+  const similarityOf = ({ lines }: MarkedDocument): number =>
+    lines.reduce((score, markedLine) => score + (realLineSet.has(markedLine) ? 1 : -1), 0);
   const document = maxBy(
     documents.filter((it) => it.file === file),
-    scoreOf,
+    similarityOf,
   );
   if (document === undefined) return undefined;
-  // The real output starts with `---` and `# Source:`, which the marked lines do not have.
-  const expected = line - firstLine - lines.findIndex((it) => !/^(?:---|# Source: )/.test(it));
-  const wanted = lines[line - firstLine] ?? '';
-  const keyOf = (it: string): string => it.replace(/:.*/s, '');
-  const indexesWith = (matches: (it: string) => boolean): number[] =>
-    document.lines.flatMap((it, index) => (matches(it) ? index : []));
+
+  const wanted = realLines[line - firstLine] ?? '';
+  const keyOf = (lineText: string): string => lineText.replace(/:.*/s, '');
+  const indexesWith = (matches: (lineText: string) => boolean): number[] =>
+    document.lines.flatMap((lineText, index) => (matches(lineText) ? index : []));
   const equal = indexesWith((it) => it === wanted);
+  // A line with a random value has no equal, so the lines with the same key are tried next.
   const candidates = equal.length > 0 ? equal : indexesWith((it) => keyOf(it) === keyOf(wanted));
-  const index = maxBy(candidates, (it) => -Math.abs(it - expected));
-  return index === undefined ? undefined : { document, index };
+  // The real output starts with `---` and `# Source:`, which the marked lines do not have.
+  const headerLength = realLines.findIndex((it) => !/^(?:---|# Source: )/.test(it));
+  const expectedIndex = line - firstLine - headerLength;
+  const nearest = maxBy(candidates, (index) => -Math.abs(index - expectedIndex));
+  return nearest === undefined ? undefined : { document, index: nearest };
 }
 
-const writingAction = /\{\{.*\b(?:toYaml|toJson|include|template|tpl|n?indent)\b|^\s*- .*\{\{/;
+/** Matches a line with an action that can print whole lines, or a list item with any action. */
+const insertingAction = /\{\{.*\b(?:toYaml|toJson|include|template|tpl|n?indent)\b|^\s*- .*\{\{/;
 
 /**
- * Returns the action that has inserted a line, such as a `toYaml` or an `include`. It goes up to
- * the nearest key that another template or helper has written, and searches that template from
- * there to its next key.
+ * Returns the action that has inserted a line of the output, such as a `toYaml` or an `include`.
+ *
+ * The markers around the line narrow the search. If the nearest marker above is from line 10 of a
+ * template, and that template's next marker is from line 14, the action is in lines 10 to 13. If
+ * those lines have no fitting action, the search goes on with the next template or helper above. A
+ * line that has a marker itself can only have been inserted from another template or helper.
  */
 export function findInsertingAction({ document, index }: OutputLine): TemplateLine | undefined {
   const { sources, lines } = document;
-  const isSameHelper = (a: TemplateLine, b: TemplateLine | undefined): boolean =>
-    a.template === b?.template && a.template.helperOf(a.line) === b.template.helperOf(b.line);
   const visited = [sources[index]];
   for (let above = index - 1; above >= 0; above--) {
-    const start = sources[above];
-    if (start === undefined || visited.some((it) => isSameHelper(start, it))) continue;
-    visited.push(start);
-    const { template } = start;
-    const next = sources.slice(index).find((it) => isSameHelper(start, it))?.line ?? 0;
-    const end = next > start.line ? next : template.lines.length + 1;
-    const actions = Array.from({ length: end - start.line }, (_, offset) =>
-      template.at(start.line + offset),
-    ).filter((it) => isSameHelper(start, it) && writingAction.test(textOf(it)));
-    // Choose the action whose indentation equals that of the line's block.
+    const keyAbove = sources[above];
+    if (keyAbove === undefined || visited.some((it) => isInSameBody(keyAbove, it))) continue;
+    visited.push(keyAbove);
+    const keyBelow = sources.slice(index).find((it) => isInSameBody(keyAbove, it));
+    const actions = listActionsBetween(keyAbove, keyBelow);
+    // If there are several actions, the one whose `nindent` fits the inserted lines is preferred.
     const indents = lines
       .slice(above + 1, index + 1)
       .filter((it) => it.trim() !== '')
@@ -197,6 +221,23 @@ export function findInsertingAction({ document, index }: OutputLine): TemplateLi
   return undefined;
 }
 
+/** Whether two lines are in the same `define` of one file, or are both outside any. */
+const isInSameBody = (a: TemplateLine, b: TemplateLine | undefined): boolean =>
+  a.template === b?.template && a.template.helperOf(a.line) === b.template.helperOf(b.line);
+
+/**
+ * Returns the inserting actions from `start` up to the line before `end`. The search runs to the
+ * end of the template or helper if `end` is missing, or is not below `start`, as in a `range`.
+ */
+function listActionsBetween(start: TemplateLine, end: TemplateLine | undefined): TemplateLine[] {
+  const { template } = start;
+  const endLine = end !== undefined && end.line > start.line ? end.line : template.lines.length + 1;
+  return Array.from({ length: endLine - start.line }, (_, offset) =>
+    template.at(start.line + offset),
+  ).filter((it) => isInSameBody(start, it) && insertingAction.test(textOf(it)));
+}
+
+/** Returns the width of a line's `indent` or `nindent`, such as 4 for `nindent 4`. */
 export function insertedIndentOf(action: TemplateLine): number | undefined {
   const width = /\bn?indent\s+(\d+)/.exec(textOf(action))?.[1];
   return width === undefined ? undefined : Number(width);

@@ -1,5 +1,11 @@
-// Finds out whether a mistake in Helm's output comes from something that only a real installation
-// has: a value, a dependency or the release's name.
+// Decides whether a mistake in Helm's output is only a result of how `validate` has rendered the
+// chart. A real installation may have things that the rendering lacks: further values, a
+// dependency, or a shorter release name. For example, `image: ":1.0"` is no mistake if the defaults
+// leave `image.repository` empty for the chart's user to set.
+//
+// A case is one chart with one set of values. It is partial if an installation may add values to
+// it, as to a chart's defaults. The callers leave out a mistake that is explained here, or report
+// the case as not checked.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
@@ -18,8 +24,8 @@ import type { Cause, OutputMistake } from './chart-placement.js';
 import { textOf } from './template-text.js';
 
 /**
- * Whether a value is a list item that the case sets. Helm replaces a list as a whole, so no other
- * values file can add a missing field to it.
+ * Whether a value is a map inside a list that the user has set, such as `{name: http}` in `ports`.
+ * Helm replaces a list as a whole, so no other values file can add a missing field to the map.
  */
 const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
   !isDefault &&
@@ -27,24 +33,28 @@ const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
   isJsonObject(value) &&
   !isEmpty(value);
 
-/** Whether a mistake comes from a value that another values file, or an absent chart, would supply. */
+/** Whether a mistake comes from a value that another values file or an absent chart may supply. */
 export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase): boolean {
   const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
   if (value !== undefined && isGivenItem(value)) return false;
   if (input === 'empty') return isPartial || lacksChart;
   if (!isPartial || value === undefined) return false;
-  // A default such as `port: 0` stands for a number that the other cases give.
-  if (value.value === 0 && chartCase.isOptional === true) return true;
-  return (hasUnknownValues && value.isDefault) || dummyValue.test(stringOrEmpty(value.value));
+  // The value is not empty, but may still be meant to be replaced. If other cases check the chart,
+  // a default such as `port: 0` stands for the number that they give.
+  const isUnsetNumber = value.value === 0 && chartCase.isOptional === true;
+  // The repository installs the chart with further values, as through an ApplicationSet.
+  const mayBeOverridden = hasUnknownValues && value.isDefault;
+  // A dummy is a text such as `CHANGE_ME`.
+  return isUnsetNumber || mayBeOverridden || dummyValue.test(stringOrEmpty(value.value));
 }
 
 /**
- * Whether the faulty line has a placeholder such as `$HOST`, which a pipeline replaces before Helm
- * runs.
+ * Whether the faulty line of Helm's output has a placeholder from a values file, such as `$HOST`. A
+ * pipeline replaces the placeholder before Helm runs, which cannot correct an unknown field.
  */
 export function needsSubstitution(
   { code }: Diagnostic,
-  output: string,
+  outputLine: string,
   { isPartial = false }: ChartCase,
   values: CaseValues,
 ): boolean {
@@ -52,10 +62,13 @@ export function needsSubstitution(
   return values
     .listGiven()
     .map(({ value }) => stringOrEmpty(value))
-    .some((text) => output.includes(text) && variable.test(text));
+    .some((text) => outputLine.includes(text) && variable.test(text));
 }
 
-/** Whether a name is too long only because of the release name that `helm template` invents. */
+/**
+ * Whether a name is too long only because the chart was rendered as the release `release-name`. The
+ * object is checked again without that prefix, to see whether the field becomes valid.
+ */
 export function dependsOnReleaseName(
   { code, field }: Diagnostic,
   chartCase: ChartCase,
@@ -63,15 +76,18 @@ export function dependsOnReleaseName(
   catalog: KindCatalog,
 ): boolean {
   const mayBeAboutLength = code === 'invalid-value' || code === 'server-warning';
-  if (!mayBeAboutLength || (chartCase.owner ?? chartCase.tree) !== undefined) return false;
-  const text = document.text.replaceAll(/release-name-(?=[a-z])/g, '');
-  return (
-    text !== document.text &&
-    !checkFile('', text, catalog).diagnostics.some((it) => it.field === field)
-  );
+  // A HelmRelease, an Application or an entry of `helmCharts` gives the real name of the release.
+  const hasRealName = (chartCase.owner ?? chartCase.tree) !== undefined;
+  if (!mayBeAboutLength || hasRealName) return false;
+  const shortened = document.text.replaceAll(/release-name-(?=[a-z])/g, '');
+  if (shortened === document.text) return false;
+  return !checkFile('', shortened, catalog).diagnostics.some((it) => it.field === field);
 }
 
-/** Returns the reason for the first missing dependency that the values do not disable. */
+/**
+ * Returns the reason why a chart is not fully checked, if it was rendered without a dependency. A
+ * dependency does not count if the values disable it, as with `redis.enabled: false`.
+ */
 export function findMissingDependency(
   { chart, values }: Pick<HelmRun, 'chart' | 'values'>,
   { omitted = [] }: CompleteChart,
@@ -79,22 +95,26 @@ export function findMissingDependency(
 ): LacksDependency | undefined {
   if (omitted.length === 0) return undefined;
   const run = { chart, path: chart, args: [], values };
-  const given = new CaseValues({ run }, sources, () => undefined);
-  const needed = omitted.find(({ condition }) => !given.disables(condition));
+  const caseValues = new CaseValues({ run }, sources, () => undefined);
+  const needed = omitted.find(({ condition }) => !caseValues.disables(condition));
   return needed && new LacksDependency(needed.reason);
 }
 
-/** Returns the paths of the values that may cause an error by being empty or incomplete. */
+/**
+ * Returns the paths of the values that may cause an error because they are empty or lack a part, as
+ * `.example.com` does. empty-defaults.ts then tests whether a parent chart has left them so.
+ */
 export function listCausingPaths(
   { value, input, line }: Cause,
   { written, problem }: OutputMistake,
   values: CaseValues,
 ): FieldPath[] {
+  // An unknown field is wrong whatever its content is.
   if (value !== undefined && problem?.code !== 'unknown-field') return [value.path];
   if (input !== 'empty' || line === undefined) return [];
-  const named = values.listPathsIn(textOf(line), line.template);
+  const namedPaths = values.listPathsIn(textOf(line), line.template);
   const content = stringOrEmpty(problem && memberAt(written.value, problem.path));
-  if (named.length > 0 || content === '') return named;
+  if (namedPaths.length > 0 || content === '') return namedPaths;
   // A line such as `host: {{ . }}` names no value, so the value is recognized by its content.
   return values
     .listGiven()

@@ -1,5 +1,11 @@
 // Finds the chart value that a template line has printed into a field, without running Helm again.
-// It starts with all values that equal the field's content, and narrows them down step by step.
+// For example, the output has `resources.limits.memory: 1.2Gi`, from the line
+// `{{- toYaml .Values.resources | nindent 12 }}`. The search narrows the values down in steps:
+//
+// 1. It takes the values that equal the content, `1.2Gi`, and whose key the line can have used.
+// 2. It keeps those at or below a path that the line reads, here `resources`.
+// 3. If several remain, the keys above them decide: `limits.memory` fits, and `requests.memory`
+//    does not.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -30,24 +36,30 @@ export function findPrintedValue(
     const key = path.at(-1);
     const isListItem = typeof key === 'number';
     if (isListItem || readPaths.some((it) => isSamePath(path, it))) return true;
-    // `toYaml` copies the key along with its value. Other actions name it, as `{{ .size }}` does.
+    // An action that inserts whole lines, such as `toYaml`, copies the key along with its value.
+    // Any other action must name the key, as `{{ .size }}` does.
     return isInserted ? key === field.path.at(-1) : textOf(line).includes(`.${key ?? ''}`);
   };
-  const equal = values
+  const equalValues = values
     .list()
     .filter((it) => isPrintedAs(it.value, field.content) && hasFittingKey(it))
     .filter((it) => !isInReplacedList(it, values));
-  const read = equal.filter(({ path }) => readPaths.some((it) => isWithin(path, it)));
+  const readValues = equalValues.filter(({ path }) => readPaths.some((it) => isWithin(path, it)));
   // An action such as `toYaml $resources` does not show what it reads, so any equal value may fit.
-  const candidates = isInserted && read.length === 0 ? equal : read;
+  const candidates = isInserted && readValues.length === 0 ? equalValues : readValues;
   const closest = narrowByParentKeys(candidates, field.path);
   const parents = new Set(closest.map(({ path }) => parentOf(path).join('.')));
   if (parents.size > 1) return undefined;
-  // If one list has two equal items, the later one is the duplicate.
+  // Several values with one parent are usually equal items of a list. The warning is then about a
+  // duplicate, which is the later item.
   return closest.at(-1);
 }
 
-/** Helm replaces a list as a whole, so the further items of a longer default are never printed. */
+/**
+ * Whether a value is in a list that another values file has replaced. Helm does not merge lists, so
+ * if the default `env` has three items and the user's has one, the default's `env[2]` is never
+ * printed.
+ */
 function isInReplacedList({ path }: ChartValue, values: CaseValues): boolean {
   const listDepth = path.findIndex((key) => typeof key === 'number');
   if (listDepth < 0) return false;
@@ -55,7 +67,10 @@ function isInReplacedList({ path }: ChartValue, values: CaseValues): boolean {
   return memberAt(list?.value, path.slice(listDepth)) === undefined;
 }
 
-/** `limits.memory` and `requests.memory` are often equal, so the keys above them decide. */
+/**
+ * Compares the paths of the values with that of the field from the end, starting at the parent key,
+ * until at most one value is left.
+ */
 function narrowByParentKeys(values: ChartValue[], fieldPath: FieldPath): ChartValue[] {
   let remaining = values;
   for (let depth = 2; remaining.length > 1 && depth <= fieldPath.length; depth++)
@@ -69,13 +84,16 @@ const isPrintedAs = (value: Json, printed: Json | undefined): boolean =>
     ? equalJson(value, printed)
     : String(value) === String(printed);
 
-/** A line such as `{{ toYaml . }}` names no value, and reads that of the `with` or `range` above it. */
+/**
+ * Returns the paths below `.Values` that a line reads. A line such as `{{ toYaml . }}` names none,
+ * and reads the value of the nearest `with` or `range` above it.
+ */
 function listReadPaths(line: TemplateLine, values: CaseValues): FieldPath[] {
   const { template } = line;
-  const own = values.listPathsIn(textOf(line), template);
-  if (own.length > 0) return own;
-  const opening = template.lines
+  const namedPaths = values.listPathsIn(textOf(line), template);
+  if (namedPaths.length > 0) return namedPaths;
+  const blockStart = template.lines
     .slice(0, line.line)
     .findLast((it) => /\b(?:with|range) .*\.Values\./.test(it));
-  return values.listPathsIn(opening ?? '', template);
+  return values.listPathsIn(blockStart ?? '', template);
 }

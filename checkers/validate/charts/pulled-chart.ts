@@ -1,5 +1,7 @@
-// The user cannot edit a downloaded chart. So a mistake in its files is reported at the
-// HelmRelease, Application or kustomization that names the chart.
+// Moves the findings in a downloaded (pulled) chart to the user's repository. The user cannot edit
+// such a chart, so an error in its `templates/deployment.yaml` is reported at the HelmRelease,
+// Application or kustomization that names the chart. A finding that is already in one of the user's
+// files, such as at a value of the HelmRelease, stays there.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { findPaths } from '../../../client/diagnostics/problem.js';
 import { isInside } from '../../repository/files/root.js';
@@ -15,38 +17,50 @@ interface PlacementDeps {
   readonly selected: SelectedFiles;
 }
 
+/**
+ * Matches the path of the field that names the chart: `spec.chartRef` or `spec.chart.spec.chart` in
+ * a HelmRelease, and `spec.source.chart` or `spec.sources.0.chart` in an Application.
+ */
+const chartField = /^spec\.(?:chartRef|chart\.spec\.chart|sources?\.(?:\d+\.)?chart)$/;
+
+/**
+ * Returns the file that installs a chart: the kustomization with `helmCharts`, or else the file of
+ * the `owner`, which is the HelmRelease or the Application.
+ */
 export const declaringFileOf = (
   { owner, tree }: Pick<ChartCase, 'owner' | 'tree'>,
   { provenance }: PlacementDeps,
 ): string => tree?.top.file ?? (owner === undefined ? '.' : provenance.fileOf(owner));
 
+/** Wraps the input for a part of a pulled chart's output, so that its findings are moved. */
 export function placeInRepository(input: Input, chartCase: ChartCase, deps: PlacementDeps): Input {
   const { run, owner, tree } = chartCase;
-  const name = deps.selected.nameOf(declaringFileOf(chartCase, deps));
-  const move = (diagnostic: Diagnostic): FoundDiagnostic => {
+  const declaringFile = deps.selected.nameOf(declaringFileOf(chartCase, deps));
+  const moveToRepository = (diagnostic: Diagnostic): FoundDiagnostic => {
     const { file, severity, code, message, hint, object, field } = diagnostic;
-    if (!isInside(run.chart, file) && isFile(file)) return { ...diagnostic, through: undefined };
+    const isInUserFile = !isInside(run.chart, file) && isFile(file);
+    // `through` names the template that prints a value, which here is in a temporary directory.
+    if (isInUserFile) return { ...diagnostic, through: undefined };
     const { facts } = withFact(diagnostic, 'in-pulled-chart');
     const mistake = { code, message, hint, facts };
+    // For an entry of `helmCharts`, the finding names the kustomization without a line.
     if (owner === undefined || tree !== undefined)
-      return { ...mistake, file: name, severity, object, field };
-    const [path = ['spec']] = findPaths(owner['spec'], ['spec'], (_, it) =>
-      chartField.test(it.join('.')),
+      return { ...mistake, file: declaringFile, severity, object, field };
+    const [chartFieldPath = ['spec']] = findPaths(owner['spec'], ['spec'], (_, path) =>
+      chartField.test(path.join('.')),
     );
     return {
-      ...deps.provenance.place(owner, path, mistake),
+      ...deps.provenance.place(owner, chartFieldPath, mistake),
       severity,
       ...(object && { object, field }),
     };
   };
   return {
     ...input,
-    name,
-    place: async (found, catalog) => {
-      const result = (await input.place?.(found, catalog)) ?? found;
-      return { ...result, diagnostics: result.diagnostics.map(move) };
+    name: declaringFile,
+    place: async (checked, catalog) => {
+      const result = (await input.place?.(checked, catalog)) ?? checked;
+      return { ...result, diagnostics: result.diagnostics.map(moveToRepository) };
     },
   };
 }
-
-const chartField = /^spec\.(?:chartRef|chart\.spec\.chart|sources?\.(?:\d+\.)?chart)$/;

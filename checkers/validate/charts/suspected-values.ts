@@ -1,5 +1,10 @@
 // Ranks a chart's values by how likely each is to have caused an error in Helm's output.
 // chart-placement.ts then tests the first few by rendering the chart again.
+//
+// For example, the line `type: {{ .Values.service.type }}` has printed the invalid
+// `spec.type: Clusterip`. The value `service.type: Clusterip` ranks first: it has the same content,
+// the line reads it, and its last key is that of the field. A value whose content does not resemble
+// the field's is never a suspect.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -14,10 +19,14 @@ import { mayBreakName } from '../deployed/delivery-causes.js';
 import type { ChartValue } from './case-values.js';
 import { listValuePaths } from './template-text.js';
 
-/** A value scores points for its content and for its name, and one for each key shared with the field. */
+/** A value also scores one point for each key that its path and the field's share at their ends. */
 const points = {
   equalContent: 6,
+  /**
+   * The value is a part of the field's string, and is not valid in a name: `My_App` in `My_App-db`.
+   */
   invalidPartOfString: 3,
+  /** The value is a map, and the field has all its keys. */
   partOfMap: 2,
   /** The line reads the value or one of its ancestors, as in `.Values.image`. */
   readByLine: 4,
@@ -25,39 +34,56 @@ const points = {
   relatedKey: 2,
 };
 
-/** Matches what a template makes of an empty value, such as `:1.0` for an image. */
+/**
+ * Whether a field is empty, or looks as if a template had printed an empty value into it. Examples
+ * are the image `:1.0`, the name `web-`, and Go's `<nil>` and `<no value>`.
+ */
 export const looksEmpty = (value: Json | undefined): boolean =>
   isEmpty(value ?? null) ||
   (typeof value === 'string' && /^[-:/.]|[-:/.]$|<nil>|<no value>/.test(value));
 
-/** Returns the values that resemble the faulty field, the closest first. */
+/** The template line that has printed the faulty field. */
+interface FaultyLine {
+  readonly text: string;
+  /** Whether an action such as `toYaml` has printed the key too, and not only its value. */
+  readonly isInserted: boolean;
+}
+
+/**
+ * Returns the values that resemble the faulty field, the closest first.
+ * @param object The rendered object that has the `problem`.
+ */
 export function listSuspects(
   object: Json | undefined,
   problem: Problem,
   values: readonly ChartValue[],
-  { text, isInserted }: { text: string; isInserted: boolean },
+  { text: lineText, isInserted }: FaultyLine,
 ): ChartValue[] {
-  // For a missing field, the values are compared with the map that lacks it.
-  const depth = problem.path.findLastIndex(
+  // If the field is missing, the values are compared with the map that lacks it.
+  const lastExistingIndex = problem.path.findLastIndex(
     (_, end) => memberAt(object, problem.path.slice(0, end + 1)) !== undefined,
   );
-  const path = problem.path.slice(0, depth + 1);
-  const built = memberAt(object, path);
+  const fieldPath = problem.path.slice(0, lastExistingIndex + 1);
+  const content = memberAt(object, fieldPath);
   // No value is at fault if the template has misspelled the key, or has left out `quote`.
   const isKeyInTemplate =
-    problem.code === 'unknown-field' && text.includes(`${String(path.at(-1))}:`);
+    problem.code === 'unknown-field' && lineText.includes(`${String(fieldPath.at(-1))}:`);
   if (!isInserted && (isKeyInTemplate || needsQuotes(problem))) return [];
-  const scoreOf = (it: ChartValue): number => {
-    const key = it.path.findLast((each) => typeof each === 'string') ?? '';
-    const resemblance = resemblanceOf(it.value, built, problem);
-    const isRelated = text.includes(`.${key}`) || countSharedKeys(it.path, path) > 0;
-    if (resemblance === 0 || (looksEmpty(built) && !isRelated)) return 0;
-    const isNamed = listValuePaths(text).some((named) => isWithin(it.path, named));
+
+  const scoreOf = ({ path, value }: ChartValue): number => {
+    const resemblance = resemblanceOf(value, content, problem);
+    if (resemblance === 0) return 0;
+    const lastKey = path.findLast((key) => typeof key === 'string') ?? '';
+    const sharedKeyCount = countSharedKeys(path, fieldPath);
+    const hasRelatedKey = lineText.includes(`.${lastKey}`) || sharedKeyCount > 0;
+    // A chart has many empty values, so empty content alone does not make one a suspect.
+    if (looksEmpty(content) && !hasRelatedKey) return 0;
+    const isReadByLine = listValuePaths(lineText).some((readPath) => isWithin(path, readPath));
     return (
       resemblance +
-      countSharedKeys(it.path, path) +
-      (isRelated ? points.relatedKey : 0) +
-      (isNamed ? points.readByLine : 0)
+      sharedKeyCount +
+      (hasRelatedKey ? points.relatedKey : 0) +
+      (isReadByLine ? points.readByLine : 0)
     );
   };
   const scored = values
@@ -67,28 +93,33 @@ export function listSuspects(
 }
 
 /** Scores how likely it is that a value has become the content of the faulty field. */
-function resemblanceOf(value: Json, built: Json | undefined, { code }: Problem): number {
-  if (equalJson(value, built)) return points.equalContent;
+function resemblanceOf(value: Json, content: Json | undefined, { code }: Problem): number {
+  if (equalJson(value, content)) return points.equalContent;
   // Helm may have merged a map with that of the defaults.
-  if (isJsonObject(value) && isJsonObject(built))
-    return Object.keys(value).length > 0 && Object.keys(value).every((key) => key in built)
+  if (isJsonObject(value) && isJsonObject(content))
+    return Object.keys(value).length > 0 && Object.keys(value).every((key) => key in content)
       ? points.partOfMap
       : 0;
-  if (typeof value === 'object' || typeof built === 'object')
-    return value === '' && built === null ? points.equalContent : 0;
+  // An empty string that is printed without quotes becomes a null in YAML.
+  if (typeof value === 'object' || typeof content === 'object')
+    return value === '' && content === null ? points.equalContent : 0;
   const text = String(value);
-  // If a number or a boolean has become a string of the wrong type, the template has quoted it.
-  if (text === String(built))
+  // If the number 80 has become the string "80" and that is the wrong type, the mistake is the
+  // template's `quote` and not the value.
+  if (text === String(content))
     return code === 'wrong-type' && typeof value !== 'string' ? 0 : points.equalContent;
-  return text !== '' && String(built).includes(text) && mayBreakName(text)
+  return text !== '' && String(content).includes(text) && mayBreakName(text)
     ? points.invalidPartOfString
     : 0;
 }
 
-/** Counts the last keys that two paths share. Any two indexes count as equal. */
+/**
+ * Counts the keys that two paths share at their ends. Any two list indexes count as equal, so
+ * `extraEnv[0].name` and `env[2].name` share two keys.
+ */
 function countSharedKeys(a: FieldPath, b: FieldPath): number {
-  const isSame = (x: unknown, y: unknown): boolean =>
+  const isSameKey = (x: unknown, y: unknown): boolean =>
     x === y || (typeof x === 'number' && typeof y === 'number');
-  const count = a.toReversed().findIndex((key, index) => !isSame(key, b.at(-1 - index)));
+  const count = a.toReversed().findIndex((key, index) => !isSameKey(key, b.at(-1 - index)));
   return count < 0 ? a.length : count;
 }

@@ -1,5 +1,11 @@
-// Recognizes errors that a template causes whatever its values are: a wrong indentation of an
-// action's output, and invalid characters in a helper.
+// Recognizes errors in Helm's output that a template causes whatever the values are, so that they
+// are reported at the right line of the template, and not at a value. There are three:
+//
+// - `indent` where `nindent` is needed, as in `{{- toYaml . | indent 4 }}`
+// - an `nindent` with the wrong width
+// - text in a helper (a named template) that makes a name invalid, as in `printf "%s_db"`
+//
+// An action is Go's term for `{{ … }}`.
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { mayBreakName } from '../deployed/delivery-causes.js';
@@ -12,62 +18,88 @@ const indentAfterTrim = /^\s*\{\{-(?:.*[|(])? *indent\b/;
 /** Matches `labels: {{ toYaml . | indent 4 }}`, and the same action after spaces. */
 const indentAfterText = /^[^{]+\{\{(?:.*[|(])? *indent\b/;
 
-/** Finds an `indent` whose output does not start a line. No other width would correct that. */
+/**
+ * Finds an `indent` whose output does not begin at the start of a line, so that its first line gets
+ * another indentation than the rest. No other width would correct that.
+ *
+ * The argument is the template line of a syntax error. The line below it is searched too, because
+ * `{{-` there appends the output to the faulty line.
+ */
 export function findMisplacedIndent({
   template,
   line,
 }: TemplateLine): { at: TemplateLine; hint: string } | undefined {
-  const [own, next] = [template.at(line), template.at(line + 1)];
-  const trimmed = [own, next].find((it) => indentAfterTrim.test(textOf(it)));
-  if (trimmed !== undefined) return { at: trimmed, hint: 'did you mean nindent?' };
-  if (!indentAfterText.test(textOf(own))) return undefined;
+  const faultyLine = template.at(line);
+  const nextLine = template.at(line + 1);
+  const trimming = [faultyLine, nextLine].find((it) => indentAfterTrim.test(textOf(it)));
+  if (trimming !== undefined) return { at: trimming, hint: 'did you mean nindent?' };
+  if (!indentAfterText.test(textOf(faultyLine))) return undefined;
   return {
-    at: own,
+    at: faultyLine,
     hint: 'the text or spaces before this action shift only its first line; use "{{-" and nindent',
   };
 }
 
-/** Whether an action's `nindent` does not fit the key above it, under which its output belongs. */
+/**
+ * Whether the width of an action's `indent` or `nindent` explains a faulty line that the action has
+ * printed. For example, `nindent 2` is too little below a `labels:` in column 2.
+ * @param problem The faulty field, or undefined for a syntax error.
+ */
 export function isMisindented(
   action: TemplateLine,
   { document, index }: OutputLine,
   problem: Problem | undefined,
 ): boolean {
   const width = insertedIndentOf(action);
-  const faulty = document.lines[index] ?? '';
-  if (width === undefined || width !== indentOf(faulty)) return false;
+  const faultyText = document.lines[index] ?? '';
+  // A wrong width shows at the top level of the inserted text. A deeper line has another cause.
+  if (width === undefined || width !== indentOf(faultyText)) return false;
   const { column, opensBlock } = findKeyAbove(action);
-  // The items of a list need no indentation.
-  if (opensBlock) return faulty.trimStart().startsWith('- ') ? width < column : width <= column;
+  if (opensBlock) {
+    // The content of a block must be indented further than its key, except for list items.
+    const isListItem = faultyText.trimStart().startsWith('- ');
+    return isListItem ? width < column : width <= column;
+  }
+  // The key above has a value, so the action may be meant to add siblings at any level. The width
+  // is blamed only if the YAML is broken, or if the check suggests moving the field.
   const isSyntaxError = problem === undefined;
   const belongsElsewhere = problem?.changes?.[0]?.type === 'move';
   return isSyntaxError || (width < column && belongsElsewhere);
 }
 
-/** Describes the last key before an action. It opens a block if it has no value, as `labels:`. */
-function findKeyAbove({ template, line }: TemplateLine): { column: number; opensBlock: boolean } {
-  let above = line;
-  while (above > 0 && template.hasOnlyActions(above)) above--;
-  const literal = (template.literals[above - 1] ?? '').replaceAll('\0', ' ').trimEnd();
+interface KeyAbove {
+  readonly column: number;
+  /** Whether the key has no value of its own, as `labels:`, so that the action supplies it. */
+  readonly opensBlock: boolean;
+}
+
+/** Describes the last key before an action, which may be on the action's own line. */
+function findKeyAbove({ template, line: actionLine }: TemplateLine): KeyAbove {
+  let keyLine = actionLine;
+  while (keyLine > 0 && template.hasOnlyActions(keyLine)) keyLine--;
+  // In `literals`, each character of an action is `\0`.
+  const literal = (template.literals[keyLine - 1] ?? '').replaceAll('\0', ' ').trimEnd();
+  // Without its action, `name: {{ .name }}` also ends with a colon, although it has a value.
+  const hasOtherAction = keyLine !== actionLine && textOf(template.at(keyLine)).includes('{{');
   return {
     column: /^[ -]*/.exec(literal)?.[0].length ?? 0,
-    opensBlock:
-      literal.endsWith(':') && (above === line || !textOf(template.at(above)).includes('{{')),
+    opensBlock: literal.endsWith(':') && !hasOtherAction,
   };
 }
 
 /**
- * If a helper has produced an invalid name, returns the helper's line that has the invalid
- * characters.
+ * Returns the line whose own text makes a field invalid as a name. That is `line` itself, or a line
+ * of a helper that it includes.
+ * @param content The content of the faulty field, such as `web_db`.
  */
 export function findCausingHelper(
   line: TemplateLine,
-  built: Json | undefined,
+  content: Json | undefined,
   templates: readonly TemplateText[],
 ): TemplateLine | undefined {
-  if (typeof built !== 'string' && typeof built !== 'number') return undefined;
+  if (typeof content !== 'string' && typeof content !== 'number') return undefined;
   const breaksName = (fragment: string): boolean =>
-    fragment !== '' && mayBreakName(fragment) && String(built).includes(fragment);
+    fragment !== '' && mayBreakName(fragment) && String(content).includes(fragment);
   return withIncludedLines(line, templates).find((it) => listFixedTexts(it).some(breaksName));
 }
 
@@ -87,9 +119,13 @@ function withIncludedLines(line: TemplateLine, templates: readonly TemplateText[
 /** Captures a string argument that ends up in the output, such as the format of `printf`. */
 const printedArgument = /(?:printf|print|default|replace "[^"]*") +"([^"]*)"/g;
 
-/** Returns the texts that a line adds to a value, such as `_db` for `{{ printf "%s_db" .name }}`. */
+/**
+ * Returns the texts that a line prints whatever the values are, such as `_db` for
+ * `name: {{ .name }}_db` and for `{{ printf "%s_db" .name }}`.
+ */
 function listFixedTexts(line: TemplateLine): string[] {
-  // In `literals`, each character of an action is `\0`.
+  // In `literals`, each character of an action is `\0`. The key is no part of the field's content.
+  //
   const afterKey = (line.template.literals[line.line - 1] ?? '').replace(/^[^\0]*: /, '');
   const outsideActions = afterKey.split(/[\0"']+/);
   const insideActions = [...textOf(line).matchAll(printedArgument)].flatMap(([, text = '']) =>

@@ -1,7 +1,18 @@
-// Finds the template line that has printed a line of Helm's output, without running Helm again. Both
-// texts are read as outlines, in which indentation gives each line its parent. The search then follows
-// the output line's ancestors, such as `spec`, `containers` and the second item, through the template.
-// It evaluates no condition, so it may choose the wrong one of two similar branches of an `if`.
+// Finds the template line that has printed a line of Helm's output, without running Helm again.
+// Both texts are read as outlines: trees of lines, in which indentation gives each line its parent.
+//
+//   template                              output
+//   spec:                                 spec:
+//     ports:                                ports:
+//       - port: {{ .Values.port }}            - port: 80
+//     {{- toYaml .Values.x | nindent 2 }}   type: NodePort
+//
+// To trace `port: 80`, the search matches its ancestors in turn: `spec:`, `ports:`, the list item,
+// and then the line itself. An action (`{{ … }}`) matches any text. No template line matches
+// `type: NodePort`, so that line is attributed to the `toYaml`. This file calls such an action,
+// which prints whole lines, an insertion.
+//
+// The search evaluates no condition, so it may choose the wrong one of two similar `if` branches.
 import { maxBy } from '../../../runtime/collections.js';
 import { insertedIndentOf } from './marked-chart.js';
 import {
@@ -12,7 +23,7 @@ import {
   type TemplateText,
 } from './template-text.js';
 
-/** A document, a list item, a key with its value, or an insertion: an action that prints whole lines. */
+/** A document, a list item, a key with its value, or an insertion. */
 interface OutlineNode<Line> {
   /**
    * The text of the line: `---` for a document, and `-` for a list item. In a template, `actionMask`
@@ -25,7 +36,7 @@ interface OutlineNode<Line> {
 }
 
 type TemplateNode = OutlineNode<TemplateLine>;
-/** Its `line` is an index into the lines of the output. */
+/** The `line` of an output node is an index into the lines of the output. */
 type OutputNode = OutlineNode<number>;
 
 export interface PrintingLine {
@@ -38,10 +49,13 @@ export interface PrintingLine {
 const actionMask = '\0';
 /** A document is the parent even of the keys in column 0. */
 const documentIndent = -1;
-/** Half a column makes an item a child of the key above it, even if both start in the same column. */
+/**
+ * YAML allows a list's dash in the same column as the list's key. The added half column makes the
+ * item a child of that key, while the keys after the dash are still children of the item.
+ */
 const itemIndentAt = (column: number): number => column + 0.5;
 
-/** Returns the lines of a named template, or none if it is unknown. */
+/** Returns the lines of a helper (a named template, from `define`), or none if it is unknown. */
 type HelperFinder = (name: string) => readonly TemplateLine[];
 
 /** Limits how many times `include` is followed, because helpers may be recursive. */
@@ -65,7 +79,8 @@ export class TemplateOutline {
    */
   find(output: readonly string[], index: number): PrintingLine | undefined {
     const outline = new OutlineBuilder(0);
-    for (const [at, text] of output.entries()) outline.add(text, at);
+    for (const [lineIndex, text] of output.entries()) outline.add(text, lineIndex);
+    // If the output starts with `---`, the outline has an empty document before the real one.
     return traceLine(index, outline.documents.slice(-1), this.#documents);
   }
 }
@@ -91,7 +106,8 @@ function outlineTemplate(template: TemplateText, findHelper: HelperFinder): Temp
   function addAction(line: TemplateLine, indent: number): void {
     if (!printingAction.test(textOf(line))) return;
     const helperLines = followInclude(line);
-    // A helper without text of its own only passes on its argument, so its caller is reported.
+    // The action is an insertion if it includes no helper. The same holds if the helper has no
+    // literal text, as one that only calls `toYaml`, because then the calling line is more useful.
     if (helperLines.every(hasOnlyActions)) outline.addInsertion(indent, line);
     else for (const each of helperLines) addLine(each, indent);
   }
@@ -119,6 +135,7 @@ function traceLine(
   templateNodes: readonly TemplateNode[],
   parent?: TemplateNode,
 ): PrintingLine | undefined {
+  // The last node that starts at or before the wanted line is that line, or contains it.
   const siblings = outputNodes.filter(({ line }) => line <= index);
   const lineOrAncestor = siblings.at(-1);
   // If no child starts at or before the wanted line, the parent is that line.
@@ -133,24 +150,26 @@ function traceLine(
 const isInsertion = ({ text }: OutlineNode<unknown>): boolean => text === actionMask;
 
 /**
- * Returns the template node that has printed the last of some siblings. It matches the earlier ones
- * first, so that a repeated key or item is not traced to the line of its first occurrence.
+ * Returns the template node that has printed the last of some sibling nodes of the output. The
+ * earlier siblings are matched first, and each uses up the template nodes up to its match.
+ * Otherwise a repeated key or item would be traced to the line of its first occurrence.
  */
 function matchLast(
   siblings: readonly OutputNode[],
   nodes: readonly TemplateNode[],
 ): TemplateNode | undefined {
   let match: TemplateNode | undefined;
-  let remaining = nodes;
+  let unusedNodes = nodes;
   for (const sibling of siblings) {
-    // An earlier node can print again if it is in a `range`.
+    // The used nodes are tried last. They can print again if they are in a `range`.
     match =
-      findMostSimilar(sibling, remaining) ??
-      remaining.find(isInsertion) ??
+      findMostSimilar(sibling, unusedNodes) ??
+      unusedNodes.find(isInsertion) ??
       findMostSimilar(sibling, nodes) ??
       nodes.findLast(isInsertion);
+    // An insertion is not used up, because it can print any number of siblings.
     if (match !== undefined && !isInsertion(match))
-      remaining = nodes.slice(nodes.indexOf(match) + 1);
+      unusedNodes = nodes.slice(nodes.indexOf(match) + 1);
   }
   return match;
 }
@@ -174,30 +193,36 @@ function similarityOf(node: TemplateNode, output: OutputNode, depth: number): nu
   return total;
 }
 
+/** Whether the literal text of a template node fits a node of the output. */
 function canPrint(node: TemplateNode, output: OutputNode): boolean {
   if (isInsertion(node)) return false;
-  // An item is recognized by its first line, such as `name: web`.
-  const [first] = output.children;
-  if (node.text === '-' && output.text === '-' && first !== undefined)
+  // All list items have the text `-`, so an item is recognized by its first line, such as
+  // `name: web`. A template item that starts with an insertion can print any first line.
+  const [firstChild] = output.children;
+  if (node.text === '-' && output.text === '-' && firstChild !== undefined)
     return node.children.some(
-      (it, index) => canPrint(it, first) || (index === 0 && isInsertion(it)),
+      (child, index) => canPrint(child, firstChild) || (index === 0 && isInsertion(child)),
     );
+  const firstAction = node.text.indexOf(actionMask);
+  if (firstAction < 0) return output.text === node.text;
   // Only the text before the first action is certain, because the rest may be inside an `if`.
-  const [start = '', ...rest] = node.text.split(actionMask);
-  return rest.length === 0 ? output.text === start : output.text.startsWith(start.trimEnd());
+  return output.text.startsWith(node.text.slice(0, firstAction).trimEnd());
 }
 
+/** Builds the outline of a template or of the output from its lines, which are added in order. */
 class OutlineBuilder<Line> {
   readonly documents: OutlineNode<Line>[] = [];
-  /** The last node, preceded by its ancestors. */
+  /** The last node, preceded by its ancestors. Only these nodes can get further children. */
   #open: OutlineNode<Line>[] = [];
 
   constructor(firstLine: Line) {
     this.add('---', firstLine);
   }
 
+  /** Adds the nodes of a line. `- name: web` has two: the item, and the key as its child. */
   add(text: string, line: Line): void {
-    if (/^\s*(?:#|$)/.test(text)) return;
+    const isCommentOrBlank = /^\s*(?:#|$)/.test(text);
+    if (isCommentOrBlank) return;
     if (text.startsWith('---')) {
       this.#addNode('---', documentIndent, line);
       return;
@@ -209,7 +234,11 @@ class OutlineBuilder<Line> {
     if (start < text.length) this.#addNode(text.slice(start).trimEnd(), start, line);
   }
 
-  /** The inserted lines count as list items if they follow an empty key or an item in the same column. */
+  /**
+   * Adds an action that prints whole lines. If the action has the same indentation as an empty key
+   * such as `env:` right above it, or as an item of the current list, it is taken to print items.
+   *
+   */
   addInsertion(indent: number, line: Line): void {
     const last = this.#open.at(-1);
     const followsEmptyKey = last?.indent === indent && last.text.endsWith(':');

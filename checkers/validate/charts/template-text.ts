@@ -1,5 +1,7 @@
-// A rough, line-based reader of Go templates. It serves to find the line of a mistake, and never
-// decides that an object is valid.
+// A rough, line-based reader of the Go templates in a Helm chart. It does not parse or evaluate
+// them. It only tells literal text from actions (Go's term for `{{ … }}`), and finds helpers (the
+// named templates of `define`) and the values that a line reads. That is enough to find the line of
+// a mistake. Whether an object is valid is always decided from Helm's real output.
 import { join } from 'node:path';
 import type { FieldPath } from '../../../client/diagnostics/problem.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -9,11 +11,10 @@ import { listChartFiles } from '../../repository/helm/chart-files.js';
 export const listTemplates = (chart: string): string[] =>
   listChartFiles(chart).filter((file) => /^(?:charts[\\/][^\\/]+[\\/])*templates[\\/]/.test(file));
 
-/**
- * Matches an action, which is Go's term for `{{ … }}`. A comment comes first, as it may contain
- * `}}`.
- */
+/** Matches an action. The pattern for a comment comes first, because a comment may contain `}}`. */
 const action = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}|\{\{[^]*?\}\}/g;
+const defineAction = /\{\{-?\s*define\s/;
+const definedName = /\bdefine\s+"([^"]+)"/;
 
 /** A line of a template. */
 export interface TemplateLine {
@@ -31,7 +32,8 @@ export class TemplateText {
   readonly text: string;
   readonly lines: readonly string[];
   /**
-   * The lines with each character of an action replaced by `\0`, which leaves their literal text.
+   * The lines with each character of an action replaced by `\0`. Only the literal text remains, in
+   * its original columns: `a: {{ .b }}` becomes `a: ` and eight times `\0`.
    */
   readonly literals: readonly string[];
 
@@ -52,38 +54,55 @@ export class TemplateText {
     return /^[\s\0]*$/.test(this.literals[line - 1] ?? '');
   }
 
-  /** Returns the line of the `define` that a line belongs to, or 0. A helper ends at the next one. */
+  /**
+   * Identifies the helper that a line belongs to, by the line number of its `define`. The result is
+   * 0 above the file's first helper. `end` is not tracked, so a helper lasts until the next
+   * `define`.
+   */
   helperOf(line: number): number {
-    return this.lines.slice(0, line).findLastIndex((text) => /\{\{-?\s*define\s/.test(text)) + 1;
+    return this.lines.slice(0, line).findLastIndex((text) => defineAction.test(text)) + 1;
   }
 
-  /** Returns a line, and those below it that are indented further or have only actions. */
+  /**
+   * Returns the line of a YAML key, followed by the lines that make up its value: those that are
+   * indented further, or that have only actions.
+   */
   blockAt(line: number): TemplateLine[] {
     const keyColumn = (text: string): number => /^[ -]*/.exec(text)?.[0].length ?? 0;
     const block = [this.at(line)];
-    const depth = keyColumn(this.lines[line - 1] ?? '');
+    const column = keyColumn(this.lines[line - 1] ?? '');
     for (let next = line + 1; next <= this.lines.length; next++) {
-      if (!this.hasOnlyActions(next) && keyColumn(this.lines[next - 1] ?? '') <= depth) break;
+      const isInBlock = this.hasOnlyActions(next) || keyColumn(this.lines[next - 1] ?? '') > column;
+      if (!isInBlock) break;
       block.push(this.at(next));
     }
     return block;
   }
 
-  /** Returns the lines of a helper, if this file defines it. */
+  /**
+   * Returns the lines from `{{ define "NAME" }}` up to the next helper or the end of the file. The
+   * result is empty if this file does not define the helper.
+   */
   linesOfHelper(name: string): TemplateLine[] {
-    const start =
-      this.lines.findIndex((text) => /\bdefine\s+"([^"]+)"/.exec(text)?.[1] === name) + 1;
-    if (start === 0) return [];
-    const length = this.lines.slice(start).findIndex((text) => /\{\{-?\s*define\s/.test(text));
-    const end = length < 0 ? this.lines.length : start + length;
-    return Array.from({ length: end - start + 1 }, (_, index) => this.at(start + index));
+    const defineIndex = this.lines.findIndex((text) => definedName.exec(text)?.[1] === name);
+    if (defineIndex < 0) return [];
+    const nextDefineIndex = this.lines.findIndex(
+      (text, index) => index > defineIndex && defineAction.test(text),
+    );
+    const lineCount = (nextDefineIndex < 0 ? this.lines.length : nextDefineIndex) - defineIndex;
+    const firstLine = defineIndex + 1;
+    return Array.from({ length: lineCount }, (_, offset) => this.at(firstLine + offset));
   }
 }
 
-/** Returns `['image', 'tag']` for `.Values.image.tag`. */
+/** Returns the path of each value that a text reads: `['image', 'tag']` for `.Values.image.tag`. */
 export const listValuePaths = (text: string): FieldPath[] =>
   Array.from(text.matchAll(/\.Values\.([\w.]*\w)/g), ([, path = '']) => path.split('.'));
 
+/**
+ * Returns the helpers that a text calls, such as `web.labels` for `include "web.labels" .`.
+ *
+ */
 export const listIncludedNames = (text: string): string[] =>
   Array.from(text.matchAll(/\b(?:include|template)\s+"([^"]+)"/g), ([, name = '']) => name);
 

@@ -1,6 +1,10 @@
-// Finds misspelled keys in a values file, such as `replicaCont`. A key is a suspect if it resembles
-// one of the defaults, but neither the defaults nor a template has it. It is reported if a
-// rendering with another value gives the same output.
+// Warns about misspelled keys in the values that the user gives to a chart. Helm silently ignores
+// `replicaCont: 3`, so this reports `no template reads replicaCont`, with the hint
+// `did you mean "replicaCount"?`. A key is reported if all of this holds:
+//
+// 1. The chart's defaults lack the key, but have a similar one that the user has not set.
+// 2. No template names the key.
+// 3. Helm's output stays the same when the key gets another value.
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { isWithin, parentOf, type FieldPath } from '../../../client/diagnostics/problem.js';
@@ -11,6 +15,7 @@ import { listChartFiles } from '../../repository/helm/chart-files.js';
 import { runHelmTemplate } from '../../repository/helm/helm-template.js';
 import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import { isArchive } from '../../repository/model/project-format.js';
+import type { HelmRun } from '../../repository/model/rendering.js';
 import type { CaseValues } from './case-values.js';
 import type { ChartChecksDeps } from './chart-checks.js';
 import { atValue, type Namer } from './chart-diagnostics.js';
@@ -18,6 +23,7 @@ import { listValuePaths, readTemplates } from './template-text.js';
 
 /** Testing a key costs up to two renderings. */
 const maxSuspects = 5;
+/** The value that a key gets for the test. Its length is unlikely to equal that of a real value. */
 const probe = 'zqprobe-of-an-unusual-length';
 
 export async function findUnreadValues(
@@ -26,42 +32,63 @@ export async function findUnreadValues(
   { context, selected }: ChartChecksDeps,
 ): Promise<Diagnostic[]> {
   const suspects = values.listGiven().flatMap((value) => {
-    const intended = findIntendedKey(value.path, values);
-    return intended === undefined ? [] : { value, intended };
+    const intendedKey = findIntendedKey(value.path, values);
+    return intendedKey === undefined ? [] : { value, intendedKey };
   });
   if (suspects.length === 0 || isArchive(run.path)) return [];
+  const usage = readValueUsage(run, values);
+  const unnamed = suspects.filter(({ value }) => !usage.namesKey(String(value.path.at(-1))));
+
+  const changesOutput = async (path: FieldPath): Promise<boolean> => {
+    const changed = await runHelmTemplate(values.withValue(path, probe), context);
+    // The texts cannot be compared, because generated passwords differ in each rendering.
+    return changed.stdout.length !== stdout.length || changed.stdout.includes(probe);
+  };
+  const warnings: Diagnostic[] = [];
+  for (const { value, intendedKey } of unnamed.slice(0, maxSuspects)) {
+    const { path } = value;
+    const at = value.locate();
+    if (at === undefined || (await changesOutput(path))) continue;
+    // The key may be correct, and belong to a template that these values disable. That is assumed
+    // if the intended key has no effect either.
+    const intendedPath = [...parentOf(path), intendedKey];
+    if (usage.mayReadUnnamed(path) && !(await changesOutput(intendedPath))) continue;
+    warnings.push(toWarning(path, intendedKey, at, selected.nameOf));
+  }
+  return warnings;
+}
+
+/** Describes which values a chart reads, as far as its text shows that. */
+interface ValueUsage {
+  /** Whether a key occurs as `.key` or `"key"`. */
+  readonly namesKey: (key: string) => boolean;
+  /**
+   * Whether a template may read a value although `namesKey` is false, as `toYaml .Values.resources`
+   * reads all keys below `resources`.
+   */
+  readonly mayReadUnnamed: (path: FieldPath) => boolean;
+}
+
+function readValueUsage(run: HelmRun, values: CaseValues): ValueUsage {
   // The values files are searched too, because a value can read another one through `tpl`.
   const text = [...readTemplates(run.path), ...values.files.map((it) => it.document)]
     .map((it) => it.text)
     .join('\n');
-  const words = new Set(text.match(/(?<=[."])\w[\w-]*/g));
-  const hasUnreadText = listChartFiles(run.path).some(
+  const namedKeys = new Set(text.match(/(?<=[."])\w[\w-]*/g));
+  // Packed subcharts and the files in `files/` may have templates too, but are not part of `text`.
+  const hasUnsearchedFiles = listChartFiles(run.path).some(
     (it) => isArchive(it) || it.startsWith('files'),
   );
-  const dependencies = dependenciesOf(run.chart).map(({ name, alias }) => alias || name);
-  // A disabled template may use the key without naming it, by copying its parent with `toYaml`.
-  const mayBeCopied = (path: FieldPath): boolean =>
-    hasUnreadText ||
-    ['global', ...dependencies].includes(String(path[0])) ||
-    listValuePaths(text).some((it) => isWithin(path, it));
-  const changesOutput = async (path: FieldPath): Promise<boolean> => {
-    const changed = await runHelmTemplate(values.withValue(path, probe), context);
-    // Only the lengths are compared, because random values differ in each rendering.
-    return changed.stdout.length !== stdout.length || changed.stdout.includes(probe);
+  const subchartKeys = dependenciesOf(run.chart).map(({ name, alias }) => alias || name);
+  const isPassedToSubchart = (path: FieldPath): boolean =>
+    ['global', ...subchartKeys].includes(String(path[0]));
+  return {
+    namesKey: (key) => namedKeys.has(key),
+    mayReadUnnamed: (path) =>
+      hasUnsearchedFiles ||
+      isPassedToSubchart(path) ||
+      listValuePaths(text).some((readPath) => isWithin(path, readPath)),
   };
-  const warnings: Diagnostic[] = [];
-  const unread = suspects.filter(({ value }) => !words.has(String(value.path.at(-1))));
-  for (const {
-    value: { path, locate },
-    intended,
-  } of unread.slice(0, maxSuspects)) {
-    const at = locate();
-    if (at === undefined || (await changesOutput(path))) continue;
-    // If the intended key has no effect either, the template that reads both may just be disabled.
-    if (mayBeCopied(path) && !(await changesOutput([...parentOf(path), intended]))) continue;
-    warnings.push(toWarning(path, intended, at, selected.nameOf));
-  }
-  return warnings;
 }
 
 function toWarning(path: FieldPath, intended: string, at: SourceField, nameOf: Namer): Diagnostic {
@@ -77,12 +104,16 @@ function toWarning(path: FieldPath, intended: string, at: SourceField, nameOf: N
     undefined,
     nameOf,
   );
-  // There is no excerpt, because a misspelled key such as `pasword` is not recognized as a
-  // credential.
+  // The line is not quoted in the report, because the value of a misspelled key such as `pasword`
+  // would not be recognized as a credential and hidden.
   return { ...warning, excerpt: undefined };
 }
 
-/** Returns a similar key of the defaults that the case does not set, if the defaults lack the path. */
+/**
+ * Returns the key that the last key of `path` probably misspells. The candidates are its siblings
+ * in the defaults that the user has not set. A path that the defaults have is not misspelled.
+ *
+ */
 function findIntendedKey(path: FieldPath, values: CaseValues): string | undefined {
   if (values.find(path, { isDefault: true }) !== undefined) return undefined;
   const parent = parentOf(path);

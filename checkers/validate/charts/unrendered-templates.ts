@@ -1,4 +1,6 @@
-// Lists the templates of a chart that have produced no object in any case, and so were not checked.
+// Lists the templates of a chart that have produced no object with any of the values that were
+// tried. A typical one is `templates/ingress.yaml` if nothing sets `ingress.enabled`. The report
+// names these templates, so that the user knows that they were not checked.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readText } from '../../repository/files/source-files.js';
@@ -10,30 +12,44 @@ import { realPathOf } from '../survey.js';
 import { listScopes } from './case-values.js';
 
 /**
- * Returns the unused templates and packed subcharts of the chart `top`.
- * @param used The real paths that have yielded an object.
+ * Returns the paths of the unused templates of a chart and its subcharts. A subchart in a `.tgz`
+ * archive is listed as a whole.
+ * @param used The real paths of the templates and archives that have produced an object.
  */
-export function listUnrenderedTemplates(top: string, used: ReadonlySet<string>): string[] {
-  return listScopes(top, []).flatMap(({ directory: chart }) => {
+export function listUnrenderedTemplates(topChart: string, used: ReadonlySet<string>): string[] {
+  return listScopes(topChart, []).flatMap(({ directory: chart }) => {
     const isIgnored = readHelmIgnore(chart);
-    const directory = join(chart, 'templates');
     const isUnused = (path: string): boolean => !used.has(realPathOf(path)) && !isIgnored(path);
-    const templates = (existsSync(directory) ? listChartFiles(directory) : [])
-      .filter((name) => !name.endsWith('NOTES.txt') && !name.startsWith('.'))
-      .map((name) => join(directory, name))
-      .filter(
-        (path) =>
-          isUnused(path) && roleInChart({ path, chart, text: readText(path) }) === 'template',
-      );
-    // Only a subchart with a `condition` counts. One that is always enabled and yields nothing is a
-    // library.
-    const optional = dependenciesOf(chart).filter(
-      (it) => it.condition !== '' && it.directory === undefined,
-    );
-    const archives = listSubcharts(chart).filter(
-      ({ path, name }) =>
-        isArchive(path) && isUnused(path) && optional.some((it) => it.name === name),
-    );
-    return [...templates, ...archives.map(({ path }) => path)];
+    const templates = listFilesInTemplates(chart)
+      .filter(isUnused)
+      .filter((path) => isMeantToPrintObjects(path, chart));
+    return [...templates, ...listConditionalArchives(chart).filter(isUnused)];
   });
+}
+
+/** Returns the files below `templates/`, without NOTES.txt and hidden files. */
+function listFilesInTemplates(chart: string): string[] {
+  const directory = join(chart, 'templates');
+  if (!existsSync(directory)) return [];
+  return listChartFiles(directory)
+    .filter((name) => !name.endsWith('NOTES.txt') && !name.startsWith('.'))
+    .map((name) => join(directory, name));
+}
+
+/** The result is false for `_helpers.tpl`, and for a template that only validates the values. */
+const isMeantToPrintObjects = (path: string, chart: string): boolean =>
+  roleInChart({ path, chart, text: readText(path) }) === 'template';
+
+/**
+ * Returns the archives in `charts/` whose dependency has a `condition` in Chart.yaml. A subchart
+ * without a condition is always rendered, so if it produces no object, it is a library chart.
+ */
+function listConditionalArchives(chart: string): string[] {
+  // A `file://` dependency has a `directory`, whose templates are listed one by one instead.
+  const conditional = dependenciesOf(chart).filter(
+    ({ condition, directory }) => condition !== '' && directory === undefined,
+  );
+  return listSubcharts(chart)
+    .filter(({ path, name }) => isArchive(path) && conditional.some((it) => it.name === name))
+    .map(({ path }) => path);
 }

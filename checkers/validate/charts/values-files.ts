@@ -1,4 +1,12 @@
-// Finds the values files with which a chart is rendered, apart from those that a delivery names.
+// Finds the values files with which a chart of the repository is checked. Helm renders the chart
+// once with each of them. There are two groups:
+//
+// - Complete files must have all the values that the chart requires. They are `ci/*-values.yaml`,
+//   and the files that the user names with --each-values or with the setting `eachValues`.
+// - Partial files may rely on values from elsewhere. They are found by their names beside
+//   Chart.yaml, such as `values-prod.yaml`.
+//
+// The values of HelmReleases and Applications are not collected here.
 import { basename, isAbsolute, join } from 'node:path';
 import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import { expandPathPattern } from '../../repository/files/path-pattern.js';
@@ -13,16 +21,19 @@ import { realPathOf } from '../survey.js';
 
 /** The chart-testing tool installs a chart once with each of these files. */
 const ciValues = 'ci/*-values.yaml';
+/** Matches `values-prod.yaml` and `values.prod.yml`, but not `values.schema.yaml`. */
 const partialFileName = /^values[-.](?!schema\.).+\.ya?ml$/;
+/** Matches a file that the user is meant to copy and fill in, such as `values.example.yaml`. */
 const exampleName = /[-.](?:example|sample|template|tmpl|tpl|dist)\.ya?ml$/;
+/** Matches the text of a file that git-crypt, Ansible Vault or SOPS has encrypted. */
 const encrypted = /^\0GITCRYPT|^\$ANSIBLE_VAULT|^sops:/m;
+/** Matches a line or a value that starts with Go or Jinja template syntax: `host: {{ host }}`. */
 const unquotedAction = /(?:^|[:-] ) *\{[{%]/m;
+/** Matches a YAML block scalar, such as `config: |` with the indented lines below it. */
 const blockScalar = /^( *).*[:-] +[|>][-+\d]*\r?\n(?:\1 .*|\r?\n)*/gm;
 
 export interface ValuesFiles {
-  /** The files of `ci/` and `eachValues`. Each must have all the values that the chart requires. */
   readonly complete: readonly string[];
-  /** Files such as `values-prod.yaml`, which may need others. */
   readonly partial: readonly string[];
   /** Whether `eachValues` matches a file. */
   readonly hasRequested: boolean;
@@ -30,54 +41,61 @@ export interface ValuesFiles {
   readonly refusedPatterns: readonly string[];
 }
 
-/** Whether another tool must decrypt or render the file before Helm can read it. */
-function needsOtherTool(file: string): boolean {
-  const text = readText(file);
-  if (encrypted.test(text)) return true;
-  return (
-    unquotedAction.test(text.replaceAll(blockScalar, '')) &&
-    parseFields(file, text).some(({ document }) => document.error)
-  );
-}
-
-/** A file such as `values-configmap.yaml` may be the object from which Flux takes the values. */
-function isManifest(file: string): boolean {
-  const text = readText(file);
-  return [/^apiVersion:/m, /^kind:/m, /^metadata:/m].every((key) => key.test(text));
-}
-
-/**
- * Whether a file can be a case. One that Git ignores is left out, as it has a developer's own
- * settings.
- */
-const isUsable = (file: string): boolean =>
-  !exampleName.test(file) && !needsOtherTool(file) && !isManifest(file) && !isIgnoredByGit(file);
-
 export async function findValuesFiles(
   chart: string,
   { run, results, survey }: { run: Run; results: DeployedResults; survey: Survey },
 ): Promise<ValuesFiles> {
-  const match = async (pattern: string): Promise<string[]> =>
+  // A relative pattern is matched in the chart's directory.
+  const listMatches = async (pattern: string): Promise<string[]> =>
     (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(isFile);
   const isInRepository = (file: string): boolean => !leadsOut(survey.repository.root, file);
-  // Only a flag may name a file outside the repository, because a pull request can change the
-  // settings.
+  // Only the flag --each-values may name a file outside the repository. The settings file may not,
+  // because a pull request could change that file to read other files on the CI machine.
+  // `run.bounds.eachValues` is set only if the patterns come from the settings file.
   const isFromFlag = run.bounds?.eachValues === undefined;
   const requested: string[] = [];
   const refusedPatterns: string[] = [];
   for (const pattern of run.settings.eachValues) {
-    for (const file of await match(pattern)) {
+    for (const file of await listMatches(pattern)) {
       results.usedPatterns.add(pattern);
       if (isFromFlag || isInRepository(file)) requested.push(file);
       else refusedPatterns.push(pattern);
     }
   }
-  const ciFiles = (await match(ciValues)).filter(isInRepository);
+  const ciFiles = (await listMatches(ciValues)).filter(isInRepository);
   const complete = [...new Set([...ciFiles, ...requested].map(realPathOf))];
-  const partial = (await match('values*'))
+  // A file that a HelmRelease or an Application uses has been checked with that object's values.
+  const isCheckedElsewhere = (file: string): boolean =>
+    complete.includes(file) || results.usedValues.has(file);
+  const partial = (await listMatches('values*'))
     .filter((file) => partialFileName.test(basename(file)) && isInRepository(file))
     .filter((file) => !run.matchesExclude(pathNameOf(file), '.') && isUsable(file))
     .map(realPathOf)
-    .filter((file) => !complete.includes(file) && !results.usedValues.has(file));
+    .filter((file) => !isCheckedElsewhere(file));
   return { complete, partial, hasRequested: requested.length > 0, refusedPatterns };
+}
+
+/**
+ * Whether a file that is named like a values file can be passed to Helm as it is. A file that Git
+ * ignores is left out, because it has one developer's own settings.
+ */
+const isUsable = (file: string): boolean =>
+  !exampleName.test(file) && !needsOtherTool(file) && !isManifest(file) && !isIgnoredByGit(file);
+
+/** Whether another tool must decrypt or render the file before Helm can read it. */
+function needsOtherTool(file: string): boolean {
+  const text = readText(file);
+  if (encrypted.test(text)) return true;
+  // Inside a block scalar, `{{` is ordinary text, as in a Prometheus alert.
+  const hasTemplateSyntax = unquotedAction.test(text.replaceAll(blockScalar, ''));
+  return hasTemplateSyntax && parseFields(file, text).some(({ document }) => document.error);
+}
+
+/**
+ * Whether a file has a Kubernetes object. For example, `values-configmap.yaml` may be the ConfigMap
+ * from which a HelmRelease takes its values.
+ */
+function isManifest(file: string): boolean {
+  const text = readText(file);
+  return [/^apiVersion:/m, /^kind:/m, /^metadata:/m].every((key) => key.test(text));
 }

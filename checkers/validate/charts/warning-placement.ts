@@ -1,6 +1,14 @@
-// Places a warning about Helm's output at the value that causes it, or else at the template's line.
-// chart-placement.ts does that for an error by rendering the chart again. A repository may keep a
-// warning in each of a hundred cases for years, so this file only reads the templates and the values.
+// Finds the place at which to report a warning about Helm's output. For example, the warning about
+// the quantity `1.2Gi` belongs at `size: 1.2Gi` in values.yaml, if the template prints
+// `{{ .Values.size }}` there.
+//
+// 1. chart-outlines.ts finds the template line that has printed the field.
+// 2. printed-value.ts finds the value that this line has printed, if a value can be the cause.
+// 3. The warning is reported at that value, or else at the template line.
+//
+// For an error, chart-placement.ts does the same more exactly, by rendering the chart again. That
+// would be too slow here, because a repository may keep a warning in each of a hundred renderings
+// for years. So this file only reads the templates and the values.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -23,6 +31,7 @@ import { textOf } from './template-text.js';
 export class WarningPlacement {
   readonly #cases: RenderedCases;
   readonly #nameOf: Namer;
+  /** The outlines of each chart's templates, by the chart's directory. */
   readonly #outlines = new Map<string, ChartOutlines>();
 
   constructor(cases: RenderedCases, nameOf: Namer) {
@@ -40,7 +49,7 @@ export class WarningPlacement {
     const { file } = mistake.written;
     const { chart } = chartCase.run;
     const outlines = getOrCompute(this.#outlines, chart, () => new ChartOutlines(chart));
-    // The warnings of a pulled chart are never shown.
+    // The templates of a downloaded chart are not searched, because its warnings are never shown.
     const printing = chartCase.isPulled === true ? undefined : outlines.findLine(mistake);
     if (printing === undefined) return atTemplate(warning, file, undefined, nameOf);
 
@@ -52,6 +61,8 @@ export class WarningPlacement {
       at === undefined
         ? atTemplate(warning, file, line, nameOf)
         : { ...atValue(warning, mistake.problem, at, document, nameOf), through };
+    // The tag records that the warning has left its template for a values file or a helper, so that
+    // the user can still select, ignore and exclude the warning by the template's path.
     return placed.file === nameOf(file) ? placed : withFact(placed, 'placed-outside-template');
   }
 
@@ -62,7 +73,8 @@ export class WarningPlacement {
     catalog: KindCatalog,
   ): ChartValue | undefined {
     if (problem === undefined) return undefined;
-    // If the template spells out the key, a value can be at fault only for the field's content.
+    // If the key is literal text of the template, and not the output of an action such as `toYaml`,
+    // a value can be at fault only for the field's content.
     if (!printing.isInserted) {
       const hasAction = textOf(printing.line).includes('{{');
       if (!hasAction || concernsKey(problem, written, catalog)) return undefined;
@@ -72,20 +84,24 @@ export class WarningPlacement {
   }
 }
 
-/** Whether the warning would stay with another value, as that about a deprecated field does. */
+/**
+ * Whether a warning is about the presence of a field, and not about its content. For example, the
+ * warning about a deprecated field stays whatever the field's value is.
+ */
 function concernsKey(
   problem: Problem,
   { value: object = null }: SourceField,
   catalog: KindCatalog,
 ): boolean {
-  // A value such as a node port is outside the default range.
+  // This code is about content, such as a node port outside the default range.
   if (problem.code === 'cluster-dependent') return false;
-  // The other codes, such as `dropped-field`, are about a field's presence.
+  // Apart from `server-warning`, the remaining codes are about presence, as `dropped-field` is.
   if (problem.code !== 'server-warning') return true;
   const value = memberAt(object, problem.path) ?? null;
   if (typeof value === 'object') return true;
-  // The API server has warnings of both types, so the object is checked again with another value.
-  // "1" is valid as a name, as a label and as a quantity.
+  // A `server-warning` can be about either, so the object is checked again with other content in
+  // the field. A string is replaced by "1", which is valid as a name, a label and a quantity.
+  //
   const changed = toDocument(withValueAt(object, problem.path, otherThan(value, '1')));
   return checkDocument('', changed, catalog, {}).diagnostics.some(
     ({ message }) => message === problem.message,
