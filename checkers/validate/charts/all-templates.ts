@@ -1,9 +1,19 @@
-// Implements --all-templates for one chart: it renders the chart with generated values that enable
-// more templates, and checks the new output. The values are only samples, so it reports only
-// mistakes that no value can cause, such as an unknown field.
+// Implements --all-templates for one chart. A template inside `{{ if .Values.ingress.enabled }}` is
+// not checked unless some values enable it, so this file makes such values up:
+//
+// 1. It starts from values with which the chart is known to render, usually the defaults.
+// 2. It adds the edits of generated-values.ts, such as `ingress.enabled=true`. If Helm then fails,
+//    it bisects the edits, and keeps those that work.
+// 3. It checks the objects that earlier renderings did not have.
+// 4. It reports each mistake with a short `helm template --set …` command that reproduces it.
+//
+// The made-up values are only samples, and may be wrong for the chart. So only a mistake that no
+// sample can have caused is reported, such as an unknown field, and only as a warning.
 import { join } from 'node:path';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { FileResult } from '../../../client/diagnostics/file-result.js';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { isError, isWithin } from '../../../client/diagnostics/problem.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import type { SourceField } from '../../repository/files/source-files.js';
@@ -19,6 +29,7 @@ import type { Capabilities } from '../../repository/model/chart.js';
 import type { Position } from '../../repository/model/rendering.js';
 import { hasFact, withFact } from '../findings/facts.js';
 import { resultOf, type Input } from '../input.js';
+import type { CaseValues } from './case-values.js';
 import type { ChartCase } from './chart-case.js';
 import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
 import { atTemplate, mistakeKeyOf } from './chart-diagnostics.js';
@@ -34,10 +45,11 @@ import {
   mayNeedOtherChart,
   missesBuiltInObject,
   unknownHelper,
+  type Failure,
 } from './helm-failure.js';
 import { listValuePaths, readTemplates, type TemplateText } from './template-text.js';
 
-/** A case that Helm has rendered. */
+/** A case (one chart with one set of values) that Helm has rendered without an error. */
 export interface RenderedCase {
   readonly chartCase: ChartCase;
   readonly input: ChartInput;
@@ -48,23 +60,45 @@ export interface RenderedCase {
 type Deps = ChartChecksDeps & { readonly checks: ChartChecks };
 type Edits = readonly ValueEdit[];
 
+/** An object that Helm has rendered with generated values. */
+interface GeneratedObject {
+  /** The input that checks the object, and finds the causes of its mistakes. */
+  readonly input: Input;
+  /** The path of the object's template. */
+  readonly template: string;
+  readonly edits: Edits;
+}
+
 const maxRenderingsPerRound = 20;
 const reportedCodes = ['unknown-field', 'wrong-type', 'unknown-kind', 'not-an-object'];
 
 /**
- * Whether no sample can have caused a mistake. An invalid value counts if it has a fix, like `tcp`.
+ * Whether a mistake is of a kind that samples do not cause. An invalid value counts only if it has
+ * a fix, as `tcp` has in `TCP`, because a sample is not that close to a valid value.
  */
 const isReportable = ({ code, fixes }: Diagnostic): boolean =>
   reportedCodes.includes(code) || (code === 'invalid-value' && fixes !== undefined);
 
-/** Whether the chart itself has the faulty value, in its values or as the literal text of a template. */
+/**
+ * Whether the chart itself has the faulty value, in its values or as literal text of a template.
+ * That is so if the line at which the mistake is reported has no `{{`.
+ */
 const isWrittenOut = ({ excerpt = [] }: Diagnostic): boolean =>
   excerpt.some(({ mark, text }) => mark !== undefined && !text.includes('{{'));
 
+/** Like `isReportable`, this rules out false alarms, but only once the mistake's cause is known. */
 const mayComeFromSample = (placed: Diagnostic): boolean =>
   hasFact(placed, 'from-missing-value') ||
   (placed.code === 'invalid-value' && !isWrittenOut(placed));
 
+/**
+ * Whether Helm has failed because a template misspells a value, includes an unknown named template,
+ * or does not reach a built-in object such as `.Release`. No sample can cause that.
+ */
+const isWrongName = (failure: Failure, error: string, values: CaseValues): boolean =>
+  failure.isMisspelled === true || missesBuiltInObject(error, values) || unknownHelper.test(error);
+
+/** Adds the command, and the tag for which findings/filters.ts makes the finding a warning. */
 const asGenerated = (diagnostic: Diagnostic, command: string): Diagnostic =>
   withFact({ ...diagnostic, command }, 'from-generated-values');
 
@@ -73,7 +107,9 @@ export class AllTemplates {
   readonly #capabilities: Capabilities;
   readonly #deps: Deps;
   readonly #templates: readonly TemplateText[];
+  /** Caches the renderings by their flags. Its size is the number of renderings so far. */
   readonly #renderings = new Map<string, Promise<ChartRendering>>();
+  /** The text of each object that has been checked, so that an unchanged one is skipped. */
   readonly #checkedTexts: Set<string>;
 
   constructor(start: RenderedCase, capabilities: Capabilities, deps: Deps) {
@@ -84,6 +120,7 @@ export class AllTemplates {
     this.#deps = deps;
     this.#templates = readTemplates(start.input.chart);
     this.#checkedTexts = new Set(start.documents.map(({ document }) => document.text));
+    // A sample may end up in a Secret, and reports would then hide that word everywhere.
     deps.context.secrets.addPublicWords([sampleText]);
   }
 
@@ -93,9 +130,11 @@ export class AllTemplates {
     let kept: Edits = [];
     for (const round of rounds) {
       const edits = listValueEdits(round, input.chart, values, this.#templates);
-      kept = await this.#keepRenderable(kept, edits, this.#renderings.size + maxRenderingsPerRound);
-      if (kept.length + input.prepared.askedApis.names.length > 0)
-        this.#addObjects(await this.#render(kept), kept);
+      const maxRenderings = this.#renderings.size + maxRenderingsPerRound;
+      kept = await this.#keepRenderable(kept, edits, maxRenderings);
+      // Even without an edit, the output may be new if the chart asks for the API of a CRD.
+      const mayHaveNewOutput = kept.length > 0 || input.prepared.askedApis.names.length > 0;
+      if (mayHaveNewOutput) this.#addObjects(await this.#render(kept), kept);
     }
   }
 
@@ -124,42 +163,47 @@ export class AllTemplates {
       await this.#addFailure(error, kept, edits);
       return kept;
     }
-    // The split separates the edits that the failing template reads, because the others usually all
-    // work.
+    // The edits that the failing template reads are split off, because the others usually all work.
+    // If that does not divide the edits, they are halved.
+    const isProperSubset = (subset: Edits): boolean =>
+      subset.length > 0 && subset.length < edits.length;
     const suspects =
-      this.#listNarrowings(edits, this.#locate(error)).find(
-        (it) => it.length > 0 && it.length < edits.length,
-      ) ?? edits.slice(edits.length >> 1);
+      this.#listRelevantSubsets(edits, this.#locate(error)).find(isProperSubset) ??
+      edits.slice(Math.floor(edits.length / 2));
     const others = edits.filter((it) => !suspects.includes(it));
-    return this.#keepRenderable(
-      await this.#keepRenderable(kept, others, maxRenderings),
-      suspects,
-      maxRenderings,
-    );
+    const keptWithOthers = await this.#keepRenderable(kept, others, maxRenderings);
+    return this.#keepRenderable(keptWithOthers, suspects, maxRenderings);
   }
 
   #locate(error: string): Position | undefined {
     return new TemplateFiles(this.#start.input.chart).locateError(error);
   }
 
-  /** Returns the edits that a place in a template is likely to depend on, the smallest set first. */
-  #listNarrowings(edits: Edits, at: Position | undefined): Edits[] {
+  /**
+   * Returns three guesses at the edits on which a line of a template depends, the smallest first:
+   * 1. Those that the lines nearby read, or the template's first `if`, which usually encloses it.
+   * 2. The same, and all booleans that the template reads.
+   * 3. All that the template reads.
+   */
+  #listRelevantSubsets(edits: Edits, at: Position | undefined): Edits[] {
     const { text = '', lines = [] } = this.#templates.find(({ file }) => file === at?.file) ?? {};
-    const readIn = (part: string): Edits => {
-      const paths = listValuePaths(part);
+    const listEditsReadIn = (templateText: string): Edits => {
+      const paths = listValuePaths(templateText);
       return edits.filter(({ path }) => paths.some((it) => isWithin(path, it)));
     };
-    // The first `if` usually enables the whole template, and the lines nearby enable this line.
     const line = at?.line ?? 0;
-    const near = [
-      lines.find((it) => /\{\{-?\s*if\b/.test(it)),
-      ...lines.slice(Math.max(0, line - 3), line + 1),
-    ];
-    const nearEdits = readIn(near.join('\n'));
-    const withSwitches = readIn(text).filter((it) => it.value === true || nearEdits.includes(it));
-    return [nearEdits, withSwitches, readIn(text)];
+    const firstCondition = lines.find((it) => /\{\{-?\s*if\b/.test(it));
+    const nearbyLines = lines.slice(Math.max(0, line - 3), line + 1);
+    const nearby = listEditsReadIn([firstCondition, ...nearbyLines].join('\n'));
+    const inTemplate = listEditsReadIn(text);
+    const nearbyAndBooleans = inTemplate.filter((it) => it.value === true || nearby.includes(it));
+    return [nearby, nearbyAndBooleans, inTemplate];
   }
 
+  /**
+   * Describes a rendering with generated values. It is partial and optional, so a value that is
+   * still missing causes neither an error nor a warning.
+   */
   #caseOf({ run }: ChartRendering): ChartCase {
     return {
       run,
@@ -188,14 +232,12 @@ export class AllTemplates {
     );
     if (this.#start.chartCase.lacksChart === true && mayNeedOtherChart(error, chartCase.run.chart))
       return;
-    const isCertain = missesBuiltInObject(error, values) || unknownHelper.test(error);
-    if (
-      explanation.type !== 'bad-output' &&
-      !(explanation.type === 'failed' && (isCertain || explanation.isMisspelled === true))
-    )
-      return;
+    if (explanation.type !== 'bad-output' && explanation.type !== 'failed') return;
+    // Invalid YAML is the template's fault. Any other failure counts only if it is a wrong name.
+    if (explanation.type === 'failed' && !isWrongName(explanation, error, values)) return;
+
     const at = this.#locate(error);
-    const guesses = this.#listNarrowings(kept, at).map((it) => [...it, ...culprit]);
+    const guesses = this.#listRelevantSubsets(kept, at).map((it) => [...it, ...culprit]);
     // Errors are compared without their line numbers, which change with the other values.
     const withoutNumbers = (text = ''): string => text.replaceAll(/\d+/g, '');
     const command = await this.#findCommand(
@@ -211,6 +253,8 @@ export class AllTemplates {
       line,
       selected.nameOf,
     );
+    // If the template has printed invalid YAML, the first mistake in that output replaces Helm's
+    // message, which has no line in the template.
     checks.addFinding(chartCase, failure, async (_, catalog) => {
       const found =
         explanation.type === 'bad-output'
@@ -220,43 +264,50 @@ export class AllTemplates {
     });
   }
 
+  /** Has the new objects of a rendering checked. Their mistakes pass through `#placeMistakes`. */
   #addObjects(rendering: ChartRendering, edits: Edits): void {
     if (rendering.error !== undefined) return;
-    this.#deps.checks.addDocuments(
-      this.#caseOf(rendering),
-      rendering.documents,
-      (input, written) => {
-        const { text } = written.document;
-        if (this.#checkedTexts.has(text)) return undefined;
-        this.#checkedTexts.add(text);
-        const place: Input['place'] = async (result, catalog) => {
-          const diagnostics: Diagnostic[] = [];
-          for (const found of result.diagnostics.filter((it) => this.#claim(it))) {
-            const [placed] =
-              (await input.place?.({ ...result, diagnostics: [found] }, catalog))?.diagnostics ??
-              [];
-            if (placed === undefined || mayComeFromSample(placed)) continue;
-            const hasMistake = ({ file, document }: SourceField): boolean =>
-              file === written.file &&
-              checkDocument(input.name, document, catalog, { isListed: true }).diagnostics.some(
-                (it) => mistakeKeyOf(it) === mistakeKeyOf(found),
-              );
-            const line = placed.through?.line ?? placed.range?.line ?? 0;
-            const guesses = this.#listNarrowings(edits, { file: written.file, line });
-            const command = await this.#findCommand(guesses, edits, (it) =>
-              it.documents.some(hasMistake),
-            );
-            diagnostics.push(asGenerated(placed, command));
-          }
-          return { ...result, diagnostics };
-        };
-        return { ...input, place };
-      },
-    );
+    const adapt = (input: Input, written: SourceField): Input | undefined => {
+      const { text } = written.document;
+      if (this.#checkedTexts.has(text)) return undefined;
+      this.#checkedTexts.add(text);
+      const object = { input, template: written.file, edits };
+      return { ...input, place: (result, catalog) => this.#placeMistakes(object, result, catalog) };
+    };
+    this.#deps.checks.addDocuments(this.#caseOf(rendering), rendering.documents, adapt);
   }
 
-  /** Whether a mistake is to be reported. It is also recorded, so that it is reported only once. */
-  #claim(found: Diagnostic): boolean {
+  /**
+   * Returns the new mistakes of an object that no sample causes, with their places and commands.
+   */
+  async #placeMistakes(
+    { input, template, edits }: GeneratedObject,
+    result: FileResult,
+    catalog: KindCatalog,
+  ): Promise<FileResult> {
+    const diagnostics: Diagnostic[] = [];
+    for (const found of result.diagnostics.filter((it) => this.#recordIfNew(it))) {
+      const placedResult = await input.place?.({ ...result, diagnostics: [found] }, catalog);
+      const placed = placedResult?.diagnostics[0];
+      if (placed === undefined || mayComeFromSample(placed)) continue;
+      const hasMistake = ({ file, document }: SourceField): boolean =>
+        file === template &&
+        checkDocument(input.name, document, catalog, { isListed: true }).diagnostics.some(
+          (it) => mistakeKeyOf(it) === mistakeKeyOf(found),
+        );
+      // If the mistake is reported at a value, `through` has the line of the template.
+      const line = placed.through?.line ?? placed.range?.line ?? 0;
+      const guesses = this.#listRelevantSubsets(edits, { file: template, line });
+      const command = await this.#findCommand(guesses, edits, (rendering) =>
+        rendering.documents.some(hasMistake),
+      );
+      diagnostics.push(asGenerated(placed, command));
+    }
+    return { ...result, diagnostics };
+  }
+
+  /** Records a reportable error that no rendering has shown before, and returns whether it did. */
+  #recordIfNew(found: Diagnostic): boolean {
     const { foundMistakes } = this.#deps.checks;
     // A generated map has the keys `sample-a` and `sample-b`, which show one mistake twice.
     const key = mistakeKeyOf(found).replace(/sample-\w/, '');
@@ -279,12 +330,15 @@ export class AllTemplates {
     return this.#formatCommand(all);
   }
 
-  /** The inline values of a delivery are left out, because they may come from a Secret. */
+  /**
+   * The command leaves out the inline values of a HelmRelease or an Application, because they may
+   * come from a Secret.
+   */
   #formatCommand(edits: Edits): string {
     const { chart, values, prepared } = this.#start.input;
     const { names } = prepared.askedApis;
-    // The run has rendered a copy with the dependencies added, so the user's command must add them
-    // too.
+    // If `validate` has rendered a copy of the chart with the dependencies added, the user's
+    // command must add them too.
     const lacksDependencies = prepared.path !== chart && dependenciesOf(chart).length > 0;
     const args = [
       portableNameOf(chart) || '.',

@@ -1,7 +1,13 @@
-// Turns each object in Helm's output into an input. The input's `check` finds its mistakes, and its
-// `place` then moves them to the user's templates or values. The steps are separate because placing
-// may need further renderings.
-import { dirname, join, relative } from 'node:path';
+// Checks the objects that Helm has rendered, and reports each mistake in the user's own files. Each
+// object becomes an `Input`, whose two functions the run calls later:
+//
+// 1. `check` finds the mistakes in Helm's output, such as the invalid `type: Clusterip`.
+// 2. `place` moves each of them to its cause, such as `service.type` in values.yaml or a line of a
+//    template. This is a separate step because it may run Helm again. It also adds facts, which are
+//    the tags by which findings/filters.ts drops or downgrades a finding.
+//
+// A case is one chart with one set of values, and its `owner` is the HelmRelease or the Application
+// that deploys it.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -14,9 +20,7 @@ import { listWithDependencies } from '../../repository/helm/chart-dependencies.j
 import { readHelmMajorVersion } from '../../repository/helm/helm-template.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
-import type { CompleteChart } from '../../repository/model/chart.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
-import { LacksDependency, NotPublished, NotRendered } from '../../repository/model/not-rendered.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
@@ -34,12 +38,11 @@ import { withFact } from '../findings/facts.js';
 import { mayBeFilledIn, withPlaceholderFact } from '../findings/placeholders.js';
 import { findingInput, type Input } from '../input.js';
 import { listPatchEdits } from '../kustomize/edits.js';
-import { placeAtLine, Placement } from '../kustomize/placement.js';
+import { Placement } from '../kustomize/placement.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import { toCandidate } from '../kustomize/target.js';
 import { traceField, type Trace } from '../kustomize/trace-field.js';
 import { realPathOf } from '../survey.js';
-import { findRefusedDependencies } from './case-warnings.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
 import {
   atTemplate,
@@ -48,7 +51,7 @@ import {
   toRepeatedKeyWarning,
   withoutRepeatedWarnings,
 } from './chart-diagnostics.js';
-import type { OutputMistake } from './chart-placement.js';
+import type { Cause, OutputMistake } from './chart-placement.js';
 import { EmptyDefaults } from './empty-defaults.js';
 import { tryOnOtherValues } from './combined-values.js';
 import {
@@ -60,6 +63,7 @@ import {
 import { declaringFileOf, placeInRepository } from './pulled-chart.js';
 import { RenderedCases } from './rendered-cases.js';
 import { findMisplacedIndent } from './template-mistakes.js';
+import { UncheckedCharts } from './unchecked-charts.js';
 import { WarningPlacement } from './warning-placement.js';
 
 export interface ChartChecksDeps {
@@ -69,28 +73,30 @@ export interface ChartChecksDeps {
   readonly results: DeployedResults;
 }
 
-/** The fields of a case that are available before Helm runs. */
-type ChartRequest = Partial<Omit<ChartCase, 'run'>> & Pick<ChartCase, 'isRequested'>;
-
+/** Changes the input of one document, or drops it by returning undefined. */
 type InputAdapter = (input: Input, written: SourceField) => Input | undefined;
 
 /** One object of a case. */
 interface ChartObject {
   readonly chartCase: ChartCase;
-  /** The document in Helm's output. */
+  /** The document in Helm's output. Its `file` is the template. */
   readonly written: SourceField;
   /** The applied document, which differs if kustomize has changed the object. */
   readonly document: ParsedDocument;
-  /** Returns the edit, or the field of `written`, from which a field of `document` comes. */
+  /**
+   * If kustomize has changed the object, returns the origin of a field of `document`: an edit such
+   * as a patch, or a field of `written`.
+   */
   readonly trace?: (path: FieldPath) => Trace;
 }
 
 export class ChartChecks {
   readonly cases: RenderedCases;
   readonly emptyDefaults: EmptyDefaults;
+  readonly unchecked: UncheckedCharts;
   readonly #deps: ChartChecksDeps;
   readonly #warnings: WarningPlacement;
-  /** The `mistakeKeyOf` each mistake so far, so that --all-templates does not report one again. */
+  /** The keys (`mistakeKeyOf`) of the mistakes so far, which --all-templates must not repeat. */
   readonly foundMistakes = new Set<string>();
   /**
    * Caches the results of valid built-in objects by their text, because cases share most objects.
@@ -102,6 +108,7 @@ export class ChartChecks {
     this.#deps = deps;
     this.cases = new RenderedCases(deps);
     this.emptyDefaults = new EmptyDefaults({ ...deps, cases: this.cases });
+    this.unchecked = new UncheckedCharts(deps);
     this.#warnings = new WarningPlacement(this.cases, deps.selected.nameOf);
   }
 
@@ -110,8 +117,8 @@ export class ChartChecks {
   }
 
   /**
-   * Adds an input for each document.
-   * @param adapt Changes an input, or drops it by returning undefined.
+   * Adds an input for each document of Helm's output.
+   * @param adapt Is given only by --all-templates, whose mistakes are filtered further.
    */
   addDocuments(
     chartCase: ChartCase,
@@ -125,7 +132,11 @@ export class ChartChecks {
     );
   }
 
-  /** Adds the output of a HelmRelease that has post-renderers. */
+  /**
+   * Adds the objects of a HelmRelease that has post-renderers.
+   * @param output Helm's own output.
+   * @param manifests The objects after the post-renderers have patched them.
+   */
   addPostRendered(
     chartCase: ChartCase,
     output: { documents: readonly SourceField[]; manifests: readonly RenderedManifest[] },
@@ -134,6 +145,8 @@ export class ChartChecks {
     const { owner } = chartCase;
     if (owner === undefined) return;
     const { provenance } = this.#deps;
+    // A document that could not be read as an object has not reached the post-renderers, so it is
+    // checked as Helm has printed it.
     const readable = new Set(output.manifests.map(({ written }) => written?.document));
     this.addDocuments(
       chartCase,
@@ -156,7 +169,10 @@ export class ChartChecks {
     );
   }
 
-  /** Adds the objects of the `helmCharts` in a build. */
+  /**
+   * Adds the objects of a kustomize build that come from `helmCharts`, as they are after the
+   * kustomization's edits, such as patches.
+   */
   addEdited(
     manifests: readonly RenderedManifest[],
     trees: readonly SelectedTree[],
@@ -178,6 +194,7 @@ export class ChartChecks {
     this.#addObjects(objects);
   }
 
+  /** Returns the case for an entry of `helmCharts` in the kustomization `tree`. */
   caseOfEntry(run: HelmRun, tree: Tree | undefined, owner?: KubeObject): ChartCase {
     const name = portableNameOf(tree?.top.file ?? run.chart);
     return {
@@ -191,44 +208,58 @@ export class ChartChecks {
   }
 
   #addObjects(objects: readonly ChartObject[], adapt?: InputAdapter): void {
-    const { results, selected } = this.#deps;
     const counts = new Map<string, number>();
-    for (const each of objects) {
-      const { chartCase, written, document } = each;
+    for (const object of objects) {
+      const { chartCase, written } = object;
       this.#markRendered(chartCase);
-      results.usedTemplates.add(realPathOf(written.file));
-      // An object's name depends on the release, so its template, kind and position identify it.
-      const key = `${written.file}\n${getString(written.value, 'kind')}`;
-      counts.set(key, (counts.get(key) ?? 0) + 1);
-      const problems = new Map<Diagnostic, Problem>();
-      const name = selected.nameOf(realPathOf(written.file));
-      const input: Input = {
-        name,
-        role: 'complete',
-        facts: chartCase.isRequested
-          ? ['installed-by-helm']
-          : ['installed-by-helm', 'unrequested-chart'],
-        chartCase: chartCase.name,
-        objectId: `${key}\n${counts.get(key) ?? 0}`,
-        check: (catalog, options) => {
-          const result = this.#check(name, document, catalog, options, problems);
-          if (adapt === undefined)
-            for (const it of result.diagnostics) this.foundMistakes.add(mistakeKeyOf(it));
-          return result;
-        },
-        place: async (checked, catalog) => {
-          const result = (await this.#needsServerSideCheck(chartCase, checked))
-            ? this.#check(name, document, catalog, { isServerSide: true, mayBeFilledIn }, problems)
-            : checked;
-          const placed = await Promise.all(
-            result.diagnostics.map((it) => this.#place(it, problems.get(it), each, catalog)),
-          );
-          return { ...result, diagnostics: withoutRepeatedWarnings(placed.flat()) };
-        },
-      };
+      this.#deps.results.usedTemplates.add(realPathOf(written.file));
+      // The report counts an object once, however many cases render it. Its name differs between
+      // releases, so its ID says instead that it is, for example, the second Service of a template.
+      const templateAndKind = `${written.file}\n${getString(written.value, 'kind')}`;
+      const ordinal = (counts.get(templateAndKind) ?? 0) + 1;
+      counts.set(templateAndKind, ordinal);
+      const input = this.#createInput(object, {
+        objectId: `${templateAndKind}\n${ordinal}`,
+        // --all-templates records its own mistakes, once it has seen that they are new.
+        recordsMistakes: adapt === undefined,
+      });
       const adapted = adapt === undefined ? input : adapt(input, written);
       if (adapted !== undefined) this.#addInput(chartCase, adapted);
     }
+  }
+
+  #createInput(
+    object: ChartObject,
+    { objectId, recordsMistakes }: { objectId: string; recordsMistakes: boolean },
+  ): Input {
+    const { chartCase, written, document } = object;
+    const name = this.#deps.selected.nameOf(realPathOf(written.file));
+    // `check` fills this map, from which `place` takes the path of each faulty field.
+    const problems = new Map<Diagnostic, Problem>();
+    return {
+      name,
+      role: 'complete',
+      facts: chartCase.isRequested
+        ? ['installed-by-helm']
+        : ['installed-by-helm', 'unrequested-chart'],
+      chartCase: chartCase.name,
+      objectId,
+      check: (catalog, options) => {
+        const result = this.#check(name, document, catalog, options, problems);
+        if (recordsMistakes)
+          for (const it of result.diagnostics) this.foundMistakes.add(mistakeKeyOf(it));
+        return result;
+      },
+      place: async (checked, catalog) => {
+        const result = (await this.#needsServerSideCheck(chartCase, checked))
+          ? this.#check(name, document, catalog, { isServerSide: true, mayBeFilledIn }, problems)
+          : checked;
+        const placed = await Promise.all(
+          result.diagnostics.map((it) => this.#place(it, problems.get(it), object, catalog)),
+        );
+        return { ...result, diagnostics: withoutRepeatedWarnings(placed.flat()) };
+      },
+    };
   }
 
   /**
@@ -237,11 +268,13 @@ export class ChartChecks {
    * version only if the object has a warning.
    */
   async #needsServerSideCheck({ owner, tree }: ChartCase, { diagnostics }: FileResult) {
+    // With Flux, Argo CD or kustomize, the user's own Helm does not install the chart.
     if ((owner ?? tree) !== undefined) return false;
     if (!diagnostics.some(({ code }) => code === 'server-warning')) return false;
     return (await (this.#helmVersion ??= readHelmMajorVersion(this.#deps.context))) >= 4;
   }
 
+  /** Records that a case's chart, its dependencies and its values files have been used. */
   #markRendered({ run }: ChartCase): void {
     const { results } = this.#deps;
     for (const { file } of run.values) if (file) results.usedValues.add(file);
@@ -250,7 +283,11 @@ export class ChartChecks {
     for (const directory of listWithDependencies(run.chart)) results.markRendered(directory);
   }
 
-  /** @param problems Receives the problem of each diagnostic that is about a field. */
+  /**
+   * Checks one document, without placing its mistakes.
+   * @param problems Receives the `Problem` behind each diagnostic that is about a field. Unlike the
+   *   diagnostic, it has the field's path as a list of keys.
+   */
   #check(
     name: string,
     document: ParsedDocument,
@@ -275,72 +312,97 @@ export class ChartChecks {
     return result;
   }
 
-  /** Resolves to the mistake with its place and its facts, and to a warning if it shows that the chart needs values. */
+  /**
+   * Moves a diagnostic from Helm's output to its cause. The result has a second diagnostic if the
+   * mistake only shows that the chart needs values: the warning that the chart was not checked.
+   */
   async #place(
     found: Diagnostic,
-    given: Problem | undefined,
+    problem: Problem | undefined,
     object: ChartObject,
     catalog: KindCatalog,
   ): Promise<Diagnostic[]> {
     const { chartCase, written, document } = object;
-    const { nameOf } = this.#deps.selected;
     if (dependsOnReleaseName(found, chartCase, document, catalog))
       return [withFact(found, 'from-release-name')];
     const diagnostic = found.code === 'repeated-key' ? toRepeatedKeyWarning(found) : found;
-    const trace = given && object.trace?.(given.path);
-    if (given !== undefined && trace !== undefined && trace.at.document !== written.document)
-      return [atValue(diagnostic, given, trace.at, document, nameOf)];
-    const problem =
-      given && trace
-        ? { ...given, path: [...trace.at.path, ...given.path.slice(trace.depth)] }
-        : given;
+
     const { text, firstLine } = written.document;
-    const line =
-      (trace && problem ? findFieldLine(text, firstLine, problem.path) : found.range?.line) ??
-      firstLine;
-    const mistake = { written: { ...written, file: realPathOf(written.file) }, line, problem };
+    const output = { ...written, file: realPathOf(written.file) };
+    let mistake: OutputMistake = { written: output, line: found.range?.line ?? firstLine, problem };
+    if (problem !== undefined && object.trace !== undefined) {
+      // kustomize has changed the object, so the field comes either from a patch or from the chart.
+      const { at, depth } = object.trace(problem.path);
+      const isFromEdit = at.document !== written.document;
+      if (isFromEdit)
+        return [atValue(diagnostic, problem, at, document, this.#deps.selected.nameOf)];
+      // The field may have another path in Helm's output, as when a patch has inserted a list item.
+      const path = [...at.path, ...problem.path.slice(depth)];
+      const line = findFieldLine(text, firstLine, path) ?? firstLine;
+      mistake = { written: output, line, problem: { ...problem, path } };
+    }
     return isError(diagnostic)
       ? this.#placeError(diagnostic, mistake, object, catalog)
       : [this.#warnings.place(diagnostic, mistake, object, catalog)];
   }
 
+  /** Excuses an error if a real installation would have other values, and otherwise places it. */
   async #placeError(
     found: Diagnostic,
     mistake: OutputMistake,
-    { chartCase, document }: ChartObject,
+    object: ChartObject,
     catalog: KindCatalog,
   ): Promise<Diagnostic[]> {
-    const { nameOf } = this.#deps.selected;
-    const { written, line, problem } = mistake;
-    const { file } = written;
-    const output = written.document.text.split('\n')[line - written.document.firstLine] ?? '';
+    const { chartCase } = object;
     const placement = this.cases.placementOf(chartCase);
     const cause = await placement.findCause(mistake);
+    // The faulty line reads a value with a placeholder such as `${NAME}`.
     if (cause.input === 'unknown') return [withFact(found, 'from-missing-value')];
+    const { text, firstLine } = mistake.written.document;
+    const outputLine = text.split('\n')[mistake.line - firstLine] ?? '';
     if (
       needsFurtherValues(cause, chartCase) ||
-      needsSubstitution(found, output, chartCase, placement.values)
+      needsSubstitution(found, outputLine, chartCase, placement.values)
     )
       return [
         withFact(found, 'from-missing-value'),
-        ...this.#recordNotRendered(chartCase.run.chart, new NeedsValues(), chartCase),
+        ...this.unchecked.recordNotRendered(chartCase.run.chart, new NeedsValues(), chartCase),
       ];
     const causingPaths = listCausingPaths(cause, mistake, placement.values);
     if (await this.emptyDefaults.affectsValues(chartCase.owner, causingPaths))
-      return [this.recordIncompleteOwner(chartCase, found)];
-    const indent = cause.line && findMisplacedIndent(cause.line);
-    if (found.code === 'syntax' && indent !== undefined)
-      return [atTemplate({ ...found, hint: indent.hint }, file, indent.at, nameOf)];
-    const at = cause.value?.locate();
-    const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
-    if (at === undefined) return [atTemplate(found, file, cause.line, nameOf)];
-    const placed = { ...atValue(found, problem, at, document, nameOf), through };
-    if (problem === undefined || cause.value?.isDefault === true) return [placed];
-    const inValues = { diagnostic: placed, written, path: problem.path };
-    return [await tryOnOtherValues(inValues, chartCase, catalog, this.#deps.context)];
+      return [this.unchecked.recordEmptyDefault(chartCase, found)];
+    return [await this.#placeAtCause(found, mistake, cause, object, catalog)];
   }
 
-  /** Resolves to the first mistake that keeps Helm from reading the output of a template. */
+  /** Places an error at the value that causes it, or else at the line of the template. */
+  async #placeAtCause(
+    found: Diagnostic,
+    { written, problem }: OutputMistake,
+    { line, value }: Cause,
+    { chartCase, document }: ChartObject,
+    catalog: KindCatalog,
+  ): Promise<Diagnostic> {
+    const { nameOf } = this.#deps.selected;
+    const { file } = written;
+    const misplacedIndent = line && findMisplacedIndent(line);
+    if (found.code === 'syntax' && misplacedIndent !== undefined)
+      return atTemplate({ ...found, hint: misplacedIndent.hint }, file, misplacedIndent.at, nameOf);
+    const at = value?.locate();
+    if (at === undefined) return atTemplate(found, file, line, nameOf);
+    // The report also names the template line through which the value gets into the object.
+    const through = { file: nameOf(line?.template.file ?? file), line: line?.line };
+    const placed = { ...atValue(found, problem, at, document, nameOf), through };
+    if (problem === undefined || value?.isDefault === true) return placed;
+    // A value of the user may be valid on top of another values file.
+    const valuesMistake = { diagnostic: placed, written, path: problem.path };
+    return tryOnOtherValues(valuesMistake, chartCase, catalog, this.#deps.context);
+  }
+
+  /**
+   * After Helm has failed with "YAML parse error" for the template `file`, finds and places the
+   * first mistake in that template's output. The marked copy of the chart supplies the output,
+   * because it is rendered with --debug, which also prints invalid YAML.
+   */
   async findUnreadable(
     chartCase: ChartCase,
     file: string,
@@ -356,7 +418,8 @@ export class ChartChecks {
       const found = this.#check(file, document, catalog, {}, problems).diagnostics.filter(
         (it) => isError(it) && ['syntax', 'wrong-type', 'not-an-object'].includes(it.code),
       );
-      // The check guesses a repair and goes on, so only the error at which parsing stops is certain.
+      // After a syntax error, the check guesses a repair and goes on. So only the error at which
+      // the parser has stopped is certain, and it is preferred.
       const syntax = found.filter(({ code }) => code === 'syntax');
       const first =
         syntax.findLast(({ range }) => range?.line === document.error?.line) ??
@@ -368,6 +431,10 @@ export class ChartChecks {
     return undefined;
   }
 
+  /**
+   * Adds a finding that is about no single object, such as a failure of Helm.
+   * @param place Replaces the finding later, when the schemas have been loaded.
+   */
   addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
     const input = { ...findingInput(diagnostic, undefined), chartCase: chartCase.name };
     this.#addInput(chartCase, { ...input, ...(place && { place }) });
@@ -381,69 +448,5 @@ export class ChartChecks {
         declaringFileOf(chartCase, this.#deps),
       ]);
     else results.addInput(input, [chartCase.run.chart]);
-  }
-
-  checkDependencies(
-    chart: string,
-    { outdated }: CompleteChart,
-    missing: LacksDependency | undefined,
-    request: ChartRequest,
-  ): void {
-    if (missing !== undefined) this.addNotRendered(chart, missing, request);
-    for (const warning of findRefusedDependencies(outdated, this.#deps.selected.nameOf))
-      this.#deps.results.addInput(findingInput(warning, undefined), [chart]);
-  }
-
-  addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
-    if (reason instanceof NotPublished && reason.position !== undefined) {
-      const error = placeAtLine(reason.message, reason.position, this.#deps.selected.nameOf);
-      this.#deps.results.addInput(findingInput(error, undefined), [chart]);
-      return;
-    }
-    // The warning is added without a path, so a named directory with only this chart still fails as
-    // empty.
-    for (const warning of this.#recordNotRendered(chart, reason, request))
-      this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
-  }
-
-  /** Lists a delivery as not checked, because an empty default of the chart that renders it causes an error. */
-  recordIncompleteOwner(chartCase: ChartCase, error: Diagnostic): Diagnostic {
-    const reason = new NotRendered('it needs a value that is empty in the chart that renders it');
-    this.#deps.results.addNotRendered(
-      'delivery',
-      chartCase.name ?? '',
-      declaringFileOf(chartCase, this.#deps),
-      reason,
-    );
-    return withFact(error, 'from-missing-value');
-  }
-
-  /** Lists a chart as not rendered, and returns the warning for a local one. */
-  #recordNotRendered(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
-    if (request.isPulled === true) {
-      const file = declaringFileOf(request, this.#deps);
-      this.#deps.results.addNotRendered('delivery', request.name ?? '', file, reason);
-      return [];
-    }
-    const needsValues = reason instanceof NeedsValues;
-    if (needsValues && request.isOptional === true) return [];
-    const values = needsValues && request.name !== undefined ? ` with ${request.name}` : '';
-    const name = (portableNameOf(chart) || '.') + values;
-    const extent = reason instanceof LacksDependency ? 'not fully' : 'not';
-    const file = join(chart, 'Chart.yaml');
-    this.#deps.results.addNotRendered('chart', name, file, reason);
-    const hint =
-      request.name === undefined
-        ? 'add ci/test-values.yaml, or use --each-values'
-        : `--each-values ${relative(chart, request.name)} shows what is missing`;
-    const warning: Diagnostic = {
-      file: this.#deps.selected.nameOf(file),
-      range: { line: 1, column: 1, endColumn: 2 },
-      severity: 'warning',
-      code: 'not-built',
-      message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
-      hint: needsValues ? hint : undefined,
-    };
-    return [request.isRequested ? warning : withFact(warning, 'unrequested-chart')];
   }
 }

@@ -1,4 +1,12 @@
-// Turns a failure of Helm into an error at its cause, or into a chart that was not checked.
+// Reports a chart that could not be rendered with one set of values (a case). helm-failure.ts
+// interprets Helm's error, and this file adds one of two results to the report:
+//
+// - An error, at the value or the template line that causes the failure.
+// - An entry under "Not checked", if the failure need not be a mistake. For example,
+//   `required "host is needed"` is meant to fail with the chart's defaults alone.
+//
+// It also reports a missing values file and a failed post-renderer. Both are mistakes of the case's
+// `owner`, which is the HelmRelease or the Application that deploys it.
 import { basename, join } from 'node:path';
 import {
   stringOrEmpty,
@@ -19,20 +27,27 @@ import type { Tree } from '../../repository/kustomize/tree.js';
 import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { HelmRun, RenderError } from '../../repository/model/rendering.js';
 import { isArchive } from '../../repository/model/project-format.js';
-import { resultOf, type Input } from '../input.js';
+import { resultOf } from '../input.js';
+import type { CaseValues } from './case-values.js';
 import { NeedsValues, type ChartCase } from './chart-case.js';
 import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
 import { atTemplate, atValue } from './chart-diagnostics.js';
-import { explainHelmFailure, mayNeedOtherChart } from './helm-failure.js';
+import { explainHelmFailure, mayNeedOtherChart, type Failure } from './helm-failure.js';
 import { textOf } from './template-text.js';
 
-type FailedRendering = Extract<ReturnType<typeof explainHelmFailure>, { type: 'failed' }>;
-
-/** Whether a case has only some of an installation's values, and the others could prevent its failure. */
-function mayPassWithFurtherValues(failure: FailedRendering, chartCase: ChartCase): boolean {
+/** Whether a real installation may have values that the case lacks, and that avoid the failure. */
+function mayPassWithFurtherValues(failure: Failure, chartCase: ChartCase): boolean {
   const { lacksValue = false, hasWrongType = false } = failure;
   const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
-  return (isPartial || lacksChart) && (lacksValue || (hasUnknownValues && hasWrongType));
+  const mayGetFurtherValues = isPartial || lacksChart;
+  // A default of the wrong type is excused only if the repository also installs the chart with
+  // other values, which may override it.
+  return mayGetFurtherValues && (lacksValue || (hasUnknownValues && hasWrongType));
+}
+
+/** If a template has failed for lack of a value, returns the values that its line reads. */
+function listLackingPaths({ line, lacksValue = false }: Failure, values: CaseValues): FieldPath[] {
+  return lacksValue && line ? values.listPathsIn(textOf(line), line.template) : [];
 }
 
 export class ChartFailures {
@@ -44,11 +59,17 @@ export class ChartFailures {
     this.#checks = checks;
   }
 
-  /** Adds the failure of an entry of `helmCharts`. */
+  /**
+   * Reports that Helm has failed with the error `text` for a kustomization's `helmCharts` entry.
+   */
   addFailure({ run, text }: { run: HelmRun; text: string }, tree: Tree | undefined): void {
     this.addFailedCase(this.#checks.caseOfEntry(run, tree), { error: text });
   }
 
+  /**
+   * Reports that Helm has failed for a case.
+   * @param isAborted Whether Helm was ended before it could name a cause, as in an endless loop.
+   */
   addFailedCase(
     chartCase: ChartCase,
     { error, isAborted = false }: { error: string; isAborted?: boolean },
@@ -62,60 +83,65 @@ export class ChartFailures {
       values,
       this.#deps.context.repository.kustomizations.sources,
     );
-    const add = (diagnostic: Diagnostic, place?: Input['place']): void => {
-      this.#checks.addFinding(chartCase, diagnostic, place);
-    };
     switch (explanation.type) {
       case 'not-rendered':
-        this.#checks.addNotRendered(run.chart, explanation.reason, chartCase);
+        this.#checks.unchecked.addNotRendered(run.chart, explanation.reason, chartCase);
         return;
       case 'bad-values': {
         const { file, document } = explanation.content;
         const locator = Locator.forSecret(nameOf(file), document);
-        for (const it of explainSyntax(document, locator).diagnostics) add(it);
+        for (const it of explainSyntax(document, locator).diagnostics)
+          this.#checks.addFinding(chartCase, it);
         return;
       }
-      case 'bad-output': {
-        const { file, message } = explanation;
-        const failure: Diagnostic = {
-          file: nameOf(file),
-          severity: 'error',
-          code: 'build-failed',
-          message,
-        };
-        // Helm gives no line in the template, so the template's output is checked to find one.
-        add(failure, async (result, catalog) => {
-          const found = isArchive(file)
-            ? undefined
-            : await this.#checks.findUnreadable(chartCase, file, catalog);
-          return found === undefined ? result : resultOf(found);
-        });
+      case 'bad-output':
+        this.#addBadOutput(chartCase, explanation);
         return;
-      }
       case 'failed':
-        // A missing dependency is reported separately, and a subchart is also checked with its parent.
+        // A missing dependency is reported separately. A chart that lacks its parent is also
+        // checked through that parent.
         if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
-        if (!isAborted && mayPassWithFurtherValues(explanation, chartCase))
-          this.#checks.addNotRendered(run.chart, new NeedsValues(), chartCase);
-        else
-          this.#addUnlessIncomplete(chartCase, this.#placeFailure(explanation, run), (owner) => {
-            const { line, lacksValue = false } = explanation;
-            const paths = lacksValue && line ? values.listPathsIn(textOf(line), line.template) : [];
-            return this.#checks.emptyDefaults.affectsValues(owner, paths);
-          });
+        if (!isAborted && mayPassWithFurtherValues(explanation, chartCase)) {
+          this.#checks.unchecked.addNotRendered(run.chart, new NeedsValues(), chartCase);
+          return;
+        }
+        this.#addUnlessFromEmptyDefault(chartCase, this.#placeFailure(explanation, run), (owner) =>
+          this.#checks.emptyDefaults.affectsValues(owner, listLackingPaths(explanation, values)),
+        );
     }
   }
 
-  /** @param isIncomplete Finds out whether an empty default of the owner's own chart causes the failure. */
-  #addUnlessIncomplete(
+  /**
+   * Reports a template whose output is not valid YAML. Helm gives no line in the template, so that
+   * output is checked later, and its first mistake replaces Helm's message.
+   */
+  #addBadOutput(chartCase: ChartCase, { file, message }: { file: string; message: string }): void {
+    const failure: Diagnostic = {
+      file: this.#deps.selected.nameOf(file),
+      severity: 'error',
+      code: 'build-failed',
+      message,
+    };
+    this.#checks.addFinding(chartCase, failure, async (result, catalog) => {
+      if (isArchive(file)) return result;
+      const found = await this.#checks.findUnreadable(chartCase, file, catalog);
+      return found === undefined ? result : resultOf(found);
+    });
+  }
+
+  /**
+   * Reports an error, unless the case's owner comes from a parent chart, and one of that chart's
+   * empty defaults is the cause. See empty-defaults.ts. The case is then listed as not checked.
+   */
+  #addUnlessFromEmptyDefault(
     chartCase: ChartCase,
     failure: Diagnostic,
-    isIncomplete: (owner: KubeObject) => Promise<boolean>,
+    isFromEmptyDefault: (owner: KubeObject) => Promise<boolean>,
   ): void {
     const { owner } = chartCase;
     this.#checks.addFinding(chartCase, failure, async (result) =>
-      owner !== undefined && (await isIncomplete(owner))
-        ? resultOf([this.#checks.recordIncompleteOwner(chartCase, failure)])
+      owner !== undefined && (await isFromEmptyDefault(owner))
+        ? resultOf([this.#checks.unchecked.recordEmptyDefault(chartCase, failure)])
         : result,
     );
   }
@@ -124,7 +150,7 @@ export class ChartFailures {
    * Places a failure at its value if that is known, or else at the template's line or at
    * Chart.yaml.
    */
-  #placeFailure({ message, line, at }: FailedRendering, { chart }: HelmRun): Diagnostic {
+  #placeFailure({ message, line, at }: Failure, { chart }: HelmRun): Diagnostic {
     const { nameOf } = this.#deps.selected;
     const file = nameOf(join(chart, 'Chart.yaml'));
     const failure: Diagnostic = { file, severity: 'error', code: 'build-failed', message };
@@ -137,26 +163,34 @@ export class ChartFailures {
     const mistake = { code: 'build-failed', message } as const;
     this.#checks.addFinding(
       chartCase,
-      this.#atOwner(chartCase, ['spec', 'postRenderers'], mistake),
+      this.#placeAtOwner(chartCase, ['spec', 'postRenderers'], mistake),
     );
   }
 
+  /** Reports a values file that does not exist, at the field of the owner that names it. */
   addMissingValues(chartCase: ChartCase, file: string): void {
     const namesFile = (value: Json | undefined): boolean =>
       stringOrEmpty(value).endsWith(basename(file));
     const [path = ['spec']] = findPaths(chartCase.owner?.['spec'], ['spec'], namesFile);
     const message = `the values file ${this.#deps.selected.nameOf(file)} does not exist`;
+    // A file that Git ignores may be created before the deployment, and a name such as
+    // `values-${ENV}.yaml` is filled in then. Neither is a mistake.
+    //
     if (isIgnoredByGit(file) || hasPlaceholder(file))
-      this.#checks.addNotRendered(chartCase.run.chart, new NotRendered(message), chartCase);
-    else
-      this.#addUnlessIncomplete(
+      this.#checks.unchecked.addNotRendered(
+        chartCase.run.chart,
+        new NotRendered(message),
         chartCase,
-        this.#atOwner(chartCase, path, { code: 'missing-file', message }),
+      );
+    else
+      this.#addUnlessFromEmptyDefault(
+        chartCase,
+        this.#placeAtOwner(chartCase, path, { code: 'missing-file', message }),
         (owner) => this.#checks.emptyDefaults.affectsField(owner, path),
       );
   }
 
-  #atOwner(
+  #placeAtOwner(
     { owner, run }: ChartCase,
     path: FieldPath,
     mistake: Pick<Problem, 'code' | 'message'>,

@@ -1,6 +1,15 @@
-// Places an error in Helm's output: at the value that causes it, or else at the line of the
-// template. A value is suspected because it resembles the faulty field, and is blamed only if a
-// rendering with another value changes that field.
+// Finds the cause of an error in Helm's output, so that the error can be reported in the user's
+// files. For example, the output has the invalid `type: Clusterip`:
+//
+// 1. A marked copy of the chart (marked-chart.ts) shows the template line that has printed the
+//    field: `type: {{ .Values.service.type }}`.
+// 2. The values that resemble the field are suspects (suspected-values.ts), such as `service.type`.
+// 3. Helm renders the chart with one suspect changed. If the faulty line changes too, that value is
+//    the cause. If no suspect passes this test, the cause is the template line.
+//
+// The result also says whether the line reads an empty value or a placeholder, because the caller
+// may then excuse the error. An action is Go's term for `{{ … }}`, and a helper is a named
+// template.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -30,6 +39,7 @@ import { textOf, type TemplateLine } from './template-text.js';
 export interface OutputMistake {
   /** The document. Its `file` is the template. */
   readonly written: SourceField;
+  /** The number of the faulty line in Helm's output. */
   readonly line: number;
   /** The faulty field, or undefined for a mistake in the text, such as a syntax error. */
   readonly problem: Problem | undefined;
@@ -38,26 +48,34 @@ export interface OutputMistake {
 export interface Cause {
   /** The line of the template, if it is known. */
   readonly line: TemplateLine | undefined;
+  /** The value at fault, if there is one. */
   readonly value?: ChartValue | undefined;
-  /** Set if the mistake comes from a value that is `empty`, or that has an `unknown` variable. */
+  /**
+   * Set if the mistake comes from a value that is `empty`, or whose real content is `unknown`
+   * because it has a placeholder such as `${NAME}`.
+   */
   readonly input?: 'empty' | 'unknown' | undefined;
 }
 
-/** Matches an action that reads a helper, a variable, or a member of `with` or `range`. */
+/**
+ * Matches an action that may read a value without naming it: through a helper, a variable such as
+ * `$host`, or the context of `with` or `range`, as in `{{ .host }}`.
+ */
 const indirectInput = /\{\{[^}]*(?:\b(?:include|template|tpl)\b|\$\w|[\s(]\.(?![A-Z]))/;
 
 /**
  * Matches a line that reads only `.Chart` or `.Release`. If its output is empty, as for the typo
- * `.Chart.name`, no missing value is the cause.
+ * `.Chart.name`, no missing value is the cause. `.Chart.AppVersion` is excepted, as it is optional.
  */
 const onlyBuiltInMember =
   /^[^{]*\{\{-? *\$?\.(?:Chart|Release)\.(?!AppVersion)\w+(?: *\| *quote)? *-?\}\}[^{]*$/;
 
 /** Testing a suspected value costs one rendering. */
 const maxSuspects = 3;
-/** After this many trial renderings, the further errors of a case are placed in its templates. */
+/** After this many test renderings, further errors are reported at their template lines. */
 const maxTrialsPerCase = 30;
 
+/** Finds the causes of the errors in one case, which is one chart with one set of values. */
 export class ChartPlacement {
   readonly values: CaseValues;
   readonly #run: HelmRun;
@@ -75,7 +93,10 @@ export class ChartPlacement {
     this.#getMarkedChart = getMarkedChart;
   }
 
-  /** Renders the marked copy of the chart. If that fails, it tries again without markers in the helpers. */
+  /**
+   * Renders the marked copy of the chart, once. Markers in helpers break some charts, so a failed
+   * rendering is repeated without them.
+   */
   renderMarked(): Promise<{ chart: MarkedChart; documents: MarkedDocument[] }> {
     const render = async (marksHelpers: boolean) => {
       const chart = await this.#getMarkedChart({ marksHelpers });
@@ -102,7 +123,8 @@ export class ChartPlacement {
     if (line === undefined) return { line: undefined, value: this.#findCopiedValue(mistake) };
 
     const input = await this.#findMissingInput(mistake, output, line);
-    const value = this.#findRetyped(line) ?? (await this.#findCausingValue(mistake, output, line));
+    const value =
+      this.#findValueOfWrongType(line) ?? (await this.#findCausingValue(mistake, output, line));
     if (value !== undefined || isInsertedLine(output)) return { line, value, input };
 
     // No value is at fault, so the mistake is in the line or in a helper that it includes.
@@ -110,6 +132,7 @@ export class ChartPlacement {
     return { line: helperLine ?? line, input };
   }
 
+  /** Returns what the faulty field alone suggests, for a mistake whose template line is unknown. */
   #guessCauseFromField(mistake: OutputMistake): Cause {
     return {
       line: undefined,
@@ -118,13 +141,13 @@ export class ChartPlacement {
     };
   }
 
-  /** Like `#classifyInput`, but rules out an empty value if filling it in changes nothing. */
+  /** Decides whether an empty or an unknown value causes the mistake, and tests an empty one. */
   async #findMissingInput(
     mistake: OutputMistake,
     output: OutputLine,
     line: TemplateLine,
   ): Promise<Cause['input']> {
-    const suspected = this.#classifyInput(line, isInsertedLine(output), mistake);
+    const suspected = this.#suspectMissingInput(mistake, output, line);
     if (suspected !== 'empty') return suspected;
     return (await this.#persistsWithSamples(line, output, mistake)) ? undefined : 'empty';
   }
@@ -133,10 +156,10 @@ export class ChartPlacement {
   #findCopiedValue(mistake: OutputMistake): ChartValue | undefined {
     if (mistake.problem === undefined) return undefined;
     const { path } = mistake.problem;
-    const built = faultyContentOf(mistake);
+    const content = faultyContentOf(mistake);
     const equal = this.values
       .list()
-      .filter((it) => it.path.at(-1) === path.at(-1) && equalJson(it.value, built));
+      .filter((it) => it.path.at(-1) === path.at(-1) && equalJson(it.value, content));
     return equal.length === 1 ? equal[0] : undefined;
   }
 
@@ -149,18 +172,17 @@ export class ChartPlacement {
     { document, index }: OutputLine,
     mistake: OutputMistake,
   ): Promise<boolean> {
-    // An empty field cannot be tested this way, because its content may appear on the lines below
-    // it.
+    // An empty field cannot be tested this way. A line such as `labels:` stays the same even if the
+    // samples add content below it.
     if (isInEmptyField(mistake)) return false;
     if (++this.#trialCount > maxTrialsPerCase) return false;
-    const supplied = this.values
-      .listPathsIn(textOf(line), line.template)
-      .reduce<Json>((all, path) => {
-        const value = this.values.find(path)?.value ?? null;
-        return isEmpty(value) ? withValueAt(all, path, sampleLike(value)) : all;
-      }, {});
+    let samples: Json = {};
+    for (const path of this.values.listPathsIn(textOf(line), line.template)) {
+      const value = this.values.find(path)?.value ?? null;
+      if (isEmpty(value)) samples = withValueAt(samples, path, sampleLike(value));
+    }
     const { chart } = await this.renderMarked();
-    const values = [...this.#run.values, { content: Buffer.from(stringifyJson(supplied)) }];
+    const values = [...this.#run.values, { content: Buffer.from(stringifyJson(samples)) }];
     const documents = await chart.render({ ...this.#run, values });
     return documents.some(
       ({ file, lines }) => file === document.file && lines.includes(document.lines[index] ?? ''),
@@ -168,35 +190,34 @@ export class ChartPlacement {
   }
 
   /** Returns a value that the line reads, and whose type differs from that of its default. */
-  #findRetyped(line: TemplateLine): ChartValue | undefined {
+  #findValueOfWrongType(line: TemplateLine): ChartValue | undefined {
     return this.values
       .listPathsIn(textOf(line), line.template)
       .map((path) => this.values.findRetyped(path))
       .find((it) => it !== undefined && it.value !== null);
   }
 
-  /**
-   * Decides whether the faulty line reads an empty or an unknown value.
-   * @param isInserted Whether the action at `line` has written the faulty key.
-   */
-  #classifyInput(
-    line: TemplateLine,
-    isInserted: boolean,
+  /** Guesses from the text of the faulty line whether it prints an empty or an unknown value. */
+  #suspectMissingInput(
     { written, problem }: OutputMistake,
+    output: OutputLine,
+    line: TemplateLine,
   ): Cause['input'] {
     const paths = this.values.listPathsIn(textOf(line), line.template);
     const values = paths.map((path) => this.values.find(path));
+    // No further value would correct a typo such as `.Values.imgae`, or an unknown field.
     const isMisspelled = paths.some((path) => this.values.findIntended(path) !== undefined);
     if (isMisspelled || problem?.code === 'unknown-field') return undefined;
     if (values.some(isUnknown)) return 'unknown';
     const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
-    if (readsEmpty && !/\bdefault\b/.test(textOf(line))) return 'empty';
+    const hasFallback = /\bdefault\b/.test(textOf(line));
+    if (readsEmpty && !hasFallback) return 'empty';
     if (problem === undefined) return undefined;
-    return suggestsEmptyValue(written.value, problem.path, { line, isInserted, readsEmpty })
-      ? 'empty'
-      : undefined;
+    const printing = { line, isInserted: isInsertedLine(output), readsEmpty };
+    return suggestsEmptyValue(written.value, problem.path, printing) ? 'empty' : undefined;
   }
 
+  /** Returns the first suspected value that a test rendering shows to reach the faulty line. */
   async #findCausingValue(
     { written, problem }: OutputMistake,
     output: OutputLine,
@@ -219,18 +240,22 @@ export class ChartPlacement {
   async #affects({ path, value }: ChartValue, { document, index }: OutputLine): Promise<boolean> {
     const { chart, documents } = await this.renderMarked();
     const probe = 'zqprobe';
-    const linesOf = (all: readonly MarkedDocument[]): string[] =>
+    const linesOfTemplate = (all: readonly MarkedDocument[]): string[] =>
       all.filter(({ file }) => file === document.file).flatMap(({ lines }) => lines);
-    const render = async (run: HelmRun): Promise<string[]> => linesOf(await chart.render(run));
+    const render = async (run: HelmRun): Promise<string[]> =>
+      linesOfTemplate(await chart.render(run));
+    // A map or a list gets one more entry, which must then appear in the template's output.
     if (isJsonObject(value) || Array.isArray(value)) {
-      const key = Array.isArray(value) ? value.length : probe;
-      const lines = await render(this.values.withValue([...path, key], probe));
+      const newKey = Array.isArray(value) ? value.length : probe;
+      const lines = await render(this.values.withValue([...path, newKey], probe));
       return lines.some((it) => it.includes(probe));
     }
+    // A scalar is replaced. The faulty line is counted, because the output may have equal lines
+    // that come from other values. An empty output means that Helm has failed, and shows nothing.
     const changed = await render(this.values.withValue(path, otherThan(value, probe)));
-    const count = (lines: readonly string[]): number =>
+    const countFaulty = (lines: readonly string[]): number =>
       lines.filter((it) => it === document.lines[index]).length;
-    return changed.length > 0 && count(changed) < count(linesOf(documents));
+    return changed.length > 0 && countFaulty(changed) < countFaulty(linesOfTemplate(documents));
   }
 }
 
@@ -244,40 +269,51 @@ const isInEmptyField = (mistake: OutputMistake): boolean =>
 const isInsertedLine = ({ document, index }: OutputLine): boolean =>
   document.sources[index] === undefined;
 
-/** Whether a field's content points to an empty value, which the line may read through a helper or a variable. */
+/** The template line that has printed a faulty field. */
+interface FaultyLine {
+  readonly line: TemplateLine;
+  /** Whether an action has printed the field's key too. */
+  readonly isInserted: boolean;
+  /** Whether one of the values that the line names is empty. */
+  readonly readsEmpty: boolean;
+}
+
+/**
+ * Whether a field's content suggests that an empty value was printed, as the image `:1.0` does.
+ * This covers the values that a line reads through a helper or a variable, without naming them.
+ */
 function suggestsEmptyValue(
   object: Json | undefined,
   path: FieldPath,
-  {
-    line,
-    isInserted,
-    readsEmpty,
-  }: { line: TemplateLine; isInserted: boolean; readsEmpty: boolean },
+  { line, isInserted, readsEmpty }: FaultyLine,
 ): boolean {
-  const built = memberAt(object, path);
-  if (!looksEmpty(built) || onlyBuiltInMember.test(textOf(line))) return false;
-  // The content of a null or missing field would come from the lines below its key.
-  const lines = (built ?? null) === null && !isInserted ? line.template.blockAt(line.line) : [line];
-  const text = lines.map(textOf).join('\n');
-  if (!text.includes('{{')) return false;
-  // `web-` looks incomplete, but is not if each value that the line reads is set.
-  if (!isEmpty(built ?? null)) return readsEmpty || indirectInput.test(text);
-  // A key that the template never writes is missing whatever the values are.
-  return (
-    built !== undefined ||
-    isInserted ||
-    text.includes(`${String(path.at(-1))}:`) ||
-    memberAt(object, parentOf(path)) === null
-  );
+  const content = memberAt(object, path);
+  if (!looksEmpty(content) || onlyBuiltInMember.test(textOf(line))) return false;
+  // The content of a null or missing field would come from the lines below the key.
+  const isNullOrMissing = content === null || content === undefined;
+  const lines = isNullOrMissing && !isInserted ? line.template.blockAt(line.line) : [line];
+  const templateText = lines.map(textOf).join('\n');
+  if (!templateText.includes('{{')) return false;
+  // `web-` seems to lack a part, but does not if the line names all its values, and each is set.
+  if (!isEmpty(content ?? null)) return readsEmpty || indirectInput.test(templateText);
+  if (content !== undefined) return true;
+  // The field is missing. That depends on the values only if the template can print its key.
+  const hasKeyInTemplate = templateText.includes(`${String(path.at(-1))}:`);
+  const isParentNull = memberAt(object, parentOf(path)) === null;
+  return isInserted || hasKeyInTemplate || isParentNull;
 }
 
+/** Returns a value of the same type that is not empty. */
 function sampleLike(empty: Json): Json {
   if (Array.isArray(empty)) return ['sample'];
   // The sample is a digit, because Helm's `int` turns a word into 0, just like an empty value.
   return isJsonObject(empty) ? { sample: 'sample' } : '1';
 }
 
-/** Returns a different value of the same type. */
+/**
+ * Returns another value: the opposite of a boolean, the next number, or else `text`.
+ *
+ */
 export function otherThan(value: Json, text: string): Json {
   if (typeof value === 'boolean') return !value;
   return typeof value === 'number' ? value + 1 : text;

@@ -1,4 +1,13 @@
-// Finds the cases of a repository's charts, and renders them with the user's `helm template`.
+// Decides with which values each Helm chart is rendered, and runs the user's `helm template`. One
+// chart with one set of values is a case. The cases come from two sources:
+//
+// - A HelmRelease or an Application (a delivery) gives a chart its values. See `renderFluxRelease`
+//   and `renderArgoRelease`.
+// - A chart in the repository has its own cases: its defaults, and values files such as
+//   `ci/ha-values.yaml` and `values-prod.yaml`. See `renderLocalCharts`, which runs last.
+//
+// The output goes to chart-checks.ts, and a failure to chart-failures.ts. If the user has named
+// only some files (the selected files), a case is checked only if one of them affects it.
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { append } from '../../../runtime/collections.js';
@@ -35,7 +44,7 @@ import type { ChartFailures } from './chart-failures.js';
 import { findCapabilities } from './cluster-apis.js';
 import { findMissingDependency } from './missing-values.js';
 import { findUnreadValues } from './unread-values.js';
-import { findValuesFiles } from './values-files.js';
+import { findValuesFiles, type ValuesFiles } from './values-files.js';
 
 export interface ChartRendererDeps {
   readonly context: RenderContext;
@@ -48,12 +57,43 @@ export interface ChartRendererDeps {
   readonly failures: ChartFailures;
 }
 
-/** These flags of a HelmRelease affect its rendering. The others concern the cluster, and an older Helm lacks some of them. */
+/**
+ * Of the Helm flags that a release's settings stand for, only these affect the rendering. The
+ * others concern the cluster, and an older Helm lacks some of them.
+ */
 const renderingFlags = ['--no-hooks', '--skip-schema-validation'];
 
 type Output = Pick<TemplateOutput, 'manifests' | 'directoryCrds' | 'documents'>;
 const noOutput: Output = { manifests: [], directoryCrds: [], documents: [] };
 
+interface CaseResult {
+  /** The case, if Helm has rendered it and its output must be checked. */
+  readonly chartCase?: ChartCase;
+  readonly output: Output;
+}
+
+/** A case that a chart has by itself, without a delivery. */
+interface OwnCase {
+  /** A `complete` file must have all required values, and a `partial` one may lack some. */
+  readonly type: 'defaults' | 'complete' | 'partial';
+  /** The values file. The defaults have none. */
+  readonly file?: string;
+}
+
+/** The data that all own cases of one chart share. */
+interface OwnCasesContext {
+  readonly chart: string;
+  readonly prepared: PreparedChart;
+  readonly valuesFiles: ValuesFiles;
+  readonly isRequested: boolean;
+  readonly hasUnknownValues: boolean;
+  /** Whether another chart of the repository has this one as a dependency. */
+  readonly isDependency: boolean;
+  /** Whether more than one of the chart's own cases is rendered. */
+  readonly hasSeveralCases: boolean;
+}
+
+/** Returns the input for one of a chart's own cases, with the defaults of `helm template`. */
 const inputOf = (chart: string, prepared: PreparedChart, file: string | undefined): ChartInput => ({
   chart,
   prepared,
@@ -67,20 +107,19 @@ export class ChartRenderer {
   readonly capabilities: Capabilities;
   readonly #deps: ChartRendererDeps;
   /**
-   * The charts that a delivery or `helmCharts` gives values. They are not rendered with only
-   * defaults.
+   * The charts to which a delivery or a kustomization's `helmCharts` gives values. Their defaults
+   * alone are no case, because the repository does not install them that way.
    */
   readonly #declared = new Set<string>();
-  /** The charts that a HelmRelease takes from a tag or a commit, with values of its own. */
-  readonly #pinned = new Set<string>();
-  /** The charts that have been rendered with their own cases: the defaults, and the values files in them. */
-  readonly #done = new Set<string>();
-
   /**
-   * With `allTemplates`, the rendered cases of each chart. The generated values are added to one of
-   * them.
+   * The local charts that a HelmRelease takes from a tag or a commit. Its values are not used for
+   * the working copy of the chart, but may override a faulty default.
    */
-  readonly #starts = new Map<string, RenderedCase[]>();
+  readonly #pinned = new Set<string>();
+  /** The charts whose own cases have been handled. */
+  readonly #done = new Set<string>();
+  /** For --all-templates, the cases of each chart that Helm has rendered without an error. */
+  readonly #renderedCases = new Map<string, RenderedCase[]>();
   #localDependencies: ReadonlySet<string> | undefined;
 
   constructor(deps: ChartRendererDeps) {
@@ -101,6 +140,7 @@ export class ChartRenderer {
     return listWithDependencies(chart).some((it) => this.#deps.selected.has(it));
   }
 
+  /** Renders a HelmRelease, and returns its objects as they are after its post-renderers. */
   async renderFluxRelease(release: FluxRelease): Promise<readonly RenderedManifest[]> {
     const { checks, failures, context } = this.#deps;
     const { chartCase, output } = await this.#renderRelease(release, 'flux', release.install.flags);
@@ -115,8 +155,10 @@ export class ChartRenderer {
     return manifests;
   }
 
+  /** Renders the chart of an Application. */
   async renderArgoRelease(release: Release, flags: readonly string[]): Promise<Rendering> {
     const { chartCase, output } = await this.#renderRelease(release, 'argo-cd', flags);
+    // Hooks that a sync does not apply, such as `pre-delete`, are not checked.
     const unsynced = new Set(
       output.manifests
         .filter(({ object }) => !isPartOfSync(object))
@@ -128,14 +170,14 @@ export class ChartRenderer {
   }
 
   /**
-   * The result has a case if its output must be checked. A release that no selected file affects is
-   * rendered only if its templates have further deliveries.
+   * Renders the case of a delivery. A release that no selected file affects is not checked. It is
+   * still rendered if its templates have further deliveries, which a selected file may affect.
    */
   async #renderRelease(
     release: Release,
     deployer: Deployer,
     flags: readonly string[],
-  ): Promise<{ chartCase?: ChartCase; output: Output }> {
+  ): Promise<CaseResult> {
     const { selected, provenance, survey } = this.#deps;
     const { name, namespace, owner, values, workspace } = release;
     // A downloaded chart is used unpacked, because finding the cause of a mistake needs its
@@ -172,29 +214,33 @@ export class ChartRenderer {
       isRequested: selected.isNamed(chart),
       isPulled: pulled !== undefined,
     };
-    const missing = files.find(({ location }) => location !== undefined)?.file;
-    if (missing !== undefined) {
+    // A values file has a `location` in place of its content if it could not be read.
+    const missingFile = files.find(({ location }) => location !== undefined)?.file;
+    if (missingFile !== undefined) {
       const run = { chart, path: release.chart, args: [], values: [] };
-      if (isAffected) this.#deps.failures.addMissingValues({ ...chartCase, run }, missing);
+      if (isAffected) this.#deps.failures.addMissingValues({ ...chartCase, run }, missingFile);
       return { output: noOutput };
     }
     return this.#renderCase(chartCase, input, deployer, { isChecked: isAffected });
   }
 
-  /** Renders a chart whose templates have Flux or Argo CD objects. Each case is a cluster. */
+  /**
+   * Renders a chart whose templates have Flux or Argo CD objects, and that no delivery installs,
+   * such as an app of apps. The caller follows the deliveries of each result as one cluster.
+   */
   async renderEntrypoint(chart: string): Promise<Rendering[]> {
-    const outputs = await this.#renderOwnCases(chart, { isNeeded: true });
+    const outputs = await this.#renderOwnCases(chart, { isEntrypoint: true });
     return outputs.map(({ manifests }) => ({ manifests, errors: [] }));
   }
 
-  /** Renders the cases that need no delivery. A subchart is rendered only through its parent. */
+  /** Renders the own cases of all charts. A subchart is rendered only through its parent. */
   async renderLocalCharts(): Promise<void> {
     const { charts } = this.#deps.survey;
     const isSubchart = (chart: string): boolean =>
       basename(dirname(chart)) === 'charts' && existsSync(join(chart, '..', '..', 'Chart.yaml'));
     const pending = charts.filter((chart) => !isSubchart(chart) && !this.#done.has(chart));
     const render = async (chart: string): Promise<void> => {
-      await this.#renderOwnCases(chart, { isNeeded: false });
+      await this.#renderOwnCases(chart, { isEntrypoint: false });
     };
     await inParallel(pending, render, maxParallelRenderers);
     if (this.#deps.run.options.allTemplates !== true) return;
@@ -202,16 +248,20 @@ export class ChartRenderer {
     const renderAll = (chart: string): Promise<void> =>
       this.#renderAllTemplates(chart).catch((error: unknown) => {
         if (!(error instanceof NotRendered)) throw error;
-        this.#deps.checks.addNotRendered(chart, error, { isRequested: true });
+        this.#deps.checks.unchecked.addNotRendered(chart, error, { isRequested: true });
       });
     await inParallel(selected, renderAll, maxParallelRenderers);
   }
 
-  /** Adds generated values to one case. It prefers the defaults, which the user can most easily reproduce. */
+  /**
+   * Runs --all-templates, which adds generated values to one case of a chart. It prefers the
+   * defaults, because the user can most easily reproduce a mistake with them.
+   */
   async #renderAllTemplates(chart: string): Promise<void> {
     const { context, run, results } = this.#deps;
     run.onProgress?.(`rendering all templates of ${portableNameOf(chart)}`);
-    const starts = this.#starts.get(chart) ?? [];
+    const candidates = this.#renderedCases.get(chart) ?? [];
+    // The defaults of a chart that a delivery or `helmCharts` installs have not been rendered yet.
     if (this.#declared.has(chart) && results.charts.has(chart)) {
       const input = inputOf(chart, await this.#prepare(chart), undefined);
       const output = await renderChart(input, 'helm', {
@@ -219,15 +269,19 @@ export class ChartRenderer {
         capabilities: this.capabilities,
       });
       const chartCase = { run: output.run, name: undefined, isRequested: false };
-      if (output.error === undefined) starts.push({ chartCase, input, documents: [] });
+      if (output.error === undefined) candidates.push({ chartCase, input, documents: [] });
     }
-    const [start] = starts.sort((a, b) =>
+    // The case of the defaults has no name, so it sorts first.
+    const [start] = candidates.sort((a, b) =>
       compareAscending(a.chartCase.name ?? '', b.chartCase.name ?? ''),
     );
     if (start !== undefined) await new AllTemplates(start, this.capabilities, this.#deps).check();
   }
 
-  /** @throws NotRendered */
+  /**
+   * Adds a chart's dependencies, apart from those that are not available.
+   * @throws NotRendered if the chart cannot be rendered, as when Helm is not installed.
+   */
   #prepare(chart: string): Promise<PreparedChart> {
     const { context } = this.#deps;
     requireHelm();
@@ -249,93 +303,141 @@ export class ChartRenderer {
   #addRefusedPatterns(chart: string, patterns: readonly string[]): void {
     for (const pattern of patterns) {
       const reason = `one of the values files ${pattern} leads out of the repository`;
-      this.#deps.checks.addNotRendered(chart, new NotRendered(reason), { isRequested: true });
+      this.#deps.checks.unchecked.addNotRendered(chart, new NotRendered(reason), {
+        isRequested: true,
+      });
     }
   }
 
   /**
-   * Renders a chart with its defaults and with each of its values files.
-   * @param isNeeded Whether to render even if no selected file affects it, as for an entrypoint.
+   * Renders a chart with its defaults and with each of its values files. It returns the output of
+   * the cases that stand for a cluster: the complete values files, or without any the defaults.
+   * @param isEntrypoint Whether to render those cases even if no selected file affects them.
    */
-  async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
-    const { context, selected, checks, survey } = this.#deps;
+  async #renderOwnCases(
+    chart: string,
+    { isEntrypoint }: { isEntrypoint: boolean },
+  ): Promise<Output[]> {
+    const { context, selected, checks } = this.#deps;
     this.#done.add(chart);
-    // A default password or user name often equals the chart's name, which reports must still show.
+    // Reports hide the values of Secrets. A default password or user name often equals the chart's
+    // name, which they must still show.
     context.secrets.addPublicWords([basename(chart)]);
-    const { complete, partial, hasRequested, refusedPatterns } = await findValuesFiles(
-      chart,
-      this.#deps,
-    );
-    const isRequested = hasRequested || selected.isNamed(chart);
-    const isSelected = this.isSelected(chart);
-    if (isSelected) this.#addRefusedPatterns(chart, refusedPatterns);
-    const isAffected = (file: string | undefined): boolean =>
-      isSelected || (file !== undefined && selected.has(file));
-    const isDeclared = this.#declared.has(chart);
-    const defaults = hasRequested || isDeclared ? [] : [undefined];
-    // A case is a values file, or undefined for the defaults. These cases have their deliveries followed.
-    const clusters: readonly (string | undefined)[] = complete.length > 0 ? complete : defaults;
-    const cases = [...defaults, ...complete, ...partial].filter(
-      (it) => (isNeeded && clusters.includes(it)) || isAffected(it),
+    const valuesFiles = await findValuesFiles(chart, this.#deps);
+    const isChartSelected = this.isSelected(chart);
+    if (isChartSelected) this.#addRefusedPatterns(chart, valuesFiles.refusedPatterns);
+
+    const isAffected = ({ file }: OwnCase): boolean =>
+      isChartSelected || (file !== undefined && selected.has(file));
+    const standsForCluster = ({ type }: OwnCase): boolean =>
+      type === (valuesFiles.complete.length > 0 ? 'complete' : 'defaults');
+    const cases = this.#listOwnCases(chart, valuesFiles).filter(
+      (it) => isAffected(it) || (isEntrypoint && standsForCluster(it)),
     );
     if (cases.length === 0) return [];
-    const hasUnknownValues =
-      hasRequested ||
-      isDeclared ||
-      this.#pinned.has(chart) ||
-      survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0;
-    const { sources } = context.repository.kustomizations;
+
+    const isRequested = valuesFiles.hasRequested || selected.isNamed(chart);
+    const hasUnknownValues = valuesFiles.hasRequested || this.#isInstalledByRepository(chart);
     const isDependency = this.#isLocalDependency(chart);
     try {
       const metadata = readYamlOrEmpty(context.repository.confine(join(chart, 'Chart.yaml')));
       if (metadata['type'] === 'library') return [];
-      const prepared = await this.#prepare(chart);
-      const render = async (file: string | undefined): Promise<Output[]> => {
-        const input = inputOf(chart, prepared, file);
-        const missing = findMissingDependency(input, prepared.complete, sources);
-        const isPartialFile = file !== undefined && partial.includes(file);
-        const isPartial = file === undefined || isPartialFile;
-        const given = {
-          name: file && portableNameOf(file),
-          isRequested: isPartialFile ? selected.isNamed(file) : isRequested,
-          hasUnknownValues,
-          isPartial,
-          otherPartialFiles: isPartialFile ? partial.filter((it) => it !== file) : [],
-          knownValuesFiles: isPartial ? [...complete, ...partial] : [],
-          isOptional: file === undefined && (cases.length > 1 || isDependency),
-          lacksChart: missing !== undefined || (isDependency && file === undefined),
-        };
-        const { chartCase, output } = await this.#renderCase(given, input, 'helm', {
-          isChecked: isAffected(file),
-        });
-        if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
-        if (isAffected(file)) checks.checkDependencies(chart, prepared.complete, missing, given);
-        return clusters.includes(file) ? [output] : [];
+      const common: OwnCasesContext = {
+        chart,
+        prepared: await this.#prepare(chart),
+        valuesFiles,
+        isRequested,
+        hasUnknownValues,
+        isDependency,
+        hasSeveralCases: cases.length > 1,
+      };
+      const render = async (ownCase: OwnCase): Promise<Output[]> => {
+        const isChecked = isAffected(ownCase);
+        const output = await this.#renderOwnCase(ownCase, common, { isChecked });
+        return standsForCluster(ownCase) ? [output] : [];
       };
       return (await Promise.all(cases.map(render))).flat();
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      if (cases.some(isAffected)) checks.addNotRendered(chart, error, { isRequested });
+      if (cases.some(isAffected)) checks.unchecked.addNotRendered(chart, error, { isRequested });
       return [];
     }
   }
 
-  /** Runs Helm, and reports a failure. */
+  /** The defaults are no case if --each-values or a delivery says which values the chart gets. */
+  #listOwnCases(chart: string, { complete, partial, hasRequested }: ValuesFiles): OwnCase[] {
+    const defaults: OwnCase[] =
+      hasRequested || this.#declared.has(chart) ? [] : [{ type: 'defaults' }];
+    return [
+      ...defaults,
+      ...complete.map((file): OwnCase => ({ type: 'complete', file })),
+      ...partial.map((file): OwnCase => ({ type: 'partial', file })),
+    ];
+  }
+
+  /**
+   * Whether a delivery or `helmCharts` installs a chart, or a Flux or Argo CD file names its path,
+   * as an ApplicationSet does. The chart then gets values that its own cases lack.
+   */
+  #isInstalledByRepository(chart: string): boolean {
+    return (
+      this.#declared.has(chart) ||
+      this.#pinned.has(chart) ||
+      this.#deps.survey.gitOps.listFilesNaming(chart, { includesRoot: false }).length > 0
+    );
+  }
+
+  async #renderOwnCase(
+    { type, file }: OwnCase,
+    common: OwnCasesContext,
+    { isChecked }: { isChecked: boolean },
+  ): Promise<Output> {
+    const { context, selected, checks } = this.#deps;
+    const { chart, prepared, isRequested, hasUnknownValues, isDependency, hasSeveralCases } =
+      common;
+    const { complete, partial } = common.valuesFiles;
+    const input = inputOf(chart, prepared, file);
+    const { sources } = context.repository.kustomizations;
+    const missingDependency = findMissingDependency(input, prepared.complete, sources);
+    const isPartial = type !== 'complete';
+    // The defaults of a dependency may rely on values and named templates from its parent chart.
+    const lacksParent = type === 'defaults' && isDependency;
+    const description = {
+      name: file && portableNameOf(file),
+      isRequested: type === 'partial' && file !== undefined ? selected.isNamed(file) : isRequested,
+      hasUnknownValues,
+      isPartial,
+      otherPartialFiles: type === 'partial' ? partial.filter((it) => it !== file) : [],
+      knownValuesFiles: isPartial ? [...complete, ...partial] : [],
+      isOptional: (type === 'defaults' && hasSeveralCases) || lacksParent,
+      lacksChart: missingDependency !== undefined || lacksParent,
+    };
+    const { chartCase, output } = await this.#renderCase(description, input, 'helm', { isChecked });
+    if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
+    if (isChecked)
+      checks.unchecked.checkDependencies(chart, prepared.complete, missingDependency, description);
+    return output;
+  }
+
+  /**
+   * Runs Helm for one case. If the case `isChecked`, this reports a failure of Helm, and the
+   * warnings about the case as a whole. The caller has the single objects checked.
+   */
   async #renderCase(
-    given: Omit<ChartCase, 'run'>,
+    description: Omit<ChartCase, 'run'>,
     input: ChartInput,
     deployer: Deployer,
     { isChecked }: { isChecked: boolean },
-  ): Promise<{ chartCase?: ChartCase; output: Output }> {
+  ): Promise<CaseResult> {
     const { context, failures } = this.#deps;
-    this.#deps.run.onProgress?.(`rendering ${given.name ?? portableNameOf(input.chart)}`);
+    this.#deps.run.onProgress?.(`rendering ${description.name ?? portableNameOf(input.chart)}`);
     for (const { file } of input.values)
       if (file) this.#deps.results.usedValues.add(realPathOf(file));
     const result = await renderChart(input, deployer, {
       ...context,
       capabilities: this.capabilities,
     });
-    const chartCase = { ...given, run: result.run };
+    const chartCase = { ...description, run: result.run };
     this.#deps.checks.cases.add(chartCase);
     if (result.error !== undefined) {
       if (isChecked) failures.addFailedCase(chartCase, { ...result, error: result.error });
@@ -343,7 +445,8 @@ export class ChartRenderer {
     }
     if (!isChecked) return { output: result };
     const rendered = { chartCase, input, documents: result.documents };
-    if (this.#deps.run.options.allTemplates === true) append(this.#starts, input.chart, rendered);
+    if (this.#deps.run.options.allTemplates === true)
+      append(this.#renderedCases, input.chart, rendered);
     const { checks, selected } = this.#deps;
     const warnings = [
       ...findRepeatedObjects(result, selected.nameOf),

@@ -1,9 +1,16 @@
-// A chart that renders Applications or HelmReleases may leave a value empty for its installer to set.
-// With the defaults alone, `values-{{ .Values.environment }}.yaml` then names `values-.yaml`, which is
-// no mistake. To find such fields, Helm renders the chart again with a marker in each empty value.
+// Avoids false errors in an app of apps: a parent chart that renders Applications or HelmReleases,
+// each of which deploys a child chart. Such an object is called the child's `owner`.
 //
-// Two charts are involved. The parent chart renders the `owner`, which is the Application or the
-// HelmRelease. The owner deploys the child chart, which may in turn be the parent of another one.
+// The parent may leave a value empty, for the user to set at installation. With the defaults alone,
+// the template `values-{{ .Values.environment }}.yaml` then prints `values-.yaml` into the owner.
+// That file does not exist, but this is no mistake. To recognize such a field:
+//
+// 1. List the parent's empty values that the owner's template may read.
+// 2. Render the parent once for each of them, with a marker as the value.
+// 3. Compare the field. If it is now `values-zqempty.yaml`, the empty value is the cause.
+//
+// A case is one chart with one set of values. It is partial if an installation may add values to
+// it, as to the defaults. Only a partial case is allowed to leave a value empty.
 import { basename } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -24,7 +31,10 @@ import { readTemplates } from './template-text.js';
 
 /** This text is valid in a name, and unlikely to occur in a chart. */
 const marker = 'zqempty';
-/** Each empty value costs one rendering. Setting them all at once would fail if one must be a map. */
+/**
+ * Each empty value costs one rendering. They cannot all be set at once, because Helm would fail if
+ * one of them must be a map.
+ */
 const maxEmptyValues = 20;
 
 interface EmptyDefaultsDeps {
@@ -35,7 +45,7 @@ interface EmptyDefaultsDeps {
 
 export class EmptyDefaults {
   readonly #deps: EmptyDefaultsDeps;
-  /** The objects that each case renders with the marker in one value, by the path of that value. */
+  /** Caches the objects that a case renders with the marker in one value, by that value's path. */
   readonly #renderings = new Map<ChartCase, Map<string, Promise<Json[]>>>();
 
   constructor(deps: EmptyDefaultsDeps) {
@@ -47,13 +57,17 @@ export class EmptyDefaults {
     return this.#affects(owner, (object) => memberAt(object, path), []);
   }
 
-  /** Whether a Flux or Argo CD object passes an empty default on to one of these values of the child chart. */
+  /**
+   * Whether a Flux or Argo CD object passes an empty default on to the chart that it deploys.
+   * @param paths The values of that child chart to look at.
+   */
   async affectsValues(
     owner: KubeObject | undefined,
     paths: readonly FieldPath[],
   ): Promise<boolean> {
     if (owner === undefined) return false;
-    // With `toYaml .Values`, a template passes a value on under the same path, without naming it.
+    // The same path is also tried in the parent's values, because a template with `toYaml .Values`
+    // passes a value on under that path without naming it.
     for (const path of paths)
       if (await this.#affects(owner, (object) => readInlineValue(object, path), [path]))
         return true;
@@ -61,53 +75,55 @@ export class EmptyDefaults {
   }
 
   /**
-   * Whether a marker in one of the parent's empty values appears in a part of the owner.
-   * @param read Returns the part of the object that may be incomplete.
-   * @param otherPaths The values to try besides those that the object's template names.
+   * Whether a marker in one of the parent's empty values appears in a field of the owner.
+   * @param readField Returns the field to compare, from the owner or from its marked variant.
+   * @param extraPaths The values to try besides those that the owner's template names.
    */
   async #affects(
     owner: KubeObject,
-    read: (object: Json) => Json | undefined,
-    otherPaths: readonly FieldPath[],
+    readField: (object: Json) => Json | undefined,
+    extraPaths: readonly FieldPath[],
   ): Promise<boolean> {
     const { provenance, cases } = this.#deps;
     const parentCase = cases.findRenderingCase(owner);
-    if (parentCase === undefined || !this.#startsFromPartialCase(parentCase)) return false;
+    if (parentCase === undefined || !this.#isTopmostCasePartial(parentCase)) return false;
     const { values } = cases.placementOf(parentCase);
-    const named = listNamedValues(parentCase.run.chart, provenance.fileOf(owner), values);
-    const emptyPaths = uniqueBy([...otherPaths, ...named], String).filter((it) =>
-      isLeftEmpty(it, values),
+    const namedPaths = listNamedValues(parentCase.run.chart, provenance.fileOf(owner), values);
+    const emptyPaths = uniqueBy([...extraPaths, ...namedPaths], String).filter((path) =>
+      isLeftEmpty(path, values),
     );
     for (const path of emptyPaths.slice(0, maxEmptyValues)) {
-      const variants = (await this.#renderWithMarker(parentCase, path)).filter((it) =>
-        isVariantOf(owner, it),
+      const markedObjects = await this.#renderWithMarker(parentCase, path);
+      const reachesField = markedObjects.some(
+        (object) => isVariantOf(owner, object) && addsMarker(readField(object), readField(owner)),
       );
-      if (!variants.some((it) => addsMarker(read(it), read(owner)))) continue;
-      // Unless the parent is the topmost chart, it must have got the empty value from its own owner.
+      if (!reachesField) continue;
+      // A parent that is not partial is itself deployed by another chart. Its value may be empty
+      // only if that chart has passed on an empty default.
       if (parentCase.isPartial === true || (await this.affectsValues(parentCase.owner, [path])))
         return true;
     }
     return false;
   }
 
-  /** Only a partial case may leave values empty, for itself and for the charts that it deploys. */
-  #startsFromPartialCase({ isPartial = false, owner }: ChartCase): boolean {
+  /** Follows a case up through its parent charts, and returns whether the last one is partial. */
+  #isTopmostCasePartial({ isPartial = false, owner }: ChartCase): boolean {
     const parent = owner && this.#deps.cases.findRenderingCase(owner);
-    return parent === undefined ? isPartial : this.#startsFromPartialCase(parent);
+    return parent === undefined ? isPartial : this.#isTopmostCasePartial(parent);
   }
 
   #renderWithMarker(chartCase: ChartCase, path: FieldPath): Promise<Json[]> {
     const { cases, context } = this.#deps;
     const { values } = cases.placementOf(chartCase);
-    const ofCase = getOrCompute(this.#renderings, chartCase, () => new Map());
-    return getOrCompute(ofCase, path.join('\n'), async () => {
+    const renderingsByPath = getOrCompute(this.#renderings, chartCase, () => new Map());
+    return getOrCompute(renderingsByPath, path.join('\n'), async () => {
       const { stdout } = await runHelmTemplate(values.withValue(path, marker), context);
       return parseFields('', stdout).map(({ value }) => value ?? null);
     });
   }
 }
 
-/** Returns the values that a template or one of the chart's helpers names. */
+/** Returns the values that are named in one template, or in a file such as `_helpers.tpl`. */
 function listNamedValues(chart: string, template: string, values: CaseValues): FieldPath[] {
   const all = readTemplates(chart);
   const own = all.filter(({ file }) => file === template);
@@ -115,7 +131,10 @@ function listNamedValues(chart: string, template: string, values: CaseValues): F
   return [...own, ...helpers].flatMap((it) => values.listPathsIn(it.text, it));
 }
 
-/** A misspelled key is empty too, but no installer would set it. */
+/**
+ * Whether a value is missing, null or the empty string. A path that misspells an existing key does
+ * not count, because no user would set it.
+ */
 const isLeftEmpty = (path: FieldPath, values: CaseValues): boolean =>
   (values.find(path)?.value ?? '') === '' && values.findIntended(path) === undefined;
 
@@ -129,8 +148,9 @@ const isVariantOf = (owner: KubeObject, object: Json): boolean =>
 const emptyOutputs = ['', '%!s(<nil>)'];
 
 /**
- * Whether the marker fills a gap, as in `values-.yaml`. If it replaces a text instead, such as that
- * of `default "prod"`, the original was complete.
+ * Whether the marker fills a gap in the original text, as in `values-.yaml`. If it replaces a text
+ * instead, such as that of `default "prod"`, nothing was missing from the original.
+ *
  */
 function addsMarker(variant: Json | undefined, original: Json | undefined): boolean {
   const text = stringOrEmpty(variant);

@@ -1,5 +1,12 @@
-// Explains why `helm template` has failed. Helm's errors have no codes, so this searches their
-// text. The comment of each pattern shows a message of Helm 3 or 4 that it matches.
+// Explains why `helm template` has failed. The input is Helm's error text and the values with which
+// it ran. The result is an `Explanation`, which says where the cause is, and whether further values
+// could avoid the failure. chart-failures.ts turns it into a finding.
+//
+// For example, a nil pointer error at `.Values.image.tag` is explained with the template's line,
+// and with `lacksValue` if no values file has `image`.
+//
+// Helm's errors have no codes, so this file searches their text. The comment of each pattern shows
+// a message of Helm 3 or 4 that it matches.
 import { basename, join } from 'node:path';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -18,27 +25,33 @@ import type { HelmRun } from '../../repository/model/rendering.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import { fieldAt, readText, type SourceField } from '../../repository/files/source-files.js';
 import { realPathOf } from '../survey.js';
-import { isUnknown, type CaseValues } from './case-values.js';
+import { isUnknown, type CaseValues, type ChartValue } from './case-values.js';
 import { TemplateText, textOf, type TemplateLine } from './template-text.js';
 
 export type Explanation =
+  /** The failure shows no mistake, as when Helm is too old, so the chart is left unchecked. */
   | { readonly type: 'not-rendered'; readonly reason: NotRendered }
   /** A template's output is not valid YAML. The caller checks that output for a better message. */
   | { readonly type: 'bad-output'; readonly file: string; readonly message: string }
-  /** A file of values does not parse. */
+  /** A values file or Chart.yaml is not valid YAML. */
   | { readonly type: 'bad-values'; readonly content: SourceField }
-  | {
-      readonly type: 'failed';
-      readonly message: string;
-      readonly line?: TemplateLine | undefined;
-      readonly at?: SourceField | undefined;
-      /** Whether the chart asks for a value that the case lacks. */
-      readonly lacksValue?: boolean;
-      /** Whether a default has another type than the template expects, which other values could fix. */
-      readonly hasWrongType?: boolean;
-      /** Whether the template reads a missing key that resembles one of the values. */
-      readonly isMisspelled?: boolean;
-    };
+  | Failure;
+
+/** Any other failure, such as that of a template or of values.schema.json. */
+export interface Failure {
+  readonly type: 'failed';
+  readonly message: string;
+  /** The line of the template that has failed. */
+  readonly line?: TemplateLine | undefined;
+  /** The value, or the field of Chart.yaml, that causes the failure. */
+  readonly at?: SourceField | undefined;
+  /** Whether the chart needs a value that was not given. */
+  readonly lacksValue?: boolean;
+  /** Whether a default has another type than the template expects. Other values could fix that. */
+  readonly hasWrongType?: boolean;
+  /** Whether the template reads a missing key that resembles one of the values. */
+  readonly isMisspelled?: boolean;
+}
 
 const maxMessageLength = 300;
 
@@ -81,13 +94,14 @@ export function explainHelmFailure(
   const chartFile = files.documentsOf(realPathOf(join(run.chart, 'Chart.yaml')));
   const unparsable = [...chartFile, ...values.files].find(({ document }) => document.error);
   if (unparsable !== undefined) return { type: 'bad-values', content: unparsable };
-  const notMap = values.files.find(({ value }) => !isJsonObject(value ?? {}));
-  if (notMap !== undefined)
+  const nonMap = values.files.find(({ value }) => !isJsonObject(value ?? {}));
+  if (nonMap !== undefined)
     return {
       type: 'failed',
       message: 'a values file must be a map of "key: value" lines',
-      at: notMap,
+      at: nonMap,
     };
+
   const templates = new TemplateFiles(run.chart);
   const [, template = '', reason = ''] = badOutput.exec(text) ?? [];
   const file = templates.locate(template)?.file;
@@ -95,18 +109,31 @@ export function explainHelmFailure(
     return { type: 'bad-output', file: realPathOf(file), message: toMessage(reason) };
   if (text.startsWith("values don't meet")) return explainSchemaFailure(text, values);
 
+  const line = findFailedLine(text, templates);
+  if (line !== undefined) return explainTemplateFailure(text, line, values);
+  return explainAtChartFile(text, chartFile[0]);
+}
+
+/**
+ * Returns the template line that an error names, unless the template is inside an archive. Of
+ * several positions, the last is the innermost helper (named template), where the action has
+ * failed. For a deliberate failure, which is a call of `fail` or `required`, the first is used.
+ */
+function findFailedLine(text: string, templates: TemplateFiles): TemplateLine | undefined {
   const positions = [...text.matchAll(templatePosition)];
-  const [, name = '', number] =
+  const [, name = '', lineNumber] =
     (text.includes(deliberateFailure) ? positions[0] : positions.at(-1)) ?? [];
   const position = templates.locate(name);
-  if (name !== '' && isTemplateFile(position)) {
-    const line = new TemplateText(realPathOf(position.file), readText(position.file)).at(
-      Number(number),
-    );
-    return explainTemplateFailure(text, line, values);
-  }
+  if (name === '' || !isTemplateFile(position)) return undefined;
+  const template = new TemplateText(realPathOf(position.file), readText(position.file));
+  return template.at(Number(lineNumber));
+}
+
+/** Explains a failure without a known template line: at a field of Chart.yaml, or at its start. */
+function explainAtChartFile(text: string, chartFile: SourceField | undefined): Explanation {
   const [, field] = badMetadata.exec(text) ?? [];
-  const at = chartFile[0] && fieldAt(chartFile[0], ...(field === undefined ? [] : [field]));
+  const at = chartFile && fieldAt(chartFile, ...(field === undefined ? [] : [field]));
+  // A pipeline fills in a field such as `version: ${VERSION}` before Helm runs.
   if (hasPlaceholder(at?.value))
     return notRendered(`the ${field ?? ''} in its Chart.yaml is a variable`);
   const lacksValue = text.includes(deliberateFailure) || missingInTemplate.test(text);
@@ -121,24 +148,36 @@ const notRendered = (reason: string): Explanation => ({
 const toMessage = (text: string): string =>
   `helm fails: ${abbreviate(text.replaceAll(/\s+/g, ' ').trim(), maxMessageLength)}`;
 
+/** One line of Helm's list of the values that values.schema.json rejects. */
+interface SchemaComplaint {
+  readonly path: FieldPath;
+  readonly reason: string;
+  /** Whether the value is only missing or empty, so that another values file could supply it. */
+  readonly isMissing: boolean;
+}
+
+function parseSchemaComplaints(text: string, values: CaseValues): SchemaComplaint[] {
+  return Array.from(text.matchAll(schemaComplaint), ([, pointer, dotted = '', reason = '']) => {
+    const keys =
+      pointer?.split('/').slice(1) ?? dotted.replace('(root)', '').split('.').filter(Boolean);
+    // For a key that the schema does not allow, Helm gives the path of the map that has the key.
+    const forbiddenKey = /additional propert\w+ '?([^\s',]+)/i.exec(reason)?.[1];
+    const path: FieldPath = [
+      ...keys.map((key) => (/^\d+$/.test(key) ? Number(key) : key)),
+      ...(forbiddenKey ? [forbiddenKey] : []),
+    ];
+    const isEmptyValue = path.length > 0 && isEmpty(values.find(path)?.value ?? null);
+    const isMissing = missingInSchema.test(reason) || (isEmptyValue && !forbiddenKey);
+    return { path, reason, isMissing };
+  });
+}
+
 function explainSchemaFailure(text: string, values: CaseValues): Explanation {
-  const complaints = Array.from(
-    text.matchAll(schemaComplaint),
-    ([, pointer, dotted = '', reason = '']) => {
-      const keys =
-        pointer?.split('/').slice(1) ?? dotted.replace('(root)', '').split('.').filter(Boolean);
-      const extra = /additional propert\w+ '?([^\s',]+)/i.exec(reason)?.[1];
-      const path: FieldPath = [
-        ...keys.map((key) => (/^\d+$/.test(key) ? Number(key) : key)),
-        ...(extra ? [extra] : []),
-      ];
-      const isEmptyValue = path.length > 0 && isEmpty(values.find(path)?.value ?? null);
-      return { path, reason, isMissing: missingInSchema.test(reason) || (isEmptyValue && !extra) };
-    },
-  );
-  const first = complaints.find(({ isMissing }) => !isMissing) ?? complaints[0];
-  if (first === undefined) return { type: 'failed', message: toMessage(text) };
-  const { path, reason, isMissing } = first;
+  const complaints = parseSchemaComplaints(text, values);
+  // A wrong value is reported before a missing one, because the caller may excuse a missing one.
+  const complaint = complaints.find(({ isMissing }) => !isMissing) ?? complaints[0];
+  if (complaint === undefined) return { type: 'failed', message: toMessage(text) };
+  const { path, reason, isMissing } = complaint;
   // The schema of a subchart names a value without the subchart's key.
   const value = values.find(path) ?? values.list().find((it) => isSamePath(it.path.slice(1), path));
   if (isUnknown(value)) return notRendered('a value that its schema checks is unknown');
@@ -164,91 +203,121 @@ const failedMember =
 /** `template: no template "web.name" associated with template "gotpl"`, or `template "web.name" not defined` */
 export const unknownHelper = /no template "|template "[^"]*" not defined/;
 
-/** Whether an action fails whatever the values are, as `.Releas.Name` does, or `.Values` inside `range`. */
+/**
+ * Whether an action fails because it does not reach one of Helm's built-in objects, which no values
+ * can correct. The name may be misspelled, as in `.Releas.Name`. Or `.` may not be the top-level
+ * context, as for `.Values.a` inside a `range`.
+ */
 export function missesBuiltInObject(error: string, values?: CaseValues): boolean {
-  const keys =
-    /^\$?((?:\.\w+)+)$/
-      .exec(failedAction.exec(error)?.[1] ?? '')?.[1]
-      ?.split('.')
-      .slice(1) ?? [];
-  const [, ofNil, ofOtherType = ''] = failedMember.exec(error) ?? [];
-  if (ofNil === undefined) return builtInObjects.includes(ofOtherType);
-  const nilIndex = keys.lastIndexOf(ofNil) - 1;
-  const name = keys[nilIndex] ?? '';
-  if (keys.slice(0, nilIndex).includes('Values')) return false;
-  if (builtInObjects.includes(name)) return true;
-  if (nilIndex !== 0 || findMisspelled(name, builtInObjects) === undefined) return false;
-  // Inside a `with`, `.values` or `.release` may be an ordinary key, so it needs a further sign of
-  // a typo.
-  return /^[A-Z]/.test(name) || /^[A-Z]/.test(ofNil) || values?.find([ofNil]) !== undefined;
+  const [, memberOfNil, memberOfOtherType = ''] = failedMember.exec(error) ?? [];
+  if (memberOfNil === undefined) return builtInObjects.includes(memberOfOtherType);
+
+  // For `.Releas.Name`, the keys are `Releas` and `Name`. Helm names `Name` as the member that it
+  // could not read, so the key before that one is nil.
+  const chain = /^\$?((?:\.\w+)+)$/.exec(failedActionOf(error))?.[1];
+  const keys = chain?.split('.').slice(1) ?? [];
+  const nilIndex = keys.lastIndexOf(memberOfNil) - 1;
+  const nilKey = keys[nilIndex] ?? '';
+  const isBelowValues = keys.slice(0, nilIndex).includes('Values');
+  if (isBelowValues) return false;
+  if (builtInObjects.includes(nilKey)) return true;
+  const resemblesBuiltIn = nilIndex === 0 && findMisspelled(nilKey, builtInObjects) !== undefined;
+  if (!resemblesBuiltIn) return false;
+  // Inside a `with`, `.values` or `.release` may be an ordinary key. So a typo needs a further
+  // sign: a capital letter, as in `.release.Name`, or a top-level value, as in `.values.image`.
+  const hasCapital = /^[A-Z]/.test(nilKey) || /^[A-Z]/.test(memberOfNil);
+  return hasCapital || values?.find([memberOfNil]) !== undefined;
 }
 
-/** Whether an error may come from the absence of another chart, with its helpers and defaults. */
+/** Returns the expression at which a template has failed, such as `.Values.image.tag`, or ''. */
+const failedActionOf = (error: string): string => failedAction.exec(error)?.[1] ?? '';
+
+/**
+ * Whether an error may come from the absence of a dependency or a parent chart, which would supply
+ * helpers and values.
+ */
 export function mayNeedOtherChart(error: string, chart: string): boolean {
-  // By convention, the name of a helper starts with that of its chart.
+  // By convention, a helper's name starts with that of its chart, so the chart `web` must define
+  // `web.labels` itself.
   if (unknownHelper.test(error)) return !error.includes(`template "${basename(chart)}.`);
   if (!missingInTemplate.test(error) || missesBuiltInObject(error)) return false;
-  const [, key] = /^\$?\.values\.(\w+)/i.exec(failedAction.exec(error)?.[1] ?? '') ?? [];
-  if (key === undefined || key === 'global') return true;
-  return dependenciesOf(chart).some((it) => it.importsValues || key === (it.alias || it.name));
+  // Another chart can supply `global`, the values below its own name, and with `import-values` any
+  // value. If the action does not start with `.Values`, the missing value could be any of these.
+  const [, topKey] = /^\$?\.values\.(\w+)/i.exec(failedActionOf(error)) ?? [];
+  if (topKey === undefined || topKey === 'global') return true;
+  return dependenciesOf(chart).some((it) => it.importsValues || topKey === (it.alias || it.name));
 }
 
+/** Explains a failure at a line of a template, and looks for a value that causes it. */
 function explainTemplateFailure(text: string, line: TemplateLine, values: CaseValues): Explanation {
   const reason = text
     .replace(failedAction, '$1: ')
     .replace(/^(?:parse|execution) error at \S+ /, '');
-  const failure = { type: 'failed', message: toMessage(reason), line } as const;
+  const failure: Failure = { type: 'failed', message: toMessage(reason), line };
+  // These two failures are mistakes of the template, whatever the values are.
   if (text.includes('parse error at')) return failure;
-  if (missesBuiltInObject(text, values)) {
-    // The message names the caller, because the usual mistake is to pass `.` to a helper instead of
-    // `$`.
-    const [caller, helper] = Array.from(text.matchAll(templatePosition), ([it]) => basename(it));
-    if (caller === undefined || helper === undefined) return failure;
-    return { ...failure, message: `${failure.message}, in a call from ${caller}` };
-  }
-  // Without a cluster, `lookup` finds nothing.
-  const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
-  const paths = values.listPathsIn(
-    `${failedAction.exec(text)?.[1] ?? ''} ${textOf(line)}`,
-    line.template,
-  );
+  if (missesBuiltInObject(text, values)) return withCaller(failure, text);
+
+  const paths = values.listPathsIn(`${failedActionOf(text)} ${textOf(line)}`, line.template);
   const isDeliberate = text.includes(deliberateFailure);
   const isMissing = isDeliberate || missingInTemplate.test(reason);
+  // `lookup` finds nothing without a cluster. If the line reads no value, that is the likely cause.
+  const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
   if (usesLookup && isMissing && paths.length === 0)
     return notRendered('it looks up objects in a cluster');
-  // A `fail` on a line of its own may depend on any value.
-  const read =
+  // A `fail` on a line of its own may depend on any value, through the `if` around it.
+  const readValues =
     isDeliberate && paths.length === 0 ? values.list() : paths.map((it) => values.find(it));
-  if (read.some(isUnknown)) return notRendered('it fails with a value that is unknown');
+  if (readValues.some(isUnknown)) return notRendered('it fails with a value that is unknown');
 
+  // The first suspect is a value of the wrong type, such as `image: nginx` for `.Values.image.tag`.
   const retyped = paths.map((path) => values.findRetyped(path)).find((it) => it !== undefined);
   if (retyped !== undefined) {
-    // A key with nothing below it, such as `image:`, deletes the whole map of the defaults.
-    const byDefault = values.find(retyped.path, { isDefault: true })?.value;
-    const deletesMap = isJsonObject(byDefault) && !isEmpty(byDefault);
+    // A null usually is a value that is left unset. But a key with nothing below it, such as
+    // `image:`, is a mistake if it deletes a whole map of the defaults.
+    const defaultValue = values.find(retyped.path, { isDefault: true })?.value;
+    const deletesMap = isJsonObject(defaultValue) && !isEmpty(defaultValue);
     const lacksValue = isMissing && retyped.value === null && !deletesMap;
     return { ...failure, at: retyped.locate(), lacksValue };
   }
-  const intended = paths.map((path) => values.findIntended(path)).find((it) => it !== undefined);
-  if (intended !== undefined && !isDeliberate) {
-    // The typo is in the values if the template repeats its own spelling, and never uses theirs.
-    const uses = line.template.lines.flatMap((it) => values.listPathsIn(it, line.template));
-    const isValueUsed = uses.some((path) => isWithin(path, intended.path));
-    const isRepeated =
-      uses.filter((path) => values.findIntended(path)?.path.join() === intended.path.join())
-        .length > 1;
-    return {
-      ...failure,
-      at: isRepeated && !isValueUsed ? intended.locate() : undefined,
-      isMisspelled: isMissing,
-    };
+
+  // The next is a typo: the template reads `imgae` and the values have `image`, or the reverse.
+  const similar = paths.map((path) => values.findIntended(path)).find((it) => it !== undefined);
+  if (similar !== undefined && !isDeliberate) {
+    const at = isTypoInValues(similar, line.template, values) ? similar.locate() : undefined;
+    return { ...failure, at, isMisspelled: isMissing };
   }
+
+  // Otherwise the template is reported, unless `fail` or `required` rejects a value of the user.
   const given = paths.map((path) => values.find(path)).find((it) => it?.isDefault === false);
-  const hasWrongType = given === undefined && read.some(Boolean) && typeMismatch.test(reason);
+  const readsOnlyDefaults = given === undefined && readValues.some((it) => it !== undefined);
   return {
     ...failure,
     at: isDeliberate ? given?.locate() : undefined,
     lacksValue: isMissing,
-    hasWrongType,
+    hasWrongType: readsOnlyDefaults && typeMismatch.test(reason),
   };
+}
+
+/**
+ * If a helper has failed, adds the position of its caller to the message. The usual mistake is
+ * there: the caller passes `.` instead of `$`.
+ */
+function withCaller(failure: Failure, text: string): Failure {
+  const [caller, helper] = Array.from(text.matchAll(templatePosition), ([it]) => basename(it));
+  if (caller === undefined || helper === undefined) return failure;
+  return { ...failure, message: `${failure.message}, in a call from ${caller}` };
+}
+
+/**
+ * A template and the values spell a key differently. The typo is in the values if the template has
+ * its own spelling more than once, and never that of the values.
+ */
+function isTypoInValues(value: ChartValue, template: TemplateText, values: CaseValues): boolean {
+  const readPaths = template.lines.flatMap((it) => values.listPathsIn(it, template));
+  const withValuesSpelling = readPaths.filter((path) => isWithin(path, value.path));
+  const withOtherSpelling = readPaths.filter(
+    (path) => values.findIntended(path)?.path.join() === value.path.join(),
+  );
+  return withOtherSpelling.length > 1 && withValuesSpelling.length === 0;
 }

@@ -1,0 +1,114 @@
+// Tells the user about a chart that could not be checked, or only in part, as when it needs values
+// or lacks a dependency. The chart is listed under "Not checked" in the report. A chart of the
+// user's repository also gets a warning at its Chart.yaml, such as
+// `the chart web was not checked, because it needs values`.
+//
+// A case is one chart with one set of values. For a downloaded chart, the list names the delivery
+// instead, which is the HelmRelease or the Application that installs the chart.
+import { dirname, join, relative } from 'node:path';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
+import type { CompleteChart } from '../../repository/model/chart.js';
+import { LacksDependency, NotPublished, NotRendered } from '../../repository/model/not-rendered.js';
+import type { DeployedResults } from '../deployed/deployed-results.js';
+import type { Provenance } from '../deployed/provenance.js';
+import type { SelectedFiles } from '../deployed/selected-files.js';
+import { withFact } from '../findings/facts.js';
+import { findingInput } from '../input.js';
+import { placeAtLine } from '../kustomize/placement.js';
+import { findRefusedDependencies } from './case-warnings.js';
+import { NeedsValues, type ChartCase } from './chart-case.js';
+import { declaringFileOf } from './pulled-chart.js';
+
+interface UncheckedChartsDeps {
+  readonly selected: SelectedFiles;
+  readonly provenance: Provenance;
+  readonly results: DeployedResults;
+}
+
+/** The fields of a case that are available before Helm runs. */
+type ChartRequest = Partial<Omit<ChartCase, 'run'>> & Pick<ChartCase, 'isRequested'>;
+
+export class UncheckedCharts {
+  readonly #deps: UncheckedChartsDeps;
+
+  constructor(deps: UncheckedChartsDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Reports a dependency that is `missing`, and those that `helm dependency build` would refuse.
+   */
+  checkDependencies(
+    chart: string,
+    { outdated }: CompleteChart,
+    missing: LacksDependency | undefined,
+    request: ChartRequest,
+  ): void {
+    if (missing !== undefined) this.addNotRendered(chart, missing, request);
+    for (const warning of findRefusedDependencies(outdated, this.#deps.selected.nameOf))
+      this.#deps.results.addInput(findingInput(warning, undefined), [chart]);
+  }
+
+  /**
+   * Lists a chart as not checked, and adds the warning. If a chart repository lacks the chart or
+   * the version that the user asks for, that is reported as an error instead.
+   */
+  addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
+    if (reason instanceof NotPublished && reason.position !== undefined) {
+      const error = placeAtLine(reason.message, reason.position, this.#deps.selected.nameOf);
+      this.#deps.results.addInput(findingInput(error, undefined), [chart]);
+      return;
+    }
+    // The warning is tied to no path, so that it does not count as a checked input. If the user
+    // names a directory with only this chart, the run must still fail with "nothing was checked".
+    for (const warning of this.recordNotRendered(chart, reason, request))
+      this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
+  }
+
+  /**
+   * Excuses an error that an empty default of a parent chart causes (see empty-defaults.ts). The
+   * case is listed as not checked, and the error gets a tag that keeps it from being reported.
+   */
+  recordEmptyDefault(chartCase: ChartCase, error: Diagnostic): Diagnostic {
+    const reason = new NotRendered('it needs a value that is empty in the chart that renders it');
+    this.#deps.results.addNotRendered(
+      'delivery',
+      chartCase.name ?? '',
+      declaringFileOf(chartCase, this.#deps),
+      reason,
+    );
+    return withFact(error, 'from-missing-value');
+  }
+
+  /** Lists a chart as not checked, and returns the warning, if any, for the caller to report. */
+  recordNotRendered(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
+    if (request.isPulled === true) {
+      const file = declaringFileOf(request, this.#deps);
+      this.#deps.results.addNotRendered('delivery', request.name ?? '', file, reason);
+      return [];
+    }
+    const needsValues = reason instanceof NeedsValues;
+    // Defaults that need values are not listed if other cases check the chart.
+    if (needsValues && request.isOptional === true) return [];
+    const suffix = needsValues && request.name !== undefined ? ` with ${request.name}` : '';
+    const name = (portableNameOf(chart) || '.') + suffix;
+    const extent = reason instanceof LacksDependency ? 'not fully' : 'not';
+    const file = join(chart, 'Chart.yaml');
+    this.#deps.results.addNotRendered('chart', name, file, reason);
+    const hint =
+      request.name === undefined
+        ? 'add ci/test-values.yaml, or use --each-values'
+        : `--each-values ${relative(chart, request.name)} shows what is missing`;
+    const warning: Diagnostic = {
+      file: this.#deps.selected.nameOf(file),
+      range: { line: 1, column: 1, endColumn: 2 },
+      severity: 'warning',
+      code: 'not-built',
+      message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
+      hint: needsValues ? hint : undefined,
+    };
+    // With this tag, the warning is not shown for a chart that only a search has found.
+    return [request.isRequested ? warning : withFact(warning, 'unrequested-chart')];
+  }
+}
