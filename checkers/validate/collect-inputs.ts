@@ -40,11 +40,14 @@ import { toCandidate } from './kustomize/target.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
 import { usesRemoteCharts, type Run } from './prepare-run.js';
+import { sortRenderedInputs, sortRenderedOutcomes } from './rendering-order.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 
 export interface Inputs {
   readonly all: readonly Input[];
+  /** The same inputs, in the order of the report's `files`, which is the same in each run. */
+  readonly inFileOrder: readonly Input[];
   /**
    * The inputs of each named directory, each argument of `-k`, and standard input. A group without
    * any object is an error, because its path is probably wrong.
@@ -114,6 +117,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     onProgress: run.onProgress,
   };
   const deployed: Deployed[] = [];
+  const renderedInputs: Input[][] = [];
   const close = (): void => {
     for (const each of deployed) each.close();
   };
@@ -124,9 +128,17 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
       // Even without a local chart, a kustomization may have remote `helmCharts` to download.
       if (count === 0 && !usesRemoteCharts(run)) continue;
       const { renderDeployed } = await import('./deployed/render-deployed.js');
-      deployed.push(await renderDeployed(surveyed, hosted));
+      const rendered = await renderDeployed(surveyed, hosted);
+      deployed.push(rendered);
+      renderedInputs.push(sortRenderedInputs(rendered, surveyed));
     }
-    const found = { searches, repositories, deployed, roles };
+    const found = {
+      searches,
+      repositories,
+      deployed,
+      roles,
+      renderedInputs: renderedInputs.flat(),
+    };
     return { ...(await toInputs(found, hosted)), host, deployed, secrets, isExcluded, close };
   } catch (error) {
     close();
@@ -140,6 +152,8 @@ interface Found {
   readonly searches: readonly PathSearch[];
   readonly repositories: readonly SurveyedRepository[];
   readonly deployed: readonly Deployed[];
+  /** The inputs of `deployed`, in the order of the report's `files`. */
+  readonly renderedInputs: readonly Input[];
   readonly roles: FileRoles;
 }
 
@@ -188,9 +202,10 @@ async function toInputs(
   const isUnlisted = (key: string): boolean =>
     selection.unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
   const { errors, warnings } = listRunProblems(found);
-  const ofDeployed = deployed.flatMap((it) => it.inputs);
+  const unsortedRendered = deployed.flatMap((it) => it.inputs);
   return {
-    all: [...ownInputs.values(), ...fromTrees.inputs, ...ofDeployed, ...streams],
+    all: [...ownInputs.values(), ...fromTrees.inputs, ...unsortedRendered, ...streams],
+    inFileOrder: [...ownInputs.values(), ...fromTrees.inputs, ...found.renderedInputs, ...streams],
     groups,
     repositories,
     trees: fromTrees,
@@ -233,7 +248,7 @@ async function buildTrees(
 ): Promise<TreeInputs> {
   const { run, isWithoutPrograms = false } = options;
   const built = await findOutcomes(trees, options);
-  const outcomes = new Map([...built, ...deployed.flatMap((it) => [...it.outcomes])]);
+  const outcomes = new Map([...built, ...deployed.flatMap(sortRenderedOutcomes)]);
   const inputs = new TreeInputs(outcomes, names);
   if (isWithoutPrograms) return inputs;
   const scope = {

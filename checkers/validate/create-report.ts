@@ -47,7 +47,7 @@ export function createReport(
   const errors = listRunErrors(checked, inputs, run, notRendered);
   const results =
     options.failOnUnchecked === true
-      ? withNotBuiltFindings(checked.results, notRendered)
+      ? withNotBuiltFindings(checked.results, notRendered, inputs)
       : checked.results;
 
   const acceptsAll = options.writeBaseline === true && errors.length === 0;
@@ -80,7 +80,7 @@ export function createReport(
     ...(newlyAccepted.length > 0 && { newlyAccepted }),
     errors,
     ...(warnings.length > 0 && { warnings }),
-    files: listFiles(filtered, [...diagnostics, ...accepted]),
+    files: listFiles(filtered, [...diagnostics, ...accepted], inputs),
     counts: {
       ...countResults(filtered, inputs),
       ignoredDiagnostics: listDiagnostics(ignored, []).length,
@@ -178,9 +178,14 @@ function describeUnusedSettings(
 }
 
 /** Returns the files that have objects or diagnostics. */
-function listFiles(results: Results, diagnostics: readonly Diagnostic[]): string[] {
-  const withObjects = [...results]
-    .filter(([, { objects }]) => objects > 0)
-    .map(([{ name }]) => name);
+function listFiles(
+  results: Results,
+  diagnostics: readonly Diagnostic[],
+  { inFileOrder }: Inputs,
+): string[] {
+  // With --fail-on-unchecked, the results have further inputs, which come last.
+  const withObjects = [...inFileOrder, ...results.keys()]
+    .filter((input) => (results.get(input)?.objects ?? 0) > 0)
+    .map(({ name }) => name);
   return [...new Set([...withObjects, ...diagnostics.map(({ file }) => file)])];
 }

@@ -69,6 +69,7 @@ const isReportedAsNotBuilt = (diagnostic: Diagnostic): boolean =>
 export function withNotBuiltFindings(
   results: Results,
   notRendered: readonly NotRenderedSource[],
+  { inFileOrder }: Inputs,
 ): Results {
   const added = new Map<Input, FileResult>();
   const add = (diagnostic: Diagnostic, root?: string): void => {
@@ -79,8 +80,10 @@ export function withNotBuiltFindings(
     });
   };
   const others = new Map<Input, FileResult>();
+  for (const input of inFileOrder)
+    for (const it of results.get(input)?.diagnostics ?? [])
+      if (isReportedAsNotBuilt(it)) add(it, input.root);
   for (const [input, result] of results) {
-    for (const it of result.diagnostics.filter(isReportedAsNotBuilt)) add(it, input.root);
     others.set(input, {
       ...result,
       diagnostics: result.diagnostics.filter((it) => !isReportedAsNotBuilt(it)),
