@@ -1,25 +1,36 @@
 // A fact is a tag that says where a finding comes from. A check only attaches facts. filters.ts
-// reads them, and decides whether the finding is an error, a warning, or not reported.
+// reads them, and decides whether the finding is an error, a warning, or not reported. For example,
+// a deprecated field in a downloaded chart gets `in-pulled-chart`, and a filter drops that warning
+// because the user cannot fix it.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 
 export type Fact =
   /** Helm installs the object. */
   | 'installed-by-helm'
-  /** A search has found the chart, as in `validate .`. No path and no `eachValues` names it. */
+  /**
+   * `validate .` or a similar search has found the chart. The user has not asked for it by name.
+   */
   | 'unrequested-chart'
-  /** The mistake is in a downloaded or pinned chart, which the user cannot edit. */
+  /**
+   * The mistake is in a chart that was downloaded or is pinned to a commit, so the user cannot edit
+   * it.
+   */
   | 'in-pulled-chart'
   /** The finding is a warning about a template's output, and is shown at a value or in a helper. */
   | 'placed-outside-template'
-  /** The mistake disappears without the release name that `helm template` invents. */
+  /** The made-up name `release-name` causes the mistake, as by making an object's name too long. */
   | 'from-release-name'
   /** The mistake comes from a chart value that is empty, or is a dummy such as `CHANGE_ME`. */
   | 'from-missing-value'
-  /** Only the generated values of `allTemplates` show the mistake. */
+  /**
+   * The mistake appears only with the values that --all-templates makes up to enable a template.
+   */
   | 'from-generated-values'
-  /** The mistake disappears if a base file such as `values-common.yaml` is applied first. */
+  /**
+   * A mistake in `values-prod.yaml` disappears on top of a base file, such as `values-common.yaml`.
+   */
   | 'fixed-by-base-values'
-  /** The mistake disappears if another file, such as `values-dev.yaml`, is applied first. */
+  /** A mistake in `values-prod.yaml` disappears on top of a sibling, such as `values-dev.yaml`. */
   | 'fixed-by-other-values'
   /** The mistake depends on a value such as `$HOST` or `__HOST__`. */
   | 'from-placeholder'
@@ -27,11 +38,14 @@ export type Fact =
   | 'unused-patch'
   /** No kustomization lists the file, although it lies among listed ones and has Flux objects. */
   | 'unlisted-flux-file'
-  /** No cluster applies the delivery. */
+  /** The finding is in a delivery (a Flux or Argo CD object) that no cluster applies. */
   | 'undeployed-delivery'
-  /** Something that was not rendered may supply what a delivery lacks. */
+  /** A delivery lacks something, such as a Secret, that an unrendered source may supply. */
   | 'may-be-supplied'
-  /** These three say what a `missing-reference` lacks, because `try` has a name for each. */
+  /**
+   * These three say what a `missing-reference` refers to. --ignore needs them for the narrower
+   * names that it shares with the command `try`, such as `missing-secret`.
+   */
   | 'refers-to-configmap'
   | 'refers-to-secret'
   | 'refers-to-key';

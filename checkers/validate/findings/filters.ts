@@ -1,63 +1,78 @@
-// The one place that decides what becomes of a finding. docs/reference/validate.md has the same table.
+// The one place that decides what becomes of a finding. Each finding passes the filters below from
+// top to bottom. A filter mostly looks at the finding's facts, which are the tags of facts.ts. For
+// example, a typo in a patch that no kustomization lists has the fact `unused-patch`. The filter of
+// that name turns the error into a warning, and the later filter `ignore` may still accept it.
+//
+// docs/reference/validate.md has the same table, with an example for each row.
 import { isError } from '../../../client/diagnostics/problem.js';
 import type { Finding } from './finding.js';
 import type { RunFacts } from './run-facts.js';
 
 interface Filter {
   readonly name: string;
-  /** `error` and `warning` set the severity, and the later filters still apply. The others are final. */
+  /**
+   * `error` and `warning` set the severity, and the later filters still apply. The others are
+   * final:
+   * - `accepted`: the user has chosen to tolerate the finding, and the report counts it.
+   * - `not checked`: the run cannot tell whether the finding is a real mistake.
+   * - `dropped`: the finding is false or irrelevant.
+   */
   readonly outcome: 'error' | 'warning' | 'accepted' | 'not checked' | 'dropped';
-  /** @param open All findings for which the earlier filters have no final outcome. */
+  /** @param open All findings to which no earlier filter has given a final outcome. */
   readonly applies: (finding: Finding, run: RunFacts, open: readonly Finding[]) => boolean;
   /** Returns a reason for the new severity, which is added to the message. */
   readonly explain?: (finding: Finding) => string;
 }
 
-/** The filters apply from top to bottom. If none does, a finding keeps the severity of its check. */
+/** If no filter applies, a finding keeps the severity of its check. */
 export const filters = [
   {
-    // The limit is that of kubectl's last-applied annotation, which Helm does not write.
+    // The size limit is that of kubectl's last-applied annotation, which Helm does not write.
     name: 'helm-size',
     outcome: 'dropped',
     applies: ({ diagnostic, facts }) =>
       diagnostic.code === 'too-large-to-apply' && facts.includes('installed-by-helm'),
   },
   {
+    // A real installation has another release name than the one that the run makes up.
     name: 'release-name',
     outcome: 'dropped',
     applies: ({ facts }) => facts.includes('from-release-name'),
   },
   {
+    // The installation is expected to supply the value, as for `host: CHANGE_ME` in values.yaml.
     name: 'missing-value',
     outcome: 'not checked',
     applies: ({ facts }) => facts.includes('from-missing-value'),
   },
   {
+    // A file such as `values-prod.yaml` is meant to be used on top of `values-common.yaml`.
     name: 'base-values',
     outcome: 'dropped',
     applies: ({ facts }) => facts.includes('fixed-by-base-values'),
   },
   {
-    // The other file may belong to another environment.
+    // `values-prod.yaml` is valid on top of `values-dev.yaml`, but the two may never be used
+    // together.
     name: 'other-values',
     outcome: 'warning',
     applies: ({ facts }) => facts.includes('fixed-by-other-values'),
   },
   {
-    // It is possible that no real installation sets those values.
+    // --all-templates has made up the values, and perhaps no real installation sets them.
     name: 'generated-values',
     outcome: 'warning',
     applies: ({ facts }) => facts.includes('from-generated-values'),
   },
   {
-    // Such a warning is for the chart's authors.
+    // Only the authors of a downloaded chart can fix a warning in it.
     name: 'pulled-chart',
     outcome: 'dropped',
     applies: ({ diagnostic, facts }) => facts.includes('in-pulled-chart') && !isError(diagnostic),
   },
   {
-    // Earlier releases did not render charts in `validate .`, and such a run must still pass with
-    // --fail-on-warning.
+    // Earlier releases did not render charts in `validate .`, and a run that passed then must still
+    // pass with --fail-on-warning.
     name: 'unrequested-chart',
     outcome: 'not checked',
     applies: ({ diagnostic: { code }, facts }) =>
@@ -70,7 +85,8 @@ export const filters = [
     explain: () => 'in a patch that no kustomization uses',
   },
   {
-    // Patches often supply fields such as `interval`.
+    // A Flux object that no kustomization lists may be a patch, or be completed by one. So it may
+    // lack a required field such as `interval`.
     name: 'unlisted-flux-object',
     outcome: 'warning',
     applies: (finding, run) =>
@@ -91,16 +107,17 @@ export const filters = [
     explain: () => 'no cluster deploys this',
   },
   {
-    // An error in an excluded file, such as a vendored base, is kept if the user's overlay causes
-    // it.
+    // A build also reads files that --exclude matches, such as a vendored base. An error there is
+    // kept only if the user's overlay causes it, or if it concerns the whole build.
     name: 'excluded',
     outcome: 'dropped',
     applies: (finding, run) =>
       run.isExcluded(finding) && !concernsWholeBuild(finding) && !run.isErrorOfOverlay(finding),
   },
   {
-    // A warning from generated values is kept, because it may be in `_helpers.tpl`, and a search
-    // selects only YAML and JSON files.
+    // A build also reads files outside the paths that the user has named, and their warnings are
+    // not shown. A warning from --all-templates is kept, because it may be in `_helpers.tpl`, which
+    // is never selected: a search finds only YAML and JSON files.
     name: 'unselected',
     outcome: 'dropped',
     applies: (finding, run) =>
@@ -110,21 +127,25 @@ export const filters = [
       !finding.facts.includes('from-generated-values'),
   },
   {
-    // A wrong value stays an error, because people also apply files by hand.
+    // A file that Flux or Argo CD applies to no cluster, as in `archive/`, may lack parts that an
+    // overlay once added. A wrong value stays an error, because people also apply files by hand.
     name: 'undeployed',
     outcome: 'warning',
     applies: (finding, run) => run.isMissingPart(finding) && run.isUndeployed(finding),
     explain: ({ input }) => `no cluster deploys ${input.root ?? 'this'}`,
   },
   {
+    // The setting `preprocessed` names files that another tool fills in. In such a file, syntax
+    // like `{{ if .PREVIEW }}` is no mistake. A failed build is left to the next filter.
     name: 'preprocessed-template',
     outcome: 'not checked',
     applies: (finding, run) =>
       run.isPreprocessed(finding.diagnostic.file) &&
       run.isInTemplate(finding) &&
-      finding.input.explainedBy === undefined,
+      !isFailedBuild(finding),
   },
   {
+    // A build has failed, and one of its files (`explainedBy`) is preprocessed and has such syntax.
     name: 'preprocessed-build',
     outcome: 'not checked',
     applies: ({ input: { explainedBy = [] } }, run) =>
@@ -134,6 +155,7 @@ export const filters = [
       ),
   },
   {
+    // A value such as `shop.$ZONE` is invalid only until the other tool has filled it in.
     name: 'preprocessed-value',
     outcome: 'not checked',
     applies: ({ diagnostic, facts }, run) =>
@@ -163,12 +185,16 @@ export const filters = [
     applies: (finding, run, open) => run.isInBaseline(finding, open),
   },
   {
-    // This comes last, so that an accepted error cannot hide a build that newly fails.
+    // A failed build is redundant if its cause, such as broken YAML, is reported. This filter comes
+    // after `ignore` and `baseline`, so that an accepted error cannot hide a build that newly
+    // fails.
     name: 'explained-build',
     outcome: 'dropped',
     applies: (finding, _, open) => isExplained(finding, open),
   },
 ] as const satisfies readonly Filter[];
+
+const isFailedBuild = ({ input }: Finding): boolean => input.explainedBy !== undefined;
 
 /**
  * Whether a finding is about a whole build, so that it matters whichever of its files is selected.
@@ -181,20 +207,17 @@ const buildStoppers = ['syntax', 'encoding', 'repeated-key', 'not-an-object', 'w
 
 /** Whether the finding is a failed build, and one of the others is an error that causes it. */
 export function isExplained(failure: Finding, others: readonly Finding[]): boolean {
-  const files = failure.input.explainedBy;
-  if (files === undefined) return false;
-  return others
-    .filter(({ diagnostic, input }) => isError(diagnostic) && input.explainedBy === undefined)
-    .some(
-      ({ diagnostic: { file, code } }) =>
-        file === failure.diagnostic.file || (buildStoppers.includes(code) && files.has(file)),
-    );
+  const filesOfBuild = failure.input.explainedBy;
+  if (filesOfBuild === undefined) return false;
+  const isCause = ({ diagnostic: { file, code } }: Finding): boolean =>
+    file === failure.diagnostic.file || (buildStoppers.includes(code) && filesOfBuild.has(file));
+  return others.filter((it) => isError(it.diagnostic) && !isFailedBuild(it)).some(isCause);
 }
 
 type FilterName = (typeof filters)[number]['name'];
 
 export interface Decisions {
-  /** The errors and warnings. */
+  /** The errors and warnings that remain after all filters. */
   readonly reported: readonly Finding[];
   /** Returns the findings to which these filters have given their final outcome. */
   readonly endedBy: (...names: FilterName[]) => Finding[];

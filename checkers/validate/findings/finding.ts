@@ -1,4 +1,8 @@
-// A finding is a diagnostic together with its origin: the checked input, and the tags of facts.ts.
+// A finding is a diagnostic together with its origin: the input that was checked, such as one built
+// object, and the tags of facts.ts. filters.ts needs that origin to decide what to report.
+//
+// `listFindings` creates the findings from the results of the checks. After the filters,
+// `listDiagnostics` turns them back into diagnostics, sorted and with each mistake only once.
 import { isError } from '../../../client/diagnostics/problem.js';
 import { compareAscending } from '../../../runtime/compare.js';
 import { getOrCompute, groupBy } from '../../../runtime/collections.js';
@@ -30,12 +34,14 @@ export function withAdvice(finding: Finding, advice: string): Finding {
 }
 
 /**
- * A chart's warning may be shown at a value or in a helper. This returns it with the file of the
- * template that renders its object, and the line that prints the field. Other findings stay the same.
+ * Moves a chart's warning back to the template that renders its object. Such a warning may be shown
+ * in `values.yaml` or `_helpers.tpl`, but a pattern such as `--exclude templates/pod.yaml` must
+ * still match it. Any other finding is returned unchanged.
  */
 export function asInTemplate(finding: Finding): Finding {
   const { diagnostic, input, facts } = finding;
   if (!facts.includes('placed-outside-template')) return finding;
+  // `through` is the template line that prints the value.
   const line = diagnostic.through?.line ?? diagnostic.range?.line ?? 1;
   const range = { line, column: 1, endColumn: 2 };
   return { ...finding, diagnostic: { ...diagnostic, file: input.name, range } };
@@ -53,6 +59,8 @@ const stoppingCodes: readonly DiagnosticCode[] = [
 /** Whether the mistake keeps a document, an object or a build from being checked. */
 export function stopsCheck({ diagnostic, input }: Finding): boolean {
   if (stoppingCodes.includes(diagnostic.code)) return true;
+  // In a chart's output, a syntax error may have become a warning, but the document is still
+  // unread.
   if (diagnostic.code === 'syntax') return isError(diagnostic) || input.isChartOutput === true;
   // Any error in a kustomization itself, such as an unknown field, stops its build.
   return isError(diagnostic) && input.role === 'findings-only' && diagnostic.object === undefined;
@@ -63,18 +71,19 @@ export function stopsCheck({ diagnostic, input }: Finding): boolean {
  * a typo in that base, which the report shows once.
  */
 export function groupByMistake(findings: readonly Finding[]): Finding[][] {
-  const counts = new Map<Input, Map<string, number>>();
-  // One input can have two different findings with the same key, such as a name that is both too
-  // long and malformed. To keep them apart, the findings of each input and key are numbered, and
-  // only those with the same number are grouped.
+  const countsByInput = new Map<Input, Map<string, number>>();
   const identify = ({ diagnostic, input }: Finding): string => {
     const key = deduplicationKeyOf(diagnostic);
-    const countsOfInput = getOrCompute(counts, input, () => new Map());
-    const count = (countsOfInput.get(key) ?? 0) + 1;
-    countsOfInput.set(key, count);
-    // All objects of a remote base are reported at the line that includes it, so they need their
-    // ID.
-    return [count, key, input.isExternal === true ? input.objectId : ''].join('\n');
+    // One input can have two different findings with the same key, such as a name that is both too
+    // long and malformed. To keep them apart, the findings of each input and key are numbered, and
+    // only those with the same number are grouped.
+    const countsByKey = getOrCompute(countsByInput, input, () => new Map());
+    const occurrence = (countsByKey.get(key) ?? 0) + 1;
+    countsByKey.set(key, occurrence);
+    // All objects of a remote base are reported at the line that includes the base, so only their
+    // IDs tell them apart.
+    const externalId = input.isExternal === true ? input.objectId : '';
+    return [occurrence, key, externalId].join('\n');
   };
   return [...groupBy(findings, identify).values()];
 }
@@ -85,7 +94,7 @@ export function groupByMistake(findings: readonly Finding[]): Finding[][] {
  */
 function deduplicationKeyOf({ file, range, severity, code, field, message }: Diagnostic): string {
   // A `not-built` without a field has a general cause, such as that kustomize is not installed. It
-  // is reported once, and not for each root.
+  // is reported once, and not for each kustomization.
   if (code === 'not-built' && !field) return message;
   if (range === undefined) return [file, code, field, message].join('\n');
   // All missing fields of a map are reported at that map, so their names must tell them apart.
@@ -94,8 +103,9 @@ function deduplicationKeyOf({ file, range, severity, code, field, message }: Dia
 }
 
 /**
- * Returns each mistake once, with the roots and cases that have it, by file and then by position.
- * @param selectedNames The files that come first, in their order.
+ * Returns each mistake once, sorted by file and then by position. Each diagnostic lists the `roots`
+ * (the built kustomizations) and the `cases` (the values of a chart) that show the mistake.
+ * @param selectedNames The files that the user has selected. They come first, in this order.
  */
 export function listDiagnostics(
   findings: readonly Finding[],
@@ -110,10 +120,11 @@ export function listDiagnostics(
       (a.range?.line ?? 0) - (b.range?.line ?? 0) ||
       (a.range?.column ?? 0) - (b.range?.column ?? 0),
   );
-  return groupByMistake(sorted).flatMap((same) => {
-    const roots = [...new Set(same.flatMap(({ input }) => input.root ?? []))].sort();
-    const cases = [...new Set(same.flatMap(({ input }) => input.chartCase ?? []))].sort();
-    return same.slice(0, 1).map(({ diagnostic }) => ({
+  return groupByMistake(sorted).flatMap((group) => {
+    const roots = [...new Set(group.flatMap(({ input }) => input.root ?? []))].sort();
+    const cases = [...new Set(group.flatMap(({ input }) => input.chartCase ?? []))].sort();
+    // The first finding stands for its whole group.
+    return group.slice(0, 1).map(({ diagnostic }) => ({
       ...diagnostic,
       ...(roots.length > 0 && { roots }),
       ...(cases.length > 0 && { cases }),

@@ -1,4 +1,9 @@
-// Recognizes the text that another tool replaces before a file is applied.
+// Recognizes text that another tool, such as envsubst or Jinja, replaces before a file is applied.
+// There are two forms:
+// - A placeholder in a value, as in `host: $HOST`, makes that value look invalid (`mayBeFilledIn`).
+// - Template syntax, as in `{{ if .PREVIEW }}`, keeps the YAML from parsing (`isBrokenByTemplate`).
+//
+// Both are still reported, with a hint, unless the setting `preprocessed` names the file.
 import {
   parseDocument,
   type ParsedDocument,
@@ -10,10 +15,16 @@ import { withFact } from './facts.js';
 /** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
 export const dummyValue =
   /^<.*>$|<[\w-]+>|(?<![a-z])(?:change|replace)[ _-]?me(?![a-z])|^todo$|^your[ _-]/i;
-/** Matches what a pipeline replaces: `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` and `ref+vault://`. */
+/**
+ * Matches what a pipeline replaces: `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` and
+ * `ref+vault://`.
+ */
 export const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w+:)\S*$/;
 
-/** Matches an action of Go templates, Jinja or ERB, which may span lines. */
+/**
+ * Matches an action of Go templates, Jinja or ERB: `{{ }}`, `{% %}`, `{# #}` or `<% %>`, on any
+ * lines.
+ */
 const templateAction =
   /\{\{[^]{0,2000}?\}\}|\{%[^]{0,2000}?%\}|\{#[^]{0,2000}?#\}|<%[^]{0,2000}?%>/g;
 
@@ -26,32 +37,48 @@ const wholeValue =
 
 /**
  * Whether a value has a placeholder. With `mustBeWhole`, `$HOST` counts, but `www.$HOST` does not.
+ * That option is for a field that needs a list or a map, which text around a placeholder rules out.
  */
 export const mayBeFilledIn = (text: string, { mustBeWhole = false } = {}): boolean =>
   (!mustBeWhole || wholeValue.test(text)) &&
   text.length <= maxPlaceholderLength &&
   (dummyValue.test(text) || variable.test(text) || text.search(templateAction) >= 0);
 
-/** Passes `dependsOnPlaceholder` on from a problem to its diagnostic. */
+/**
+ * Tags a diagnostic with `from-placeholder` if its check has traced the problem to a placeholder.
+ */
 export const withPlaceholderFact = (problem: Problem, diagnostic: Diagnostic): Diagnostic =>
   problem.dependsOnPlaceholder === true ? withFact(diagnostic, 'from-placeholder') : diagnostic;
+
+/** Stands for an action's output. It is NUL, which no valid YAML contains. */
+const actionMarker = '\0';
 
 /** Whether a document's syntax error goes away once its actions and placeholders are filled in. */
 export function isBrokenByTemplate(document: ParsedDocument): boolean {
   const { text, error } = document;
   if (error === undefined) return false;
-  // Each action becomes the marker NUL, and keeps its line breaks so that line numbers stay the
-  // same. A line with only an action or a placeholder, such as `{{ if .A }}`, becomes empty.
-  const marked = text
-    .replaceAll(templateAction, (action) => `\0${action.replaceAll(/[^\n]/g, '')}`)
-    .replaceAll(/^[ \t\0]+$/gm, (line) => (line.includes('\0') ? '' : line))
-    .replaceAll(/^ *[^\s:]+$/gm, (line) =>
-      hasPlaceholder(line) || mayBeFilledIn(line.trim()) ? '' : line,
-    );
+  const marked = blankPlaceholderLines(blankActionLines(markActions(text)));
   if (marked === text) return false;
-  // An action may print a value or nothing, so the document is parsed in both ways.
+  // An action may print a value or nothing, so the document is parsed in both ways. If the error
+  // moves to another line, the template has caused the original one.
   return ['0', ''].some((output) => {
-    const filled = parseDocument({ ...document, text: marked.replaceAll('\0', output) });
+    const filled = parseDocument({ ...document, text: marked.replaceAll(actionMarker, output) });
     return filled.error?.line !== error.line;
   });
 }
+
+/**
+ * Replaces each action with the marker. Its line breaks are kept, so that no line number changes.
+ */
+const markActions = (text: string): string =>
+  text.replaceAll(templateAction, (action) => actionMarker + action.replaceAll(/[^\n]/g, ''));
+
+/** Empties each line that had only actions, such as `{{ if .PREVIEW }}`. */
+const blankActionLines = (marked: string): string =>
+  marked.replaceAll(/^[ \t\0]+$/gm, (line) => (line.includes(actionMarker) ? '' : line));
+
+/** Empties each line that has only a placeholder, such as `${EXTRA_LABELS}`. */
+const blankPlaceholderLines = (text: string): string =>
+  text.replaceAll(/^ *[^\s:]+$/gm, (line) =>
+    hasPlaceholder(line) || mayBeFilledIn(line.trim()) ? '' : line,
+  );

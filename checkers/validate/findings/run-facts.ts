@@ -1,5 +1,7 @@
-// Answers the filters' questions that need the whole run, such as whether a finding's file is
-// excluded, or whether any cluster deploys it.
+// Answers the questions of filters.ts that a finding alone cannot answer, because they depend on
+// the options or on the other files of the run. For example: does --exclude match the finding's
+// file, does Flux or Argo CD deploy that file, and does the baseline (the file of accepted
+// findings) have it?
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { getOrCompute } from '../../../runtime/collections.js';
@@ -22,8 +24,10 @@ export class RunFacts {
   readonly #selectedNames: ReadonlySet<string>;
   readonly #ignoreContext: IgnoreContext;
   readonly #baseline: BaselineRun | undefined;
+  /** The findings that the baseline accepts, for each list that `isInBaseline` was called with. */
   readonly #accepted = new Map<readonly Finding[], ReadonlySet<Finding>>();
   readonly #filesWithSyntaxErrors: ReadonlySet<string>;
+  /** The results of `listTemplates`, by file. */
   readonly #templates = new Map<string, readonly ParsedDocument[]>();
 
   constructor(run: Run, inputs: Inputs, results: Results, baseline: BaselineRun | undefined) {
@@ -40,18 +44,24 @@ export class RunFacts {
     this.#ignoreContext = createIgnoreContext(run);
   }
 
+  /** Whether the finding's file is at or below a named path, or in a kustomization that is. */
   isSelected(finding: Finding): boolean {
-    return inEitherPlace(finding, ({ diagnostic }) => this.#selectedNames.has(diagnostic.file));
+    return matchesHereOrInTemplate(finding, ({ diagnostic }) =>
+      this.#selectedNames.has(diagnostic.file),
+    );
   }
 
   isExcluded(finding: Finding): boolean {
-    return inEitherPlace(finding, ({ diagnostic }) => this.#inputs.isExcluded(diagnostic.file));
+    return matchesHereOrInTemplate(finding, ({ diagnostic }) =>
+      this.#inputs.isExcluded(diagnostic.file),
+    );
   }
 
   /** Whether a built object has an error that it does not have in its own file. */
   isErrorOfOverlay({ diagnostic, input: { checkOrigin } }: Finding): boolean {
     if (!isError(diagnostic) || checkOrigin === undefined) return false;
-    return !checkOrigin(this.#run.catalog, {}).diagnostics.some(
+    const withoutPatches = checkOrigin(this.#run.catalog, {});
+    return !withoutPatches.diagnostics.some(
       ({ code, range }) => code === diagnostic.code && range?.line === diagnostic.range?.line,
     );
   }
@@ -62,7 +72,8 @@ export class RunFacts {
     if (!isError(diagnostic)) return false;
     if (code !== 'cel-rule')
       return ['missing-field', 'missing-file', 'build-failed'].includes(code);
-    // A CEL rule often requires one of two fields. It counts if a field is missing at the same
+    // A CEL rule often requires one of two fields, as in `has(self.chart) || has(self.chartRef)`.
+    // Its failure counts as a missing part if the object also lacks a required field at the same
     // line.
     return (this.#results.get(input)?.diagnostics ?? []).some(
       (it) =>
@@ -72,21 +83,26 @@ export class RunFacts {
     );
   }
 
+  /** Whether the repository's clusters are known, and none of them deploys the finding's input. */
   isUndeployed({ input: { deployedAs = [] } }: Finding): boolean {
     const isUndeployed = (path: string): boolean =>
       this.#inputs.deployed.some(({ coverage }) => coverage.isUndeployed(path));
     return deployedAs.length > 0 && deployedAs.every(isUndeployed);
   }
 
+  /** Whether the setting `preprocessed` says that another tool fills in the file. */
   isPreprocessed(file: string): boolean {
     const { matchesPreprocessed, searchedDirectories = [] } = this.#run;
     return ['.', ...searchedDirectories].some((it) => matchesPreprocessed(file, it));
   }
 
-  /** Returns the documents of a file that template syntax makes unparsable, unless Helm renders it. */
+  /**
+   * Returns the YAML documents of a file that do not parse because of syntax such as `{{ if .A }}`.
+   * A chart's template has none, because its syntax errors are in Helm's output, and so are real.
+   */
   listTemplates(file: string): readonly ParsedDocument[] {
-    // Only files with a reported syntax error count. A generator's data file need not be YAML at
-    // all.
+    // Only a file with a `syntax` finding counts. A build also reads files that need not be YAML at
+    // all, such as those of a `configMapGenerator`.
     if (!this.#filesWithSyntaxErrors.has(file)) return [];
     const { roles, sources } = this.#inputs.host;
     return getOrCompute(this.#templates, file, () => {
@@ -107,7 +123,10 @@ export class RunFacts {
     );
   }
 
-  /** @param open The findings with which it shares the counts of the baseline. */
+  /**
+   * @param open All findings that reach the baseline. An entry accepts only a certain number of
+   *   findings, so they are all matched together, at the first call.
+   */
   isInBaseline(finding: Finding, open: readonly Finding[]): boolean {
     const baseline = this.#baseline;
     if (baseline === undefined) return false;
@@ -122,25 +141,33 @@ export class RunFacts {
       patterns.some((pattern) =>
         pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext),
       );
-    if (inEitherPlace(finding, (it) => isMatched(it.diagnostic))) return true;
-    // A pattern has the name after the build, such as `prod-web`. While an editor has postponed the
-    // build, the finding has the written name `web`, so the estimated built names are tried too.
+    if (matchesHereOrInTemplate(finding, (it) => isMatched(it.diagnostic))) return true;
+    // A pattern names an object as kustomize outputs it, such as `prod-web`. While an editor has
+    // postponed the build, the finding has the written name `web`, so the estimated built names are
+    // tried too.
     const names = (diagnostic.object && input.listBuiltNames?.(diagnostic.object)) ?? [];
     return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
   }
 
+  /** Returns the patterns of --ignore that match none of the ignored findings. */
   listUnusedPatterns(ignored: readonly Finding[]): IgnorePattern[] {
     return this.#run.settings.ignore.filter(
       (pattern) =>
         !ignored.some((finding) =>
-          inEitherPlace(finding, (it) => pattern.matches(it, this.#ignoreContext)),
+          matchesHereOrInTemplate(finding, (it) => pattern.matches(it, this.#ignoreContext)),
         ),
     );
   }
 }
 
-/** A chart's warning that is shown at a value also belongs to its template, so a path may name either. */
-function inEitherPlace(finding: Finding, matches: (finding: Finding) => boolean): boolean {
+/**
+ * Tests a finding where it is shown. If a chart's warning is shown in `values.yaml` or a helper, it
+ * is also tested at the template that renders its object, so that the user may name either file.
+ */
+function matchesHereOrInTemplate(
+  finding: Finding,
+  matches: (finding: Finding) => boolean,
+): boolean {
   const inTemplate = asInTemplate(finding);
   return matches(finding) || (inTemplate !== finding && matches(inTemplate));
 }
