@@ -1,16 +1,23 @@
-// A failing example and its fix for each code of client/diagnostics/codes.ts. `npm run docs` prints
-// them in the reference, and a test runs each one before and after its fix. No command loads this file.
+// A failing example and its fix for each diagnostic code of client/diagnostics/codes.ts, such as
+// `unknown-field`. `npm run docs` prints the examples in docs/reference/validate-codes.md, and a
+// test runs `validate` on each one before and after its fix. No command loads this file.
+//
+// Each file of an example is written as a diff. The constants at the top are unchanged lines that
+// several examples start with, so each of their lines begins with the diff's space.
 import type { DiagnosticCode } from '../../client/diagnostics/codes.js';
 
 export interface CodeExample {
   /**
-   * The files of a repository, each written as a diff. A line that starts with `-` exists only before
-   * the fix, and one with `+` only after it. Every other line starts with a space.
+   * The files of a repository, each written as a diff. A line that starts with `-` exists only
+   * before the fix, and one with `+` only after it. Every other line starts with a space.
    */
   readonly files: Readonly<Record<string, string>>;
   /** The flags that `frontdesk validate .` needs to show the mistake. */
   readonly flags?: readonly string[];
-  /** The real content for each `<description>` in the files that a page cannot show. */
+  /**
+   * Content that the reference cannot print. The files have a description such as `<2 MB of text>`,
+   * and the test replaces that description with these bytes.
+   */
   readonly unprintable?: Readonly<Record<string, Buffer>>;
 }
 

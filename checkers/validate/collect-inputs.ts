@@ -1,6 +1,14 @@
-// Turns the paths that the user names into inputs, in four steps: find the files, render the charts
-// and deliveries that use them, build the kustomizations that use them, and give each remaining
-// file an input of its own.
+// Turns the paths that the user names into inputs. An input is one thing to check: a file, standard
+// input, or one object that kustomize or Helm outputs. There are four steps:
+//
+// 1. Find the files at or below the paths. These are the "selected" files.
+// 2. Render the charts and the deliveries (Flux and Argo CD objects) that use a selected file.
+// 3. Build the roots (kustomizations that no other includes) that use a selected file.
+// 4. Give each remaining file an input of its own.
+//
+// For example, `validate base/web.yaml job.yaml` builds `prod`, which includes `base`, and yields
+// an input for each built object. No kustomization lists `job.yaml`, so that file is checked as
+// written.
 import { basename, resolve } from 'node:path';
 import {
   isJsonObject,
@@ -54,25 +62,28 @@ export interface Inputs {
    */
   readonly groups: ReadonlyMap<string, readonly Input[]>;
   /**
-   * The selected files, in the order of the report. A build may also have findings in other files.
+   * The selected files, in the order of the report. A build may have findings in other files too.
    */
   readonly selectedNames: readonly string[];
-  /** The number of roots that were built, or that needed no build. */
+  /** The number of roots that were built, or that only list files and so needed no build. */
   readonly rootCount: number;
-  /** The repositories of which only some kustomizations are checked. */
+  /** The top directory of each repository of which the run builds or renders only a part. */
   readonly partlyCheckedRoots: ReadonlySet<string>;
   /** The inputs of the files beside a kustomization that no kustomization or delivery uses. */
   readonly unlisted: readonly Input[];
-  /** The values files in a rendered chart that none of its cases has used. */
+  /** The values files in a rendered chart with which that chart was never rendered. */
   readonly unusedValuesFiles: readonly string[];
+  /** Problems of the run itself, such as a path that does not exist. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   readonly isExcluded: (file: string) => boolean;
   readonly repositories: readonly SurveyedRepository[];
+  /** Tells an editor and the baseline which kustomizations were not built. */
   readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree' | 'lacksProgram'>;
   readonly host: Host;
   /** The charts and deliveries of each repository that has any. */
   readonly deployed: readonly Deployed[];
+  /** The secret values that the renderings have seen, which the report must hide. */
   readonly secrets: KnownSecrets;
   /** Removes the temporary files. */
   readonly close: () => void;
@@ -80,36 +91,39 @@ export interface Inputs {
 
 export interface InputOptions {
   readonly paths: readonly string[];
+  /** The arguments of `-k`. */
   readonly kustomize: readonly string[];
   readonly run: Run;
   readonly signal: AbortSignal | undefined;
   readonly host?: Host;
+  /** Lets an editor put off the build of a kustomization that has unsaved files. */
   readonly postpone?: RunContext['postpone'];
   /** An editor keeps the builds from one check to the next. */
   readonly builds?: BuildCache;
   /**
    * Whether kustomize and Helm must not run, as for an unsaved file in an editor. Charts and
-   * deliveries are then not rendered, and edits are not checked for their effect.
+   * deliveries are then not rendered, and nothing checks whether a patch has any effect.
    */
   readonly isWithoutPrograms?: boolean;
   /** The result of `searchPaths`, if the caller already has it. */
   readonly searches?: readonly PathSearch[] | undefined;
   /**
-   * A chart that one of these paths names gets a warning for each unchecked part. Default: `paths`.
+   * The paths that the user has typed. A chart that one of them names gets a warning for each part
+   * that could not be checked. Default: `paths`.
    */
   readonly namedPaths?: readonly string[];
 }
 
 export async function collectInputs(options: InputOptions): Promise<Inputs> {
-  const { paths, run, host = createDiskHost() } = options;
+  const { paths, run, host = createDiskHost(), isWithoutPrograms = false } = options;
   const searches = options.searches ?? (await searchPaths(paths, run.matchesExclude, host));
-  const { roles } = host;
-  const directories = ['.', ...searches.flatMap(({ directory }) => directory ?? [])];
+  // A pattern of --exclude may be relative to the working directory or to any named directory.
+  const excludeBases = ['.', ...searches.flatMap(({ directory }) => directory ?? [])];
   const isExcluded = (file: string): boolean =>
-    file !== stdinName && directories.some((it) => run.matchesExclude(file, it));
+    file !== stdinName && excludeBases.some((base) => run.matchesExclude(file, base));
   const repositories = await surveyRepositories(searches, isExcluded, host);
   const secrets = new KnownSecrets(hiddenValue);
-  const hosted = {
+  const context: CollectContext = {
     ...options,
     host,
     secrets,
@@ -122,107 +136,138 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     for (const each of deployed) each.close();
   };
   try {
-    for (const surveyed of options.isWithoutPrograms === true ? [] : repositories) {
-      const { charts, gitOps } = surveyed;
-      const count = charts.length + gitOps.deliveries.size + gitOps.releases.size;
-      // Even without a local chart, a kustomization may have remote `helmCharts` to download.
-      if (count === 0 && !usesRemoteCharts(run)) continue;
+    const toRender = isWithoutPrograms ? [] : repositories.filter((it) => needsRendering(it, run));
+    for (const repository of toRender) {
       const { renderDeployed } = await import('./deployed/render-deployed.js');
-      const rendered = await renderDeployed(surveyed, hosted);
+      const rendered = await renderDeployed(repository, context);
       deployed.push(rendered);
-      renderedInputs.push(sortRenderedInputs(rendered, surveyed));
+      renderedInputs.push(sortRenderedInputs(rendered, repository));
     }
-    const found = {
-      searches,
-      repositories,
-      deployed,
-      roles,
-      renderedInputs: renderedInputs.flat(),
-    };
-    return { ...(await toInputs(found, hosted)), host, deployed, secrets, isExcluded, close };
+    const found = { searches, repositories, deployed, renderedInputs: renderedInputs.flat() };
+    return { ...(await buildInputs(found, context)), host, deployed, secrets, isExcluded, close };
   } catch (error) {
     close();
     throw hideSecretsInError(error, secrets);
   }
 }
 
-type HostedOptions = InputOptions & RunContext & { readonly host: Host };
+function needsRendering({ charts, gitOps }: SurveyedRepository, run: Run): boolean {
+  const hasChartsOrDeliveries = charts.length + gitOps.deliveries.size + gitOps.releases.size > 0;
+  // Even without a local chart, a kustomization may have remote `helmCharts` to download.
+  return hasChartsOrDeliveries || usesRemoteCharts(run);
+}
 
+type CollectContext = InputOptions & RunContext & { readonly host: Host };
+
+/** The results of steps 1 and 2. */
 interface Found {
   readonly searches: readonly PathSearch[];
   readonly repositories: readonly SurveyedRepository[];
   readonly deployed: readonly Deployed[];
   /** The inputs of `deployed`, in the order of the report's `files`. */
   readonly renderedInputs: readonly Input[];
-  readonly roles: FileRoles;
 }
 
-/** Builds the roots, and gives each file that no rendering covers an input of its own. */
-async function toInputs(
+/** Performs steps 3 and 4, and puts the inputs of all steps together. */
+async function buildInputs(
   found: Found,
-  options: HostedOptions,
+  context: CollectContext,
 ): Promise<Omit<Inputs, 'host' | 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
-  const { searches, repositories, deployed } = found;
-  const { paths, kustomize, isWithoutPrograms = false } = options;
-  const files = listFiles(searches);
+  const { searches, repositories, deployed, renderedInputs } = found;
+  const { paths, kustomize, host, isWithoutPrograms = false } = context;
+  const files = listSelectedFiles(searches);
+
+  // A tree is a kustomization with all that it includes. A root that a delivery has built is not
+  // built again, because it may be valid only with that delivery's patches.
   const selection = selectTrees(repositories, { isWithoutPrograms, deployed });
-  const requests = kustomize.map(selectRequestedTree);
-  const requested = requests.filter((it) => 'tree' in it);
-  const requestErrors = requests.flatMap((it) => ('error' in it ? it.error : []));
-  // A root that a delivery has built is not built again, because it may need that delivery's
-  // patches.
   const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
-  const trees = [...roots, ...requested];
+  const kustomizeArguments = kustomize.map(selectRequestedTree);
+  const requestedTrees = kustomizeArguments.filter((it) => 'tree' in it);
+  const argumentErrors = kustomizeArguments.flatMap((it) => ('error' in it ? it.error : []));
+  const trees = [...roots, ...requestedTrees];
+
   // A file's key is its real path, by which builds know it. If nothing is built, the absolute path
   // is enough, and saves resolving the links of thousands of files.
-  const hasRenderings = trees.length + deployed.length + selection.unlistedPatches.size > 0;
-  const keyOf = hasRenderings ? realPathOf : resolve;
+  const needsRealPaths = trees.length + deployed.length + selection.unlistedPatches.size > 0;
+  const keyOf = needsRealPaths ? realPathOf : resolve;
+  // The list is reversed so that the first name wins if several links lead to one file.
   const namesByKey = new Map(files.toReversed().map((file) => [keyOf(file), file]));
-  const fromTrees = await buildTrees(trees, deployed, namesByKey, options);
+  const treeInputs = await buildTrees(trees, deployed, namesByKey, context);
 
-  const ownInputs = new Map<string, Input>();
+  const standaloneInputs = new Map<string, Input>();
   for (const file of files) {
     const key = keyOf(file);
-    if (fromTrees.has(key)) continue;
-    const input = inputOf(file, key, found, selection, options);
-    if (input !== undefined) ownInputs.set(resolve(file), { ...input, deployedAs: [key] });
+    if (treeInputs.has(key)) continue;
+    const input = createStandaloneInput(file, key, found, selection, context);
+    if (input !== undefined) standaloneInputs.set(resolve(file), { ...input, deployedAs: [key] });
   }
-  const groups = new Map<string, Input[]>();
-  for (const { path, files: members, roots: searched } of searches) {
-    if (searched.length === 0) continue;
-    const own = members.flatMap((file) => ownInputs.get(resolve(file)) ?? []);
-    const keys = members.map((file) => keyOf(file));
-    const rendered = deployed.flatMap((it) => it.inputsFor(keys));
-    groups.set(path, [...own, ...fromTrees.inputsFor(keys), ...rendered]);
-  }
-  for (const { tree, requestedAs = '' } of requested)
-    groups.set(requestedAs, fromTrees.inputsFor([tree.top.file]));
-  const streams = paths.includes('-') ? [await stdinInput()] : [];
-  if (streams.length > 0) groups.set('standard input', streams);
-  const isUnlisted = (key: string): boolean =>
-    selection.unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
+  const stdinInputs = paths.includes('-') ? [await stdinInput()] : [];
+
+  const sources = { standaloneInputs, treeInputs, stdinInputs, requestedTrees, keyOf };
+  const unlisted = [...standaloneInputs].filter(([file]) => {
+    const key = keyOf(file);
+    return selection.unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
+  });
   const { errors, warnings } = listRunProblems(found);
   const unsortedRendered = deployed.flatMap((it) => it.inputs);
   return {
-    all: [...ownInputs.values(), ...fromTrees.inputs, ...unsortedRendered, ...streams],
-    inFileOrder: [...ownInputs.values(), ...fromTrees.inputs, ...found.renderedInputs, ...streams],
-    groups,
+    all: [...standaloneInputs.values(), ...treeInputs.inputs, ...unsortedRendered, ...stdinInputs],
+    inFileOrder: [
+      ...standaloneInputs.values(),
+      ...treeInputs.inputs,
+      ...renderedInputs,
+      ...stdinInputs,
+    ],
+    groups: groupInputs(found, sources),
     repositories,
-    trees: fromTrees,
+    trees: treeInputs,
     selectedNames: files.concat(
-      streams.length > 0 ? stdinName : [],
-      fromTrees.listFilesOfSelectedRoots(),
+      stdinInputs.length > 0 ? stdinName : [],
+      treeInputs.listFilesOfSelectedRoots(),
     ),
-    rootCount: fromTrees.rootCount,
+    rootCount: treeInputs.rootCount,
     partlyCheckedRoots: new Set([
       ...selection.partlyCheckedRoots,
       ...deployed.flatMap((it) => it.partlyCheckedRoot ?? []),
     ]),
-    unlisted: [...ownInputs].filter(([file]) => isUnlisted(keyOf(file))).map(([, input]) => input),
-    unusedValuesFiles: files.filter((it) => isUnusedValues(it, found) && !fromTrees.has(keyOf(it))),
-    errors: [...errors, ...requestErrors, ...fromTrees.errors],
+    unlisted: unlisted.map(([, input]) => input),
+    unusedValuesFiles: files.filter(
+      (file) => isUnusedValuesFile(file, deployed, host.roles) && !treeInputs.has(keyOf(file)),
+    ),
+    errors: [...errors, ...argumentErrors, ...treeInputs.errors],
     warnings,
   };
+}
+
+interface InputSources {
+  /** The inputs of step 4, by absolute path. */
+  readonly standaloneInputs: ReadonlyMap<string, Input>;
+  readonly treeInputs: TreeInputs;
+  readonly stdinInputs: readonly Input[];
+  /** The trees that `-k` names. */
+  readonly requestedTrees: readonly SelectedTree[];
+  readonly keyOf: (file: string) => string;
+}
+
+/** Returns the inputs of each named directory, each argument of `-k`, and standard input. */
+function groupInputs(
+  { searches, deployed }: Found,
+  { standaloneInputs, treeInputs, stdinInputs, requestedTrees, keyOf }: InputSources,
+): Inputs['groups'] {
+  const groups = new Map<string, readonly Input[]>();
+  for (const { path, files, roots: searchedDirectories } of searches) {
+    if (searchedDirectories.length === 0) continue;
+    const keys = files.map((file) => keyOf(file));
+    groups.set(path, [
+      ...files.flatMap((file) => standaloneInputs.get(resolve(file)) ?? []),
+      ...treeInputs.inputsFor(keys),
+      ...deployed.flatMap((it) => it.inputsFor(keys)),
+    ]);
+  }
+  for (const { tree, requestedAs = '' } of requestedTrees)
+    groups.set(requestedAs, treeInputs.inputsFor([tree.top.file]));
+  if (stdinInputs.length > 0) groups.set('standard input', stdinInputs);
+  return groups;
 }
 
 const listRunProblems = ({ searches, deployed }: Found): Pick<Inputs, 'errors' | 'warnings'> => ({
@@ -233,121 +278,153 @@ const listRunProblems = ({ searches, deployed }: Found): Pick<Inputs, 'errors' |
   ],
 });
 
-const listFiles = (searches: readonly PathSearch[]): string[] =>
+const listSelectedFiles = (searches: readonly PathSearch[]): string[] =>
   uniqueBy(
     searches.flatMap((it) => it.files),
     (file) => resolve(file),
   );
 
-/** @param names The name of each selected file, by its real path. */
+/**
+ * Runs kustomize on the trees, and returns their inputs together with those of the builds of step
+ * 2. It also reports the edits that change nothing, such as an `images` entry that matches no
+ * container.
+ * @param names The name of each selected file, by its real path.
+ */
 async function buildTrees(
   trees: readonly SelectedTree[],
   deployed: readonly Deployed[],
   names: ReadonlyMap<string, string>,
-  options: HostedOptions,
+  context: CollectContext,
 ): Promise<TreeInputs> {
-  const { run, isWithoutPrograms = false } = options;
-  const built = await findOutcomes(trees, options);
+  const { run, isWithoutPrograms = false } = context;
+  const built = await findOutcomes(trees, context);
   const outcomes = new Map([...built, ...deployed.flatMap(sortRenderedOutcomes)]);
   const inputs = new TreeInputs(outcomes, names);
   if (isWithoutPrograms) return inputs;
   const scope = {
     isNamed: (file: string) => names.has(file),
+    // With --exclude, a kustomization that the run does not see may need an edit that seems unused.
     hasAllUsers: run.settings.exclude.length === 0,
   };
-  for (const problem of await findUnmatchedEdits(outcomes, scope, options))
+  for (const problem of await findUnmatchedEdits(outcomes, scope, context))
     inputs.addSharedProblem(problem);
   return inputs;
 }
 
 /**
- * Returns the files of a path that have whole objects, and are not patches, data or templates.
- * @throws Error if the path cannot be read.
+ * Whether a file such as `old-values.yaml` is in a rendered chart, but no rendering has used it.
  */
-export async function findManifests(path: string, mayRunGit: boolean): Promise<string[]> {
-  const host = { ...createDiskHost(), mayRunGit };
-  const found = await searchPath(path, () => false, host);
-  if (found.errors.length > 0) throw new Error(found.errors.join('; '));
-  const { roles } = host;
-  const { trees, unlistedPatches } = selectTrees(
-    await surveyRepositories([found], () => false, host),
-  );
-  return found.files.filter((file) => {
-    const key = realPathOf(file);
-    const uses = trees.flatMap(({ tree }) => tree.roles.get(key) ?? []);
-    if (uses.length > 0) return uses.includes('resource');
-    return hasWholeObjects(roles.of(file)) && !unlistedPatches.has(key);
-  });
-}
-
-/** Whether a file such as `old-values.yaml` is in a rendered chart, but no case has used it. */
-function isUnusedValues(file: string, { roles, deployed }: Found): boolean {
-  const isFurtherValues =
-    deployed.length > 0 &&
-    roles.of(file) === 'chart-values' &&
-    !/^values\.yaml$|\.json$/.test(basename(file));
-  const key = isFurtherValues ? realPathOf(file) : undefined;
-  return key !== undefined && deployed.some((it) => it.hasRendered(key) && !it.usedValues.has(key));
+function isUnusedValuesFile(
+  file: string,
+  deployed: readonly Deployed[],
+  roles: FileRoles,
+): boolean {
+  if (deployed.length === 0 || roles.of(file) !== 'chart-values') return false;
+  // Helm reads `values.yaml` and `values.schema.json` without being told to.
+  if (/^values\.yaml$|\.json$/.test(basename(file))) return false;
+  const key = realPathOf(file);
+  return deployed.some((it) => it.hasRendered(key) && !it.usedValues.has(key));
 }
 
 /**
  * Returns the input for a file that no kustomization lists, or undefined for a template or a values
- * file that the rendering of its chart has already checked.
+ * file that the rendering of its chart already covers.
  * @param key The file's real path.
  */
-function inputOf(
+function createStandaloneInput(
   file: string,
   key: string,
-  { roles, deployed, repositories }: Found,
+  found: Found,
   { unlistedPatches, unlistedFluxFiles }: Selection,
-  { host: { sources }, isWithoutPrograms = false }: HostedOptions,
+  { host: { sources, roles }, isWithoutPrograms = false }: CollectContext,
 ): Input | undefined {
   const unsavedText = sources.unsavedTexts.get(key);
-  const role = roles.of(file);
-  if (role === 'chart-template' || role === 'chart-values') {
-    if (deployed.some((it) => it.hasRendered(key))) return undefined;
-    return skippedInput(file, role === 'chart-template' ? role : 'other');
-  }
-  if (role === 'other') return skippedInput(file, role);
-  if (role === 'chart-crd')
-    return { ...fileInput(file, {}, unsavedText), facts: ['installed-by-helm'] };
+  const isRendered = (): boolean => found.deployed.some((it) => it.hasRendered(key));
+  const completeInput = (): Input => fileInput(file, {}, unsavedText);
   const patchInput = (incompleteReason: string): Input => ({
     ...fileInput(file, { completeness: 'patch' }, unsavedText),
     incompleteReason,
   });
-  if (role === 'chart-data') return patchInput('a template of its chart reads this file');
-  if (role === 'patch') return patchInput('this file is a patch for kubeadm');
+
+  switch (roles.of(file)) {
+    case 'chart-template':
+      return isRendered() ? undefined : skippedInput(file, 'chart-template');
+    case 'chart-values':
+      return isRendered() ? undefined : skippedInput(file, 'other');
+    case 'other':
+      return skippedInput(file, 'other');
+    case 'chart-crd':
+      return { ...completeInput(), facts: ['installed-by-helm'] };
+    case 'chart-data':
+      return patchInput('a template of its chart reads this file');
+    case 'patch':
+      return patchInput('this file is a patch for kubeadm');
+    case 'manifest':
+      break;
+  }
   if (unlistedPatches.has(key))
     return { ...patchInput('no kustomization uses this patch'), facts: ['unused-patch'] };
   // An editor cannot render the file's deliveries now, so it estimates what their patches change.
   if (isWithoutPrograms && !unlistedFluxFiles.has(key)) {
-    const [edits] = repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
+    const [edits] = found.repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
     if (edits !== undefined)
       return {
         ...fileInput(file, toFileOptions(edits, key), unsavedText),
         listBuiltNames: (written) => listDeliveredNames(written, edits),
       };
   }
-  const input = fileInput(file, {}, unsavedText);
-  if (deployed.some((it) => it.hasRendered(key))) return input;
-  if (unlistedFluxFiles.has(key)) return { ...input, facts: ['unlisted-flux-file'] };
-  // If a delivery that could not be rendered patches an object, that object may lack fields.
+  if (isRendered()) return completeInput();
+  if (unlistedFluxFiles.has(key)) return { ...completeInput(), facts: ['unlisted-flux-file'] };
+  return createInputIfPatchedByDelivery(file, key, found, sources) ?? completeInput();
+}
+
+/**
+ * Handles a file that a delivery patches, if that delivery could not be rendered. For example, a
+ * Flux Kustomization may patch in a Deployment's `image`, so the file alone is allowed to lack that
+ * field. Returns undefined if no unrendered delivery patches any object of the file.
+ */
+function createInputIfPatchedByDelivery(
+  file: string,
+  key: string,
+  { repositories, deployed }: Found,
+  sources: Host['sources'],
+): Input | undefined {
   const [findCompletingDelivery] = repositories.flatMap(
     (it) => createCompletingDeliveryFinder(key, it, sources, deployed) ?? [],
   );
-  if (findCompletingDelivery === undefined) return input;
-  const deliveryOf = (value: Json | undefined): string | undefined =>
+  if (findCompletingDelivery === undefined) return undefined;
+  const findPatchingDelivery = (value: Json | undefined): string | undefined =>
     isJsonObject(value)
       ? findCompletingDelivery(toCandidate(value, { file: key, value }))
       : undefined;
   const [completingDelivery] = sources
     .objectsOf(key)
-    .flatMap(({ value }) => deliveryOf(value) ?? []);
-  if (completingDelivery === undefined) return input;
-  const isComplete = (object: JsonObject): boolean => deliveryOf(object) === undefined;
+    .flatMap(({ value }) => findPatchingDelivery(value) ?? []);
+  if (completingDelivery === undefined) return undefined;
+  const isComplete = (object: JsonObject): boolean => findPatchingDelivery(object) === undefined;
   return {
-    ...fileInput(file, { completeness: 'partial', isComplete }, unsavedText),
+    ...fileInput(file, { completeness: 'partial', isComplete }, sources.unsavedTexts.get(key)),
     completingDelivery,
     incompleteReason: unrenderedDeliveryReason,
   };
+}
+
+/**
+ * Returns the files of a path that have whole objects, and are not patches, data or templates. The
+ * option --crds uses it, so that a patch for a CRD is not loaded as a CRD.
+ * @throws Error if the path cannot be read.
+ */
+export async function findManifests(path: string, mayRunGit: boolean): Promise<string[]> {
+  const host = { ...createDiskHost(), mayRunGit };
+  const excludesNothing = (): boolean => false;
+  const search = await searchPath(path, excludesNothing, host);
+  if (search.errors.length > 0) throw new Error(search.errors.join('; '));
+  const repositories = await surveyRepositories([search], excludesNothing, host);
+  const { trees, unlistedPatches } = selectTrees(repositories);
+  return search.files.filter((file) => {
+    const key = realPathOf(file);
+    const rolesInTrees = trees.flatMap(({ tree }) => tree.roles.get(key) ?? []);
+    if (rolesInTrees.length > 0) return rolesInTrees.includes('resource');
+    return hasWholeObjects(host.roles.of(file)) && !unlistedPatches.has(key);
+  });
 }

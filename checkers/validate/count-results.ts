@@ -1,4 +1,11 @@
 // Computes the numbers of a report, as in "2 errors in 1 of 14 objects".
+//
+// Each input (a file, or one object of a build) has a result with its own counts. Those cannot
+// simply be added, for two reasons:
+// - The filters of findings/filters.ts may since have removed an error, as --ignore does, so its
+//   object is no longer invalid. `applyDecisions` corrects each result.
+// - One object may have several inputs, such as one for each overlay that builds it. `countResults`
+//   counts that object once.
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
 import { groupBy } from '../../runtime/collections.js';
@@ -12,8 +19,9 @@ export const hasObjects = (result: FileResult | undefined): boolean =>
   result !== undefined && result.objects + result.skippedObjects > 0;
 
 /**
- * Updates each input's result after the filters have run, so that it has only the reported findings.
- * An excluded file is removed, unless it still has a reported or an accepted finding.
+ * Updates each input's result after the filters have run, so that it has only the reported
+ * findings. A file that --exclude matches is removed, unless it still has a reported or an accepted
+ * finding.
  */
 export function applyDecisions(
   results: Results,
@@ -22,13 +30,16 @@ export function applyDecisions(
   facts: RunFacts,
 ): Results {
   const reportedByInput = groupBy(reported, ({ input }) => input);
-  const withAccepted = new Set(endedBy('ignore', 'baseline').map(({ input }) => input));
-  const withTemplates = new Set(endedBy('preprocessed-template').map(({ input }) => input));
+  const inputsWithAccepted = new Set(endedBy('ignore', 'baseline').map(({ input }) => input));
+  const inputsWithTemplates = new Set(endedBy('preprocessed-template').map(({ input }) => input));
   const decided = new Map<Input, FileResult>();
   for (const [input, result] of results) {
     const diagnostics = (reportedByInput.get(input) ?? []).map(({ diagnostic }) => diagnostic);
-    if (diagnostics.length === 0 && !withAccepted.has(input) && isExcluded(input.name)) continue;
-    const templateCount = withTemplates.has(input) ? facts.listTemplates(input.name).length : 0;
+    const hasFindings = diagnostics.length > 0 || inputsWithAccepted.has(input);
+    if (!hasFindings && isExcluded(input.name)) continue;
+    const templateCount = inputsWithTemplates.has(input)
+      ? facts.listTemplates(input.name).length
+      : 0;
     decided.set(input, recount(input, result, diagnostics, templateCount));
   }
   return decided;
@@ -36,8 +47,9 @@ export function applyDecisions(
 
 /**
  * Returns a result whose counts agree with the diagnostics that the filters have left.
- * @param templateCount The number of unparsable documents that `preprocessed` declares to be
- *   templates. They now count as skipped, and no longer as checked.
+ * @param templateCount The number of documents that do not parse because of template syntax, such
+ *   as `{{ if .A }}`, in a file that --preprocessed matches. They count as skipped instead of as
+ *   checked.
  */
 function recount(
   input: Input,
@@ -50,8 +62,9 @@ function recount(
   const skippedObjects = result.skippedObjects + templateCount;
   const updated = { ...result, diagnostics, invalidObjects, skippedObjects };
 
-  // An error such as a failed build has no object. `resultOf` counts one anyway, so that no report
-  // says "1 error in 0 objects". If a filter has removed the error, that object is removed too.
+  // An error such as a failed build has no object. `resultOf` in input.ts counts one anyway, so
+  // that no report says "1 error in 0 objects". If a filter has removed the error, that object goes
+  // too.
   const hasLostFindings = diagnostics.length < result.diagnostics.length;
   if (input.role === 'findings-only' && hasLostFindings)
     return { ...updated, objects: invalidObjects };
@@ -62,20 +75,22 @@ function recount(
 type Counter = (result: FileResult, input: Input) => number | boolean;
 
 /**
- * Counts over the inputs of one file, without counting an object twice. For example, a Deployment in
- * a base has an input for each overlay that builds it, and its file may also be checked as a whole.
+ * Counts over the inputs of one file, without counting an object twice. For example, a Deployment
+ * in a base has an input for each overlay that builds it, and its file may also be checked as a
+ * whole. Each object counts with its highest number, so it is invalid if any overlay makes it
+ * invalid.
  */
 function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): number {
-  let ofWholeFile = 0;
+  let wholeFileCount = 0;
   const byObject = new Map<string, number>();
   for (const [input, result] of inputs) {
     const { objectId } = input;
     const count = Number(counter(result, input));
-    if (objectId === undefined) ofWholeFile = Math.max(ofWholeFile, count);
+    if (objectId === undefined) wholeFileCount = Math.max(wholeFileCount, count);
     else byObject.set(objectId, Math.max(byObject.get(objectId) ?? 0, count));
   }
-  const ofBuiltObjects = [...byObject.values()].reduce((a, b) => a + b, 0);
-  return Math.max(ofWholeFile, ofBuiltObjects);
+  const builtObjectsCount = [...byObject.values()].reduce((a, b) => a + b, 0);
+  return Math.max(wholeFileCount, builtObjectsCount);
 }
 
 /** Whether an input is a file that has nothing to do with Kubernetes, such as a CI workflow. */

@@ -1,4 +1,10 @@
-// Passes the findings of a run through the filters, and turns the decisions into the report.
+// Turns the results of the checked inputs into the report that the user sees.
+//
+// 1. List the run errors, such as a path without objects. They mean that the check is incomplete.
+// 2. Pass each finding through findings/filters.ts, which reports it, drops it, or accepts it
+//    because of --ignore or the baseline (the file of accepted findings).
+// 3. Show each reported mistake once, count the objects, and list what was not checked.
+// 4. Hide the values of Secrets.
 import { uniqueBy } from '../../runtime/collections.js';
 import { causesFailure } from '../report.js';
 import { isInside } from '../repository/files/root.js';
@@ -23,6 +29,7 @@ import {
   withNotBuiltFindings,
 } from './unchecked-parts.js';
 
+/** The result of each input, and the problems that occurred while checking or loading schemas. */
 export interface Checked extends LoadProblems {
   readonly results: Results;
 }
@@ -33,9 +40,13 @@ export interface RunResult {
   readonly baselineUpdate: BaselineUpdate | undefined;
   /** The findings behind the report's diagnostics. */
   readonly findings: readonly Finding[];
+  /**
+   * The matches of baseline entries that need evidence from git or other files, as after a move.
+   */
   readonly tentativeMatches: readonly TentativeMatch[];
 }
 
+/** @param evidence Given in a second call, to decide the `tentativeMatches` of the first. */
 export function createReport(
   checked: Checked,
   inputs: Inputs,
@@ -50,6 +61,7 @@ export function createReport(
       ? withNotBuiltFindings(checked.results, notRendered, inputs)
       : checked.results;
 
+  // --write-baseline accepts every finding, but only if the check is complete.
   const acceptsAll = options.writeBaseline === true && errors.length === 0;
   const baseline =
     run.baseline && new BaselineRun(run.baseline, { run, inputs, results, evidence, acceptsAll });
@@ -57,9 +69,9 @@ export function createReport(
   const decisions = applyFilters(listFindings(results), facts);
   if (baseline !== undefined) matchUnrequestedWarnings(decisions, facts);
 
-  const advise = (it: Finding): Finding =>
-    advisePreprocessed(baseline?.withAcceptedCount(it) ?? it, facts);
-  const diagnostics = toDiagnostics(decisions.reported.map(advise), inputs);
+  const addHints = (finding: Finding): Finding =>
+    advisePreprocessed(baseline?.withAcceptedCount(finding) ?? finding, facts);
+  const diagnostics = toDiagnostics(decisions.reported.map(addHints), inputs);
   const accepted = listAccepted(decisions.endedBy('baseline'), inputs);
   const newlyAccepted = acceptsAll ? listAccepted(baseline?.listNew() ?? [], inputs) : [];
   const ignored = decisions.endedBy('ignore');
@@ -68,12 +80,12 @@ export function createReport(
     ...inputs.warnings,
     ...checked.warnings,
     ...describeUnusedSettings(facts.listUnusedPatterns(ignored), inputs, run),
-    ...(errors.length === 0 ? describeBaseline(baseline, run) : []),
+    ...(errors.length === 0 ? describeOutdatedBaseline(baseline, run) : []),
   ];
   const filtered = applyDecisions(results, decisions, inputs, facts);
+  const hasFailingDiagnostic = diagnostics.some(({ severity }) => causesFailure(severity, options));
   const report = {
-    ok:
-      errors.length === 0 && !diagnostics.some(({ severity }) => causesFailure(severity, options)),
+    ok: errors.length === 0 && !hasFailingDiagnostic,
     kubernetesVersion: run.catalog.release.name,
     diagnostics,
     ...(accepted.length > 0 && { accepted }),
@@ -115,9 +127,11 @@ function listRunErrors(
 }
 
 /**
- * `validate .` leaves out some warnings about a chart that a hook reports, because the hook names the
- * chart's files. The baseline needs entries for those too, so they pass the filters once more, as if
- * each chart had been named. Only the baseline keeps the result.
+ * Lets the baseline see the warnings that the filter `unrequested-chart` has hidden. For example,
+ * `validate .` hides `missing-schema` in a chart that it merely found, but a pre-commit hook names
+ * the chart's files and so reports it. A baseline written by `validate .` must make that hook pass
+ * too. The hidden warnings therefore pass the filters again, as if each chart had been named. The
+ * result is discarded: the purpose is that the filter `baseline` records them.
  */
 function matchUnrequestedWarnings({ endedBy }: Decisions, facts: RunFacts): void {
   const asRequested = endedBy('unrequested-chart').map((finding) => ({
@@ -133,14 +147,20 @@ const toDiagnostics = (findings: readonly Finding[], { selectedNames }: Inputs):
     it.code === 'missing-schema' && it.object !== undefined ? qualifiedKindOf(it.object) : it,
   );
 
-/** Like a run without the baseline, this leaves out a failed build if it lists the cause. */
+/**
+ * Lists the findings that the baseline accepts. A failed build is left out if its cause, such as a
+ * syntax error, is in the list, just as it would be among the reported findings.
+ */
 const listAccepted = (findings: readonly Finding[], inputs: Inputs): Diagnostic[] =>
   toDiagnostics(
     findings.filter((it) => !isExplained(it, findings)),
     inputs,
   );
 
-/** Suggests the setting `preprocessed` for a finding that it would turn into "not checked". */
+/**
+ * Suggests the setting `preprocessed` for a finding that comes from text such as `$HOST` or
+ * `{{ if }}`.
+ */
 function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
   const wouldSettingApply =
     finding.facts.includes('from-placeholder') ||
@@ -149,9 +169,12 @@ function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
   return wouldSettingApply ? withAdvice(finding, advice) : finding;
 }
 
-function describeBaseline(baseline: BaselineRun | undefined, run: Run): string[] {
+/**
+ * Warns about baseline entries that no longer match, unless this run updates the baseline anyway.
+ */
+function describeOutdatedBaseline(baseline: BaselineRun | undefined, run: Run): string[] {
   const { writeBaseline = false, pruneBaseline = false } = run.options;
-  // In an editor, a finding comes and goes while the user types.
+  // An editor shows no such warning, because a finding comes and goes while the user types.
   const isEditor = run.searchedDirectories === undefined;
   return writeBaseline || pruneBaseline || isEditor ? [] : (baseline?.describeOutdated() ?? []);
 }
@@ -162,19 +185,22 @@ function describeUnusedSettings(
   { deployed }: Inputs,
   { settings, directories, bounds }: Run,
 ): string[] {
-  const aboutValues = settings.eachValues
+  const valuesWarnings = settings.eachValues
     .filter((glob) => !deployed.some(({ usedPatterns }) => usedPatterns.has(glob)))
     .map(
       (glob) => `the values ${glob} match no file; the glob is relative to each chart's directory`,
     );
-  const aboutIgnores = unusedIgnores.map(
+  const ignoreWarnings = unusedIgnores.map(
     ({ text }) => `the ignore pattern ${text} matches nothing`,
   );
+  // A pattern from the settings file may be meant for files that this run has not selected. So the
+  // warnings need a run on the whole directory to which the patterns are relative.
   const isWholeRun = settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
-  if (isWholeRun) return [...aboutValues, ...aboutIgnores];
-  // A run on a few files needs only some of the settings, but --each-values was meant for this run.
+  if (isWholeRun) return [...valuesWarnings, ...ignoreWarnings];
+  // The flag --each-values was meant for this very run. Only a value from the settings has
+  // `bounds`.
   const hasValuesFlag = bounds?.eachValues === undefined;
-  return hasValuesFlag ? aboutValues : [];
+  return hasValuesFlag ? valuesWarnings : [];
 }
 
 /** Returns the files that have objects or diagnostics. */

@@ -1,8 +1,9 @@
-// Keeps downloaded CRDs and schemas on disk, so that a check is fast and works without a network.
-// An entry is a file that is named after the hash of its URL. An empty entry records a 404.
+// Keeps the CRDs and schemas that --crds and --schema-location download on disk, so that a check is
+// fast and works without a network. An entry is a file that is named after the hash of its URL. An
+// empty entry records a 404.
 //
-// A schema is cached for a day, and a 404 for an hour. After a 404, or a page that is not JSON, the
-// next location is tried. A 429, a 5xx or a lost connection is retried three times.
+// A download is cached for a day, and a 404 for an hour. If an entry has expired and the server is
+// down, the expired entry is used with a warning. Retries are left to the `Download` function.
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir, readFile, rename, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -13,13 +14,14 @@ import { userCacheDir } from '../../runtime/user-cache-dir.js';
 
 const maxAgeMs = 24 * 3600_000;
 /** A 404 expires sooner, so that a schema that has just been published is soon found. */
-const maxAbsenceAgeMs = 3600_000;
+const maxNotFoundAgeMs = 3600_000;
 
 /** A parser throws this for a response such as an HTML page, which some servers send for a 404. */
 export class WrongContentError extends Error {}
 
 /**
- * An editor's `Download` does not wait for the server. It rejects with this while it is running.
+ * An editor downloads in the background. Until a file has arrived, its `Download` rejects with
+ * this.
  */
 export class DownloadPendingError extends Error {}
 
@@ -48,7 +50,7 @@ export interface DownloadCacheDeps {
 /** An instance serves one run. A body is stored only if its parser accepts it. */
 export class DownloadCache {
   readonly #deps: DownloadCacheDeps;
-  /** The failure of each origin that is down, so that it costs the run only one timeout. */
+  /** The error of each server that is down, so that the run waits for only one timeout from it. */
   readonly #outages = new Map<string, unknown>();
   #hasPendingDownloads = false;
 
@@ -60,7 +62,9 @@ export class DownloadCache {
     return this.#hasPendingDownloads;
   }
 
-  /** Reads a file that must exist, so a 404 is an error and is not stored. */
+  /**
+   * Reads a file that must exist, such as a URL of --crds. A 404 is an error, and is not cached.
+   */
   async get<T>(url: string, parse: Parser<T>): Promise<T> {
     const entry = await readEntry(url, parse);
     if (entry?.value !== undefined && !entry.isExpired) return entry.value;
@@ -73,7 +77,9 @@ export class DownloadCache {
     }
   }
 
-  /** Resolves to undefined if the server has no such file. */
+  /**
+   * Reads a file that may not exist, such as a kind's schema in a catalog. A 404 yields undefined.
+   */
   async find<T>(url: string, parse: Parser<T>): Promise<T | undefined> {
     const entry = await readEntry(url, parse);
     if (entry !== undefined && !entry.isExpired) return entry.value;
@@ -97,6 +103,7 @@ export class DownloadCache {
     }
   }
 
+  /** Downloads and parses a file, and then stores it. */
   async #refresh<T>(url: string, parse: Parser<T>): Promise<T> {
     const { origin } = new URL(url);
     if (this.#outages.has(origin)) throw this.#outages.get(origin);
@@ -122,15 +129,15 @@ export class DownloadCache {
 const isNotFound = (error: unknown): boolean =>
   error instanceof HttpStatusError && error.status === 404;
 
-const fileOf = (url: string): string =>
+const entryPathOf = (url: string): string =>
   join(userCacheDir(), 'frontdesk', 'schemas', createHash('sha256').update(url).digest('hex'));
 
 async function readEntry<T>(url: string, parse: Parser<T>): Promise<CacheEntry<T> | undefined> {
   try {
-    const ageMs = systemClock.now() - (await stat(fileOf(url))).mtimeMs;
-    const text = await readFile(fileOf(url), 'utf8');
+    const ageMs = systemClock.now() - (await stat(entryPathOf(url))).mtimeMs;
+    const text = await readFile(entryPathOf(url), 'utf8');
     return text === ''
-      ? { value: undefined, isExpired: ageMs >= maxAbsenceAgeMs }
+      ? { value: undefined, isExpired: ageMs >= maxNotFoundAgeMs }
       : { value: parse(text), isExpired: ageMs >= maxAgeMs };
   } catch {
     // A missing or damaged entry is downloaded again.
@@ -140,7 +147,8 @@ async function readEntry<T>(url: string, parse: Parser<T>): Promise<CacheEntry<T
 
 async function writeEntry(url: string, text: string, { isExpired = false } = {}): Promise<void> {
   try {
-    const file = fileOf(url);
+    const file = entryPathOf(url);
+    // The rename keeps a concurrent run from reading a half-written entry.
     const temporary = `${file}.${randomUUID()}`;
     await mkdir(dirname(file), { recursive: true });
     await writeFile(temporary, text, { mode: 0o600 });

@@ -1,4 +1,6 @@
-// Finds out what a file that no kustomization lists is used for.
+// Finds out what a file that no kustomization lists is used for, mostly from its path. The answer
+// decides how the file is checked. For example, `web/templates/pod.yaml` in a chart is a Go
+// template, and checking it as a manifest would report syntax errors.
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { getOrCompute } from '../../runtime/collections.js';
@@ -7,17 +9,19 @@ import { isInside } from '../repository/files/root.js';
 import { readText } from '../repository/files/source-files.js';
 import { mentionsFile } from '../repository/helm/chart-file.js';
 
-/**
- * The use of a file. `chart-data` is a file that a template reads with `.Files`, `chart-crd` has
- * CRDs that Helm installs as they are, and `other` has no Kubernetes objects.
- */
 export type FileRole =
+  /** The default: the file may have complete Kubernetes objects. */
   | 'manifest'
+  /** A patch for kubeadm, such as `patches/etcd.yaml`. */
   | 'patch'
+  /** A file in a chart's `templates/`, or a file with `{{` that a template reads. */
   | 'chart-template'
   | 'chart-values'
+  /** A file that a template reads with `.Files`. */
   | 'chart-data'
+  /** CRDs that Helm installs as they are: from `crds/`, or through a template that reads them. */
   | 'chart-crd'
+  /** A file without Kubernetes objects. */
   | 'other';
 
 export const hasWholeObjects = (role: FileRole): boolean =>
@@ -29,18 +33,23 @@ const kubeadmPatch =
 
 const isChart = (directory: string): boolean => existsSync(join(directory, 'Chart.yaml'));
 
-/** Returns the charts at or above an absolute directory within its repository, the nearest first. */
+/** Whether an upward search ends at a directory: the root of a repository or of the file system. */
+const isTopDirectory = (directory: string): boolean =>
+  dirname(directory) === directory || existsSync(join(directory, '.git'));
+
+/**
+ * Returns the charts at or above an absolute directory within its repository, the nearest first.
+ */
 export function listChartsAround(directory: string): string[] {
   const own = isChart(directory) ? [directory] : [];
-  const isTop = dirname(directory) === directory || existsSync(join(directory, '.git'));
-  return isTop ? own : [...own, ...listChartsAround(dirname(directory))];
+  return isTopDirectory(directory) ? own : [...own, ...listChartsAround(dirname(directory))];
 }
 
 /**
  * Matches a template outside a chart. The pre-commit hook passes every `.tpl` file, because it
  * cannot tell Helm's from those of other tools.
  */
-const otherTemplate = /\btemplates[\\/].*\.tpl$/;
+const templateOutsideChart = /\btemplates[\\/].*\.tpl$/;
 
 /** A chart has its values beside its Chart.yaml, and those for its tests in `ci/`. */
 function isChartValues(path: string): boolean {
@@ -50,7 +59,7 @@ function isChartValues(path: string): boolean {
 }
 
 /**
- * Reads all files below a path. It skips symbolic links, which could lead out of the repository.
+ * Reads all files below a path, and skips symbolic links, which could lead out of the repository.
  */
 function readTextsBelow(path: string): string[] {
   return fallBackOnError([], () => {
@@ -60,21 +69,25 @@ function readTextsBelow(path: string): string[] {
   });
 }
 
+/** Caches what it learns about each directory, because a run asks about thousands of files. */
 export class FileRoles {
-  /** Whether each visited directory is in the templates of a chart. */
-  readonly #directories = new Map<string, boolean>();
+  readonly #isInTemplatesByDirectory = new Map<string, boolean>();
   /** The nearest chart of each visited directory. */
   readonly #charts = new Map<string, string | undefined>();
+  /** The text of all templates, by chart. */
   readonly #templateTexts = new Map<string, string[]>();
 
   of(file: string): FileRole {
     const path = resolve(file);
     if (this.#isInTemplates(dirname(path))) return 'chart-template';
     if (isChartValues(path)) return 'chart-values';
-    if (otherTemplate.test(path)) return 'other';
+    if (templateOutsideChart.test(path)) return 'other';
     return kubeadmPatch.test(path) ? 'patch' : this.#findRoleInChart(path);
   }
 
+  /**
+   * Classifies a file that is neither a template nor a values file, but may still be in a chart.
+   */
   #findRoleInChart(path: string): FileRole {
     const directory = dirname(path);
     if (!this.#charts.has(directory)) this.#charts.set(directory, listChartsAround(directory)[0]);
@@ -86,21 +99,21 @@ export class FileRoles {
     );
     // A template may compute the name that it passes to `.Files`, so any use of `.Files` counts as
     // reading everything in `files/`.
-    const isRead = (text: string): boolean =>
-      mentionsFile(text, { path, chart, text: '' }) ||
-      (text.includes('.Files') && isInside(join(chart, 'files'), path));
-    if (!templates.some(isRead)) return 'manifest';
+    const readsFile = (template: string): boolean =>
+      mentionsFile(template, { path, chart, text: '' }) ||
+      (template.includes('.Files') && isInside(join(chart, 'files'), path));
+    if (!templates.some(readsFile)) return 'manifest';
     const text = readText(path);
+    // A template may render the file, as in `tpl (.Files.Get "files/app.yaml") .`.
     if (text.includes('{{')) return 'chart-template';
     return text.includes('CustomResourceDefinition') ? 'chart-crd' : 'chart-data';
   }
 
   #isInTemplates(directory: string): boolean {
-    return getOrCompute(this.#directories, directory, () => {
+    return getOrCompute(this.#isInTemplatesByDirectory, directory, () => {
       const parent = dirname(directory);
-      const isTop = parent === directory || existsSync(join(directory, '.git'));
       return (
-        (!isTop && this.#isInTemplates(parent)) ||
+        (!isTopDirectory(directory) && this.#isInTemplates(parent)) ||
         (basename(directory) === 'templates' && isChart(parent))
       );
     });

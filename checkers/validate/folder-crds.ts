@@ -1,6 +1,7 @@
-// Loads the CRDs of a folder for a run on only a few of its files, so that those get the same
-// verdict as in a run on the whole folder. Loading every CRD of a large repository takes seconds,
-// so only those of the API groups in use are loaded.
+// Loads the CRDs of a folder for a run on only a few of its files, so that those files get the same
+// verdict as in a run on the whole folder. For example, `validate apps/widget.yaml` needs the CRD
+// in `crds/widget.yaml`, which the user has not named. Loading every CRD of a large repository
+// takes seconds, so a scan of the text first picks the files that may define an API group in use.
 import { resolve } from 'node:path';
 import { checkFile } from '../../client/diagnostics/check-file.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
@@ -20,7 +21,7 @@ export class FolderCrds {
   readonly #matchesExclude: ExcludeMatcher;
   readonly #host: Host;
   /** The files with CRDs that are not loaded yet, with the groups that they may define. */
-  #files: Map<string, ReadonlySet<string>> | undefined;
+  #unloadedFiles: Map<string, ReadonlySet<string>> | undefined;
 
   /** @param directory The real path at or below which CRDs are searched for. */
   constructor(directory: string, matchesExclude: ExcludeMatcher, host: Host) {
@@ -29,14 +30,14 @@ export class FolderCrds {
     this.#host = host;
   }
 
+  /** Adds the CRDs of the API groups to the catalog. Each file is loaded at most once. */
   async load(groups: readonly string[], catalog: KindCatalog): Promise<void> {
     if (groups.length === 0) return;
-    this.#files ??= await this.#findFiles();
-    for (const [file, defined] of this.#files) {
-      if (!groups.some((group) => defined.has(group))) continue;
-      this.#files.delete(file);
-      // `checkFile` adds each valid CRD to the catalog as a side effect, even if it skips all
-      // kinds.
+    this.#unloadedFiles ??= await this.#findFiles();
+    for (const [file, definedGroups] of this.#unloadedFiles) {
+      if (!groups.some((group) => definedGroups.has(group))) continue;
+      this.#unloadedFiles.delete(file);
+      // `checkFile` is called only for its side effect: it adds each valid CRD to the catalog.
       checkFile(pathNameOf(file), this.#read(file), catalog, { skipsKind: () => true });
     }
   }
@@ -49,12 +50,14 @@ export class FolderCrds {
     const roles = new FileRoles();
     for (const file of files.map((it) => resolve(it))) {
       const text = this.#read(file);
-      if (mentionsCrd(text) && hasWholeObjects(roles.of(file)))
-        found.set(file, new Set(Array.from(text.matchAll(definedGroup), ([, name = '']) => name)));
+      if (!mentionsCrd(text) || !hasWholeObjects(roles.of(file))) continue;
+      const groups = Array.from(text.matchAll(definedGroup), ([, group = '']) => group);
+      found.set(file, new Set(groups));
     }
     return found;
   }
 
+  /** An editor's unsaved text takes precedence over the file on the disk. */
   #read(file: string): string {
     return this.#host.sources.unsavedTexts.get(file) ?? readText(file);
   }

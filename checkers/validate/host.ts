@@ -6,25 +6,29 @@ import type { Repository } from '../repository/files/root.js';
 import { SourceFiles } from '../repository/files/source-files.js';
 import { FileRoles } from './file-roles.js';
 
-/** The result of a search of a repository. An editor keeps it between checks. */
+/** The contents of a repository, as survey.ts finds them. An editor keeps them between checks. */
 export interface Survey {
   readonly repository: Repository;
-  /** The YAML and JSON files, as the search names them. */
+  /** The YAML and JSON files, each by the path at which the search found it. */
   readonly files: readonly string[];
   /** The kustomizations, or undefined if the repository has none. */
   readonly index: KustomizationIndex | undefined;
-  /** The real directories of the charts, including subcharts. */
+  /** The directories of the charts, including subcharts, with symbolic links resolved. */
   readonly charts: readonly string[];
+  /** The files that have Flux or Argo CD objects. */
   readonly gitOps: GitOpsFiles;
 }
 
 export interface Host {
+  /** Reads and parses files, and has an editor's unsaved text. */
   readonly sources: SourceFiles;
+  /** Tells manifests from other files, such as a chart's templates and values. */
   readonly roles: FileRoles;
   /** A cache of the surveys, which survey.ts fills. */
   readonly surveys: Map<string, Survey>;
   /**
-   * Whether git may run. Without it, a search also skips tracked files that `.gitignore` matches.
+   * Whether git may run, which an editor forbids in an untrusted workspace. A search skips what
+   * `.gitignore` matches, and needs git to find the files that are tracked in spite of that.
    */
   readonly mayRunGit: boolean;
 }

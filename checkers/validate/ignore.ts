@@ -1,5 +1,12 @@
-// The patterns of --ignore, which accept the diagnostics of a code: all of them, those of an
-// object, or those in a file or a directory.
+// Parses the patterns of --ignore, and matches them against findings. A finding that matches is
+// accepted, so it does not fail the run.
+//
+//   unknown-field                every finding with that code
+//   unknown-field:deploy/web     those of the Deployment `web`
+//   unknown-field:apps/legacy    those in that file or directory
+//
+// A pattern may also start with the name that the command `try` has for the same mistake, such as
+// `image-not-matched`, so that one list of patterns serves both commands.
 import { diagnosticCodes } from '../../client/diagnostics/codes.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import {
@@ -44,17 +51,22 @@ const codesWithPath: ReadonlySet<string> = new Set([
 
 type FindingTest = (finding: Finding) => boolean;
 
-/** A code may cover more mistakes than its rule in `try`. Each test picks the one that they share. */
+/**
+ * Narrows a code to the mistake that a rule of `try` means. For example, the code `no-effect`
+ * covers any useless edit, but the rule `image-not-matched` covers only an entry of `images`.
+ */
 const isSharedMistake: Readonly<Record<SharedRuleName, FindingTest>> = {
   'image-not-matched': ({ diagnostic: { file, field = '' } }) =>
     isKustomizationFile(file) && /^images\[/i.test(field),
   'too-large-for-apply': () => true,
   'kubernetes-version': () => true,
-  // If the delivery's CRD is known, the same field is an error, and `try` does not accept it either.
+  // The rule is about the warning for a Flux or Argo CD object whose CRD is unknown. With the CRD,
+  // an unknown field is an error, which this name does not accept in `try` either.
   'misspelled-field': ({ diagnostic: { object, severity } }) =>
     severity === 'warning' && object !== undefined && isDeliveryKind(object),
   'variable-not-expanded': () => true,
-  // A file that a kustomization lacks is reported without an object.
+  // The rule is about the `path` of a Flux or Argo CD object. A file that is missing from a
+  // kustomization has the same code, but no object.
   'missing-path': ({ diagnostic }) => diagnostic.object !== undefined,
   'missing-configmap': ({ facts }) => facts.includes('refers-to-configmap'),
   'missing-secret': ({ facts }) => facts.includes('refers-to-secret'),
@@ -67,30 +79,42 @@ const isSharedMistake: Readonly<Record<SharedRuleName, FindingTest>> = {
  */
 export function parseIgnorePattern(text: string): IgnorePattern {
   const { name, path } = splitIgnorePattern(text);
-  const hasName = parseName(name);
-  if (path === undefined) return { text, matches: hasName };
+  const matchesName = parseName(name);
+  if (path === undefined) return { text, matches: matchesName };
   if (path === '')
     throw new Error('expected CODE, CODE:PATH, CODE:KIND/NAME or CODE:KIND/NAMESPACE/NAME');
   if (path === '.' || path === './')
     return {
       text,
       matches: (finding, { directory }) =>
-        hasName(finding) && isInside(directory, finding.diagnostic.file),
+        matchesName(finding) && isInside(directory, finding.diagnostic.file),
     };
-  const pattern = compileWildcards(path);
-  const listPaths = ({ code, file, object }: Diagnostic, context: IgnoreContext): string[] => {
-    const files = withDirectories(portablePath(context.directory, file));
-    // A pattern with the name from `try` may name the object, as it does there.
-    const mayNameObject = name !== code && object !== undefined;
-    if (codesWithPath.has(code) && !mayNameObject) return files;
-    const objects = object === undefined ? [] : pathsOf(object, context.aliasesOf(object.kind));
-    return namesObject(path, context) ? objects : [...objects, ...files];
-  };
+  const wildcards = compileWildcards(path);
   return {
     text,
     matches: (finding, context) =>
-      hasName(finding) && listPaths(finding.diagnostic, context).some((it) => pattern.test(it)),
+      matchesName(finding) &&
+      listTargets(finding.diagnostic, { name, path }, context).some((it) => wildcards.test(it)),
   };
+}
+
+/**
+ * Returns the texts against which a pattern's path is matched: the names of the diagnostic's
+ * object, such as `deploy/web`, and its file with each parent directory, such as `apps` and
+ * `apps/web.yaml`.
+ */
+function listTargets(
+  { code, file, object }: Diagnostic,
+  pattern: { readonly name: string; readonly path: string },
+  context: IgnoreContext,
+): string[] {
+  const filePaths = withDirectories(portablePath(context.directory, file));
+  // In `try`, a pattern names an object. So a pattern with a name from `try` may do that here too.
+  const hasNameFromTry = pattern.name !== code;
+  const mayNameObject = hasNameFromTry && object !== undefined;
+  if (codesWithPath.has(code) && !mayNameObject) return filePaths;
+  const objectPaths = object === undefined ? [] : pathsOf(object, context.aliasesOf(object.kind));
+  return namesObject(pattern.path, context) ? objectPaths : [...objectPaths, ...filePaths];
 }
 
 /** Parses a code, or the name that `try` has for the same mistake. */
@@ -110,7 +134,6 @@ function parseName(name: string): FindingTest {
  */
 function namesObject(path: string, { isKind }: IgnoreContext): boolean {
   const [kind = ''] = path.split('/');
-  return (
-    isObjectPath(path) && !/\.(?:ya?ml|json)$/i.test(path) && (kind.includes('*') || isKind(kind))
-  );
+  const isFileName = /\.(?:ya?ml|json)$/i.test(path);
+  return isObjectPath(path) && !isFileName && (kind.includes('*') || isKind(kind));
 }

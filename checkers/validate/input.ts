@@ -1,4 +1,11 @@
-// An input is one thing that `validate` checks: a file, a stream, or an object of a build.
+// An input is one thing that `validate` checks: a file, standard input, or one object that
+// kustomize or Helm outputs. Its `check` returns the diagnostics, and its other fields tell the
+// report where the input comes from. This file defines the type, and creates the inputs that need
+// no build.
+//
+// A "root" is a kustomization that no other includes, and a "delivery" is a Flux or Argo CD object
+// that applies manifests. An object is "written" in its own file, and "built" in kustomize's
+// output.
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import {
   decodeText,
@@ -23,7 +30,9 @@ export type RunOptions = Pick<
 
 export type ObjectName = NonNullable<Diagnostic['object']>;
 
-/** The `facts` of an input apply to each of its findings. */
+/**
+ * The `facts` of an input are tags such as `installed-by-helm`, which each of its findings gets.
+ */
 export interface Input extends WithFacts {
   /** The file, as the report names it. */
   readonly name: string;
@@ -35,55 +44,66 @@ export interface Input extends WithFacts {
    * - `chart-template` and `other`: it is not checked.
    */
   readonly role: 'complete' | 'incomplete' | 'findings-only' | 'chart-template' | 'other';
-  /** The kustomization in whose build the input was found. */
+  /**
+   * Checks the input. It is called again if the schema of one of its kinds is loaded later.
+   * @throws Error if the file cannot be read.
+   */
+  readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
+  /**
+   * The real paths of the input's roots, or of its own file. The input is deployed if Flux or Argo
+   * CD applies any of them to a cluster.
+   */
+  readonly deployedAs?: readonly string[];
+
+  // The following fields are for the result of a build.
+
+  /**
+   * The directory of the kustomization whose build has yielded the input, such as `overlays/prod`.
+   */
   readonly root?: string;
-  /** The values file or the object with which a chart was rendered. */
-  readonly chartCase?: string | undefined;
-  /** Whether Helm has rendered the input. */
-  readonly isChartOutput?: boolean;
-  /** The name of a built object in its own file, or in the entry that generates it. */
+  /** The object's name before a prefix or suffix is added: `web` for the built `prod-web`. */
   readonly writtenName?: string | undefined;
   /** Identifies an object in its file, so that it counts once however many roots build it. */
   readonly objectId?: string;
   /** Whether the object comes from outside the repository, as from a remote base. */
   readonly isExternal?: boolean;
   /**
-   * For a failed build, the files that it reads. If one of them has an error such as broken YAML,
-   * the report shows that error instead of the failed build.
+   * Set only for a failed build, to the files that the build reads. If one of them has an error
+   * such as broken YAML, the report shows that error instead of the failed build.
    */
   readonly explainedBy?: ReadonlySet<string>;
+  /** Checks a built object as it is written in its own file, without the patches. */
+  readonly checkOrigin?: Input['check'];
+
+  // The following fields are for the output of a chart.
+
+  /** Whether Helm has rendered the input. */
+  readonly isChartOutput?: boolean;
+  /** The source of the values, such as `web/values-prod.yaml` or `HelmRelease shop/web`. */
+  readonly chartCase?: string | undefined;
   /**
-   * Checks the input. It is called again if the schema of one of its kinds is loaded later.
-   * @throws Error if the file cannot be read.
+   * Moves the diagnostics of `check` from Helm's output to the template or value that causes them.
    */
-  readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
-  /** After `check`, whether no edit targets any object of this `incomplete` file after all. */
-  readonly hasOnlyCompleteObjects?: () => boolean;
+  readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
+
+  // The following fields are for a file that is checked as written, although patches may change it.
+
   /** Why the input is `incomplete`, as a clause that can follow "because". */
   readonly incompleteReason?: string;
   /** The delivery that was not rendered, and whose patches may add the missing fields. */
   readonly completingDelivery?: string | undefined;
   /**
-   * The real paths of the input's roots, or of its own file. The input is deployed if a cluster
-   * deploys any of them.
+   * Whether `check` has found that no patch targets any object of this `incomplete` file, so that
+   * all required fields were checked after all.
    */
-  readonly deployedAs?: readonly string[];
-  /**
-   * After `check`, whether it has left out an error because a patch may replace the faulty value.
-   */
+  readonly hasOnlyCompleteObjects?: () => boolean;
+  /** Whether `check` has left out an error because a patch may replace the faulty value. */
   readonly hasOverriddenErrors?: () => boolean;
   /**
    * Returns the names that an object gets in the builds, with their prefixes and namespaces. They
    * are estimates while an editor has postponed a build.
    */
   readonly listBuiltNames?: (written: ObjectName) => ObjectName[];
-  /**
-   * For a chart's output, moves the diagnostics of `check` to the template or value that causes
-   * them.
-   */
-  readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
-  /** Checks a built object as it is written in its own file, without the patches. */
-  readonly checkOrigin?: Input['check'];
 }
 
 export const qualifiedKindOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
@@ -94,6 +114,7 @@ export const unrenderedDeliveryReason = 'a delivery that is not rendered may pat
 
 type Content = Uint8Array | 'too-large';
 
+/** Returns an input for a file that is only counted, such as a template of an unrendered chart. */
 export const skippedInput = (name: string, role: 'chart-template' | 'other'): Input => ({
   name,
   role,
@@ -108,9 +129,16 @@ export const skippedInput = (name: string, role: 'chart-template' | 'other'): In
 export function fileInput(name: string, own: FileOptions, unsavedText: string | undefined): Input {
   // The content of a pipe is kept for a second check, because it cannot be read twice. A regular
   // file is read again, which bounds the memory.
-  let piped: Content | undefined;
-  // The two callbacks are wrapped to record their answers, so that an editor can say what was
-  // skipped.
+  let pipedContent: Content | undefined;
+  const readContent = (): Content => {
+    if (unsavedText !== undefined) return toContent(unsavedText);
+    if (pipedContent !== undefined) return pipedContent;
+    const { content, isPipe } = readFile(name);
+    if (isPipe) pipedContent = content;
+    return content;
+  };
+  // `isComplete` and `isOverridden` are wrapped to record their answers, so that an editor can tell
+  // the user which checks were skipped.
   let hasOnlyCompleteObjects = true;
   const isComplete: FileOptions['isComplete'] = (object) => {
     const isWhole = own.isComplete?.(object) === true;
@@ -126,13 +154,8 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
   return {
     name,
     role: (own.completeness ?? 'complete') === 'complete' ? 'complete' : 'incomplete',
-    check: (catalog, options) => {
-      const content =
-        unsavedText === undefined
-          ? (piped ?? readFile(name, (once) => (piped = once)))
-          : toContent(unsavedText);
-      return checkContent(name, content, catalog, { ...options, ...own, isComplete, isOverridden });
-    },
+    check: (catalog, options) =>
+      checkContent(name, readContent(), catalog, { ...options, ...own, isComplete, isOverridden }),
     hasOnlyCompleteObjects: () => hasOnlyCompleteObjects,
     hasOverriddenErrors: () => hasOverriddenErrors,
   };
@@ -147,7 +170,10 @@ export async function stdinInput(): Promise<Input> {
   };
 }
 
-/** Whether a diagnostic is an error without any fact for which a filter may make it a warning. */
+/**
+ * Whether a diagnostic is an error that findings/filters.ts will not turn into a warning because of
+ * a fact such as `may-be-supplied`. The two facts named here never change the severity.
+ */
 const isPlainError = (diagnostic: FoundDiagnostic): boolean =>
   isError(diagnostic) &&
   (diagnostic.facts ?? []).every((it) => it === 'from-placeholder' || it === 'refers-to-key');
@@ -161,11 +187,12 @@ export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
   return { ...emptyResult(), diagnostics, objects: count, invalidObjects: count };
 }
 
-/** Returns an input for a mistake that has been found already. */
+/** Returns an input for a mistake that has been found already, such as a file that a root lacks. */
 export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
   name: diagnostic.file,
   role: 'findings-only',
   ...(root !== undefined && { root }),
+  // All such inputs of a file share this ID, so together they count as at most one object.
   objectId: 'kustomization',
   check: () => resultOf([diagnostic]),
 });
@@ -185,13 +212,15 @@ async function readStdin(): Promise<Content> {
   return Buffer.concat(chunks);
 }
 
-function readFile(name: string, onPipeRead: (content: Content) => void): Content {
+function readFile(name: string): { content: Content; isPipe: boolean } {
   const file = openSync(name, 'r');
   try {
     const stats = fstatSync(file);
-    if (stats.size > maxFileBytes) return 'too-large';
-    // A pipe has no size. The pages of the buffer that are never written take no memory.
-    const bytes = Buffer.allocUnsafe(stats.isFile() ? stats.size : maxFileBytes + 1);
+    const isPipe = !stats.isFile();
+    if (stats.size > maxFileBytes) return { content: 'too-large', isPipe };
+    // A pipe has no size, so its buffer is one byte larger than the limit. The pages of the buffer
+    // that are never written take no memory.
+    const bytes = Buffer.allocUnsafe(isPipe ? maxFileBytes + 1 : stats.size);
     let size = 0;
     while (size < bytes.length) {
       const count = readSync(file, bytes, size, bytes.length - size, null);
@@ -199,13 +228,13 @@ function readFile(name: string, onPipeRead: (content: Content) => void): Content
       size += count;
     }
     const content = size > maxFileBytes ? 'too-large' : bytes.subarray(0, size);
-    if (!stats.isFile()) onPipeRead(content);
-    return content;
+    return { content, isPipe };
   } finally {
     closeSync(file);
   }
 }
 
+/** Checks the size and the encoding of a file, and the objects in its text. */
 function checkContent(
   file: string,
   bytes: Content,
@@ -225,9 +254,11 @@ function checkContent(
     ]);
   const text = decodeText(bytes);
   const result = checkFile(file, text, catalog, options);
+  // The encoding matters only in a file that has Kubernetes objects.
   const invalid = result.objects > 0 ? findEncodingError(bytes, text) : undefined;
   if (invalid === undefined) return result;
-  // kubectl replaces invalid bytes unless a BOM declares the file to be UTF-8.
+  // kubectl replaces invalid bytes, so they get only a warning. If a BOM declares the file to be
+  // UTF-8, kubectl rejects them.
   const severity = hasUtf8Bom(bytes) ? 'error' : 'warning';
   const range = { line: invalid.line, column: 1, endColumn: 2 };
   result.diagnostics.unshift({ file, range, severity, code: 'encoding', message: invalid.reason });

@@ -1,4 +1,10 @@
-// Adds the CRDs of --crds and the schemas of --schema-location to the catalog.
+// Loads schemas for the custom resources whose CRDs are not among the checked files, and adds them
+// to the catalog of known kinds. For a Certificate of cert-manager, for example:
+//
+// 1. Each file, directory or URL of --crds is searched for the Certificate's CRD.
+// 2. If the kind is still unknown, each --schema-location is tried in turn, as for
+//    `cert-manager.io/certificate_v1.json`. A missing file, a 404 or a response that is not JSON
+//    leads to the next location. Any other failure is an error of the run.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
@@ -39,6 +45,7 @@ import type { CombinedOptions } from './settings.js';
 export interface SchemaSources {
   readonly crds: readonly string[];
   readonly schemaLocation: readonly string[];
+  /** The directories that paths from the settings file must not leave. */
   readonly bounds?: CombinedOptions['bounds'];
   /** The release as the user wrote it, which may have a patch version. */
   readonly kubernetesVersion: string | undefined;
@@ -52,6 +59,7 @@ export interface LoadProblems {
   /** A message for each source that could not be read. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
+  /** Whether an editor is still downloading a file, so that it must check again later. */
   readonly hasPendingDownloads?: boolean;
 }
 
@@ -64,20 +72,13 @@ const maxParallelDownloads = 8;
 export async function loadSchemas(
   catalog: KindCatalog,
   wanted: readonly KindName[],
-  {
-    crds,
-    schemaLocation,
-    bounds = {},
-    kubernetesVersion = catalog.release.name,
-    signal,
-    mayRunGit = true,
-    download: downloadFile = (url) => download(url, { signal }),
-  }: SchemaSources,
+  sources: SchemaSources,
 ): Promise<LoadProblems> {
+  const { crds, schemaLocation, bounds = {}, signal, mayRunGit = true } = sources;
   const errors: string[] = [];
   const warnings = new Set<string>();
   const cache = new DownloadCache({
-    download: downloadFile,
+    download: sources.download ?? ((url) => download(url, { signal })),
     onWarning: (message) => warnings.add(message),
   });
   const listMissing = (): KindName[] =>
@@ -85,37 +86,15 @@ export async function loadSchemas(
   for (const source of crds) {
     try {
       for (const crd of await readCrds(source, cache, { mayRunGit, root: bounds.crds }))
-        if (listMissing().some((name) => defines(crd, name))) addCrd(catalog, crd);
+        if (listMissing().some((name) => definesKindOrSimilar(crd, name))) addCrd(catalog, crd);
     } catch (error) {
       if (error instanceof DownloadPendingError) continue;
       errors.push(`cannot read the CRDs of ${source}: ${errorMessage(error)}`);
     }
   }
   errors.push(...findMissingLocations(schemaLocation));
-  // A server that is down fails for every kind, and one message is enough.
-  const reasons = new Set<string>();
-  const load = async (name: KindName): Promise<void> => {
-    const parts = { ...parseApiVersion(name.apiVersion), kind: name.kind };
-    const locations = schemaLocation.flatMap((template) =>
-      expandSchemaLocation(template, parts, kubernetesVersion),
-    );
-    for (const location of locations) {
-      try {
-        const schema = await readSchema(location, cache, bounds.schemaLocation);
-        if (schema === undefined) continue;
-        catalog.addSchema(name, schema);
-      } catch (error) {
-        if (error instanceof DownloadPendingError) return;
-        const reason = errorMessage(error);
-        if (!isHttpUrl(location) || !reasons.has(reason))
-          errors.push(`cannot read the schema ${location}: ${reason}`);
-        reasons.add(reason);
-      }
-      return;
-    }
-  };
-  const names = listMissing().filter((name) => mayHaveSchema(name, catalog));
-  await inParallel(names, load, maxParallelDownloads);
+  const kindsToLookUp = listMissing().filter((name) => mayHaveSchema(name, catalog));
+  errors.push(...(await loadFromLocations(catalog, kindsToLookUp, sources, cache)));
   return {
     errors: [...new Set(errors.map(hideUrlSecrets))],
     warnings: [...warnings],
@@ -123,26 +102,73 @@ export async function loadSchemas(
   };
 }
 
+/**
+ * Adds each kind's schema from the first --schema-location that has one. Resolves to the errors.
+ */
+async function loadFromLocations(
+  catalog: KindCatalog,
+  kinds: readonly KindName[],
+  { schemaLocation, bounds = {}, kubernetesVersion = catalog.release.name }: SchemaSources,
+  cache: DownloadCache,
+): Promise<string[]> {
+  const errors: string[] = [];
+  // A server that is down fails for every kind, and one message is enough.
+  const reportedReasons = new Set<string>();
+  const loadKind = async (name: KindName): Promise<void> => {
+    const groupVersionKind = { ...parseApiVersion(name.apiVersion), kind: name.kind };
+    const locations = schemaLocation.flatMap((template) =>
+      expandSchemaLocation(template, groupVersionKind, kubernetesVersion),
+    );
+    for (const location of locations) {
+      try {
+        const schema = await readSchema(location, cache, bounds.schemaLocation);
+        if (schema === undefined) continue;
+        catalog.addSchema(name, schema);
+        return;
+      } catch (error) {
+        if (error instanceof DownloadPendingError) return;
+        const reason = errorMessage(error);
+        const isRepeatedServerError = isHttpUrl(location) && reportedReasons.has(reason);
+        if (!isRepeatedServerError) errors.push(`cannot read the schema ${location}: ${reason}`);
+        reportedReasons.add(reason);
+        return;
+      }
+    }
+  };
+  await inParallel(kinds, loadKind, maxParallelDownloads);
+  return errors;
+}
+
+/** Returns an error for each local --schema-location whose directory does not exist. */
 const findMissingLocations = (templates: readonly string[]): string[] =>
   templates
     .filter((template) => !isHttpUrl(template))
-    .map(splitPathPattern)
-    .map(({ literal, pattern }) => dirname(literal + pattern.replace(/\{\{.*/s, 'name')))
+    .map(fixedDirectoryOf)
     .filter((directory) => !existsSync(directory))
     .map((directory) => `the schema location ${directory} does not exist`);
 
-/** Whether a CRD defines the kind, or one with almost that name, which a hint can then suggest. */
-const defines = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
+/** Returns the directory before the first variable: `schemas` for `schemas/{{.Group}}/a.json`. */
+function fixedDirectoryOf(template: string): string {
+  const { literal, pattern } = splitPathPattern(template);
+  // A dummy file name replaces all from the first variable on, so that `dirname` removes only that.
+  return dirname(literal + pattern.replace(/\{\{.*/s, 'name'));
+}
+
+/** A similar kind counts too, so that the typo `Certifcate` gets the hint "Certificate". */
+const definesKindOrSimilar = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
   isTypoOf(kind, getString(crd, 'spec', 'names', 'kind')) &&
   getString(crd, 'spec', 'group') === parseApiVersion(apiVersion).group;
 
-/**
- * Whether to look up a schema for a kind. Its name must be safe to use in a path. If the kind is
- * known in another version, this version is not served, and an old schema must not make it pass.
- */
-const mayHaveSchema = ({ apiVersion, kind }: KindName, { resources }: KindCatalog): boolean =>
-  /^[\w-]+(?:\.[\w-]+)+\/\w+ [\w-]+$/.test(`${apiVersion} ${kind}`) &&
-  !resources.some((it) => it.kind === kind && it.group === parseApiVersion(apiVersion).group);
+/** Whether to look up a schema for a kind that the catalog lacks in this version. */
+function mayHaveSchema({ apiVersion, kind }: KindName, { resources }: KindCatalog): boolean {
+  // The group, version and kind become part of a path or URL, so they must not contain `../`.
+  const isSafeName = /^[\w-]+(?:\.[\w-]+)+\/\w+ [\w-]+$/.test(`${apiVersion} ${kind}`);
+  if (!isSafeName) return false;
+  // If the catalog knows the kind in another version, then this version is not served. An old
+  // schema, such as that of Ingress in `networking.k8s.io/v1beta1`, must not make the object pass.
+  const { group } = parseApiVersion(apiVersion);
+  return !resources.some((it) => it.kind === kind && it.group === group);
+}
 
 async function readCrds(
   source: string,

@@ -1,4 +1,6 @@
-// The options of `validate`, from which its flags and the type checks of the library derive.
+// The options of `validate`. Each row defines a library option and its flag, such as `eachValues`
+// and `--each-values`: `type` is what the library accepts, `flag` has the help text, and `parse` or
+// `parseEach` checks and converts each value. ../option-table.ts describes the format in full.
 import { parseRelease } from '../../apiserver/releases/release.js';
 import { featureGates } from '../../cluster/flags/feature-gates.js';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
@@ -11,9 +13,10 @@ import { parseIgnorePattern } from './ignore.js';
 import { parseSchemaLocation } from './schema-location.js';
 import type { ValidateOptions } from './types.js';
 
-const repeatable = (value: string, help: string): Required<Pick<Option, 'type' | 'flag'>> => ({
+/** @param valueName The word for the flag's value in the help, such as `GLOB`. */
+const repeatable = (valueName: string, help: string): Required<Pick<Option, 'type' | 'flag'>> => ({
   type: stringOrStrings,
-  flag: { ...textFlag(value, `${help} Repeatable.`), ...separateValues },
+  flag: { ...textFlag(valueName, `${help} Repeatable.`), ...separateValues },
 });
 
 const onOrOff = (help: string): Option => ({

@@ -1,4 +1,6 @@
-// Turns the options of `validate` into what all its steps share.
+// Turns the options of `validate` into a `Run`, which all later steps share. It has the parsed
+// options, the catalog of the kinds that the chosen Kubernetes release serves, and the compiled
+// patterns of --exclude and --preprocessed.
 import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
 import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
@@ -18,10 +20,12 @@ type Settings = ParsedOptions<typeof validateOptionTable>;
 
 /** The parsed options and their catalog, which an editor keeps for many checks. */
 export interface Run extends CombinedOptions {
+  /** The parsed form of `options`, in which each repeatable option is an array. */
   readonly settings: Settings;
   readonly catalog: KindCatalog;
   readonly matchesExclude: ExcludeMatcher;
   readonly matchesPreprocessed: ExcludeMatcher;
+  /** The accepted findings of `.frontdesk-baseline.yaml`, if the run uses that file. */
   readonly baseline?: Baseline | undefined;
   /** The real paths of the directories that a command has searched. An editor has no such list. */
   readonly searchedDirectories?: readonly string[];
@@ -32,6 +36,8 @@ export interface Run extends CombinedOptions {
 }
 
 /**
+ * @param nameOf Spells an option for a message: `--each-values` in a shell, `eachValues` in a
+ *   program.
  * @param namedPaths The files and directories that the user has named.
  * @throws UsageError if an option is invalid.
  */
@@ -41,33 +47,40 @@ export function prepareRun(
   namedPaths: readonly string[] = [],
 ): Run {
   const parsed = parseOptions(validateOptionTable, combined.options, nameOf);
+  // With --check-named-paths, `validate vendor` checks that directory even if `exclude` lists it.
   const exclude =
     combined.options.checkNamedPaths === true
       ? dropPatternsOf(namedPaths, parsed.exclude, combined.directories.exclude)
       : parsed.exclude;
   const settings = { ...parsed, exclude };
   requireSourceDirectories(settings.source, nameOf);
+  const isNamedCrdFile = (file: string): boolean =>
+    settings.crds.some((source) => isInside(source, file));
   return {
     ...combined,
     warnings: [...combined.warnings, ...findSkipWarnings(settings.skip, nameOf)],
     settings,
     catalog: new KindCatalog(
       releaseWithGates(settings.kubernetesVersion, settings.featureGates),
-      (file) => settings.crds.some((source) => isInside(source, file)),
+      isNamedCrdFile,
     ),
     matchesExclude: compileExclude(settings.exclude, combined.directories.exclude),
     matchesPreprocessed: compileExclude(settings.preprocessed, combined.directories.preprocessed),
   };
 }
 
+/** Matches `pod`, `v1/pod`, `apps/v1/deployment` and `example.com/stable/widget`. */
+const validSkipEntry = /^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/;
+
 /**
  * Warns about a malformed `skip` entry such as `v1/Pod/web`. An error would break existing scripts.
  */
 const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>
   skip
-    .filter((entry) => !/^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/.test(entry))
+    .filter((entry) => !validSkipEntry.test(entry))
     .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
 
+/** Whether remote charts may be rendered, either after a download or from a given cache. */
 export const usesRemoteCharts = ({ options }: Pick<Run, 'options'>): boolean =>
   options.download === true ||
   (options.downloadFrom ?? []).length > 0 ||

@@ -1,5 +1,13 @@
-// The entry point of `frontdesk validate`. It finds the inputs, checks each one, loads the schemas
-// of the kinds that were unknown, and checks the inputs with those kinds again.
+// The entry point of `frontdesk validate`, which checks manifests without a cluster. `runValidate`
+// takes the options and returns the report:
+//
+// 1. Combine the options with .frontdesk.yaml. If the files have different settings files, the run
+//    is split into parts, and each part goes through steps 2 to 5 (settings-parts.ts).
+// 2. Turn the paths into inputs: files, and the objects that kustomize and Helm output.
+// 3. Check each input. This also adds the CRDs among the inputs to the catalog of known kinds.
+// 4. Load schemas for the kinds that were unknown, and check the affected inputs again.
+// 5. Create the report, without the findings that --ignore or the baseline file accepts.
+// 6. Save the baseline, if --write-baseline or --prune-baseline asks for that.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -69,8 +77,9 @@ export async function runValidate(
   for (const other of ['writeBaseline', 'noBaseline'] as const)
     if (given.pruneBaseline === true && given[other] === true)
       throw new UsageError(`${nameOf('pruneBaseline')} cannot be combined with ${nameOf(other)}`);
-  const named = [...(await Promise.all(paths.map(expandPathPattern))).flat(), ...kustomize];
-  const run = prepareRun(await applySettings(given), nameOf, named);
+
+  const namedPaths = [...(await Promise.all(paths.map(expandPathPattern))).flat(), ...kustomize];
+  const run = prepareRun(await applySettings(given), nameOf, namedPaths);
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
   let excludedFiles = await countExcludedFiles(paths, run);
   const plan = planBySettings(searches, { paths, kustomize });
@@ -78,44 +87,51 @@ export async function runValidate(
     const result = await checkPaths(withBaseline(run, searches), observer, { searches });
     return saveBaselines(withExcluded(result.report, excludedFiles), [result], given);
   }
+
   const results: RunResult[] = [];
   for (const part of plan.parts) {
-    const options = { ...given, paths: part.paths, kustomize: part.kustomize };
-    const partRun = prepareRun(await applySettingsOf(part.settingsFile, options), nameOf, named);
+    const partOptions = { ...given, paths: part.paths, kustomize: part.kustomize };
+    const combined = await applySettingsOf(part.settingsFile, partOptions);
+    const partRun = prepareRun(combined, nameOf, namedPaths);
     excludedFiles += await countExcludedFiles(part.paths, partRun);
     results.push(
       await checkPaths(withBaseline(partRun, searches), observer, { crdRoots: part.roots }),
     );
   }
   const reports = results.map(({ report }) => report);
-  return saveBaselines(
-    withExcluded(mergeReports(reports, searches), excludedFiles),
-    results,
-    given,
-  );
+  const merged = mergeReports(reports, searches);
+  return saveBaselines(withExcluded(merged, excludedFiles), results, given);
 }
 
 const withExcluded = (report: ValidateReport, excludedFiles: number): ValidateReport =>
   excludedFiles === 0 ? report : { ...report, counts: { ...report.counts, excludedFiles } };
 
-/** @throws UsageError if the baseline is damaged. */
+/**
+ * Reads the run's baseline. --write-baseline uses the file beside the settings or at the repository
+ * root, and starts an empty one if necessary. Any other run uses the nearest file from there
+ * upward.
+ * @throws UsageError if the baseline is damaged.
+ */
 function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
   const { settingsFile, settings, options } = run;
-  const own = locateBaseline(
+  const ownFile = locateBaseline(
     settingsFile,
     findFirstDirectory([...settings.paths, ...settings.kustomize]),
   );
-  const file = options.writeBaseline === true ? own : findNearestBaseline(own);
-  const isRead = options.noBaseline !== true && existsSync(file);
-  const empty = options.writeBaseline === true ? createBaseline(file) : undefined;
+  const file = options.writeBaseline === true ? ownFile : findNearestBaseline(ownFile);
+  const shouldRead = options.noBaseline !== true && existsSync(file);
+  const emptyBaseline = options.writeBaseline === true ? createBaseline(file) : undefined;
   return {
     ...run,
-    baseline: isRead ? readBaseline(file) : empty,
+    baseline: shouldRead ? readBaseline(file) : emptyBaseline,
     searchedDirectories: searches.flatMap(({ roots }) => roots),
   };
 }
 
-/** Writes nothing unless each part of the run has finished. */
+/**
+ * Saves the changed baselines, and adds the outcome to the report. It writes nothing if any part of
+ * the run has an error such as an unreadable file, because the findings would then be incomplete.
+ */
 function saveBaselines(
   report: ValidateReport,
   results: readonly RunResult[],
@@ -125,9 +141,10 @@ function saveBaselines(
   if (baselines.length === 0 && pruneBaseline)
     return { ...report, warnings: [...(report.warnings ?? []), 'there is no baseline to prune'] };
   if (baselines.length === 0) return report;
-  const { newlyAccepted: _, ...unsaved } = report;
+  // If nothing is written, the report must not claim that any finding is newly accepted.
+  const { newlyAccepted: _, ...reportIfUnsaved } = report;
   const fail = (error: string): ValidateReport => ({
-    ...unsaved,
+    ...reportIfUnsaved,
     ok: false,
     errors: [...report.errors, error],
   });
@@ -147,6 +164,7 @@ interface PathOptions extends Pick<InputOptions, 'searches'> {
   readonly crdRoots?: readonly string[];
 }
 
+/** Performs steps 2 to 5 for files that share their settings. */
 async function checkPaths(
   prepared: Run,
   { onInputsFound, onProgress }: RunObserver,
@@ -158,22 +176,32 @@ async function checkPaths(
   const inputs = await collectInputs({ paths, kustomize, run, signal, searches });
   await onInputsFound?.(inputs.all.length);
   const loadSchemas: SchemaLoader = async (unknown) => {
-    // A pre-commit hook names only the changed files. To give the same verdict as a run on the
-    // whole repository, such a run also loads the repository's other CRDs.
     const groups = unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group);
-    const hasOwnCrds = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
-    const partlyChecked = [...inputs.partlyCheckedRoots, ...findUnsearchedBaselineRoot(run)];
-    for (const root of new Set([...(hasOwnCrds ? [] : partlyChecked), ...crdRoots]))
-      await new FolderCrds(root, run.matchesExclude, createDiskHost()).load(groups, run.catalog);
+    for (const directory of new Set([...listUnsearchedCrdDirectories(inputs, run), ...crdRoots])) {
+      const crds = new FolderCrds(directory, run.matchesExclude, createDiskHost());
+      await crds.load(groups, run.catalog);
+    }
     return loadNamedSchemas(unknown, run, { signal });
   };
-  const checkFiles: FileChecker = async (files) => {
-    const plainRun = { ...run, baseline: undefined };
+  // To tell a moved file from a copy, the baseline may need the findings of files outside the run.
+  const checkOtherFiles: FileChecker = async (files) => {
+    const runWithoutBaseline = { ...run, baseline: undefined };
     const selection = { paths: files, namedPaths: [], kustomize: [] };
-    const others = await collectInputs({ ...selection, run: plainRun, signal });
-    return (await reportOn(others, plainRun, loadSchemas, signal)).findings;
+    const otherInputs = await collectInputs({ ...selection, run: runWithoutBaseline, signal });
+    return (await reportOn(otherInputs, runWithoutBaseline, loadSchemas, signal)).findings;
   };
-  return reportOn(inputs, run, loadSchemas, signal, checkFiles);
+  return reportOn(inputs, run, loadSchemas, signal, checkOtherFiles);
+}
+
+/**
+ * Returns the directories that may have CRDs which are not among the inputs. A pre-commit hook
+ * names only the changed files, and needs those CRDs to give the same verdict as a run on the whole
+ * repository. With the flag --crds, the user has said where the CRDs are, so none are searched for.
+ */
+function listUnsearchedCrdDirectories(inputs: Inputs, run: Run): string[] {
+  // `bounds.crds` is set if the option comes from the settings file, and not from the flag.
+  const hasCrdsFlag = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
+  return hasCrdsFlag ? [] : [...inputs.partlyCheckedRoots, ...findUnsearchedBaselineRoot(run)];
 }
 
 /**
@@ -203,7 +231,11 @@ export async function loadNamedSchemas(
   });
 }
 
-/** @param checkFiles Checks the further files that the baseline needs. A run without a baseline omits it. */
+/**
+ * Performs steps 3 to 5. An editor calls it with its own inputs.
+ * @param checkFiles Checks the further files that the baseline needs. A run without a baseline
+ *   omits it.
+ */
 export async function reportOn(
   inputs: Inputs,
   run: Run,
@@ -219,10 +251,13 @@ export async function reportOn(
   const result = createReport(checked, inputs, run);
   if (run.baseline === undefined || checkFiles === undefined) return result;
   if (result.tentativeMatches.length === 0) return result;
+  // Some baseline entries match only tentatively, as when a finding is now in another file. The
+  // report is created again with the evidence from git and from the related files.
   const evidence = await gatherEvidence(result.tentativeMatches, run.baseline, inputs, checkFiles);
   return createReport(checked, inputs, run, evidence);
 }
 
+/** Performs steps 3 and 4. */
 async function checkInputs(
   inputs: Inputs,
   { catalog, cacheOf, onProgress, settings: { skip } }: Run,
@@ -235,7 +270,8 @@ async function checkInputs(
     locate: withPlaceholderFact,
     skipsKind: (name) =>
       skip.some(
-        (it) => it === name.kind.toLowerCase() || it === qualifiedKindOf(name).toLowerCase(),
+        (entry) =>
+          entry === name.kind.toLowerCase() || entry === qualifiedKindOf(name).toLowerCase(),
       ),
   };
   const results = new Map<Input, FileResult>();
@@ -254,22 +290,10 @@ async function checkInputs(
   };
 
   await check(inputs.all);
-  const unknown = new Map(
-    [...results.values()]
-      .flatMap((it) => it.unknownKinds)
-      .map((name) => [qualifiedKindOf(name), name]),
-  );
-  const problems = await loadSchemas([...unknown.values()]);
+  const problems = await loadSchemas(listUnknownKinds(results));
   errors.push(...problems.errors);
   await check(findOutdated(results, catalog));
-  const withMistakes = [...results].filter(([, { diagnostics }]) => diagnostics.length > 0);
-  await inParallel(
-    withMistakes.filter(([{ place }]) => place !== undefined),
-    async ([input, result]) => {
-      results.set(input, (await input.place?.(result, catalog)) ?? result);
-    },
-    maxParallelRenderers,
-  );
+  await placeChartDiagnostics(results, catalog);
   signal?.throwIfAborted();
   const { warnings, missingSchemaHint: hint } = problems;
   return {
@@ -277,6 +301,31 @@ async function checkInputs(
     errors,
     warnings,
   };
+}
+
+function listUnknownKinds(results: Results): KindName[] {
+  const names = [...results.values()].flatMap(({ unknownKinds }) => unknownKinds);
+  return [...new Map(names.map((name) => [qualifiedKindOf(name), name])).values()];
+}
+
+/**
+ * Moves the diagnostics in Helm's output to the templates or values that cause them. That may run
+ * Helm again, so it is done only for the inputs that have diagnostics.
+ */
+async function placeChartDiagnostics(
+  results: Map<Input, FileResult>,
+  catalog: KindCatalog,
+): Promise<void> {
+  const toPlace = [...results].filter(
+    ([{ place }, { diagnostics }]) => place !== undefined && diagnostics.length > 0,
+  );
+  await inParallel(
+    toPlace,
+    async ([input, result]) => {
+      results.set(input, (await input.place?.(result, catalog)) ?? result);
+    },
+    maxParallelRenderers,
+  );
 }
 
 function withSchemaHint(results: Results, hint: string): Results {
@@ -292,6 +341,8 @@ function findOutdated(results: Results, catalog: KindCatalog): Input[] {
   const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
   const mayBeKnown = ({ apiVersion }: KindName): boolean =>
     customGroups.has(apiVersion.split('/')[0] ?? '');
+  // If several files define one kind, the first check may have used a copy of the CRD that is not
+  // the nearest one, because the nearest had not been read yet.
   const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
     unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
   return [...results].filter(([, result]) => isOutdated(result)).map(([input]) => input);

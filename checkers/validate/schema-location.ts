@@ -1,4 +1,10 @@
-// The templates of --schema-location, with the variables that kubeconform's README documents.
+// Turns a --schema-location into the paths or URLs at which a kind's JSON schema may be. A location
+// is a template with the variables that kubeconform's README documents. `parseSchemaLocation` turns
+// the argument into templates, and `expandSchemaLocation` fills one in for a kind. For example:
+//
+//   schemas
+//   → schemas/{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json, among others
+//   → schemas/cert-manager.io/certificate_v1.json
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import type { GroupVersionKind } from '../../apiserver/apimachinery/kube-object.js';
 import { splitPathPattern } from '../repository/files/path-pattern.js';
@@ -14,18 +20,22 @@ const variables: Readonly<Record<string, (name: GroupVersionKind, release: strin
   StrictSuffix: () => '-strict',
 };
 
-/** The layout of the ecosystem catalog and of datreeio/CRDs-catalog. */
+/** The layout of datreeio/CRDs-catalog, and of the catalog that `ecosystem` names. */
 const catalogLayout = '{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json';
+/** The layout that kubeconform assumes for a directory. */
 const kubeconformLayout =
   '{{.NormalizedKubernetesVersion}}-standalone{{.StrictSuffix}}/{{.ResourceKind}}{{.KindSuffix}}.json';
 
-/** flux-schema's name for the catalog of https://github.com/controlplaneio-fluxcd/schema-catalog. */
+/**
+ * The keyword for the catalog of https://github.com/controlplaneio-fluxcd/schema-catalog, as in the
+ * tool flux-schema.
+ */
 const ecosystem = 'ecosystem';
 const ecosystemUrl = 'https://schemas.fluxoperator.dev/catalog';
 
 const below = (root: string, layout: string): string => `${root.replace(/\/$/, '')}/${layout}`;
 
-/** Whether a directory has a subdirectory of either layout: an API group or a release. */
+/** Whether a directory has a subdirectory such as `cert-manager.io` or `master-standalone`. */
 const isLocalCatalog = (path: string): boolean =>
   existsSync(path) &&
   statSync(path).isDirectory() &&
@@ -39,29 +49,33 @@ const isLocalCatalog = (path: string): boolean =>
  */
 export function parseSchemaLocation(text: string): string[] {
   if (text === 'default') return [];
+  // If the user has a directory of schemas that is named `ecosystem`, the text means that
+  // directory.
   if (text === ecosystem && !isLocalCatalog(text))
     return [below(process.env['FRONTDESK_ECOSYSTEM_URL'] || ecosystemUrl, catalogLayout)];
+  // The part of the path that exists is literal, even if a directory has `{{` in its name.
   const { pattern } = splitPathPattern(text);
-  const rest = pattern.replaceAll(variable, (match, name: string) =>
+  const withoutKnownVariables = pattern.replaceAll(variable, (match, name: string) =>
     Object.hasOwn(variables, name) ? '' : match,
   );
-  if (text === '' || rest.includes('{{'))
-    throw new Error(
-      `expected a path or URL with any of ${Object.keys(variables)
-        .map((name) => `{{.${name}}}`)
-        .join(', ')}`,
-    );
-  const hasVariables = rest !== pattern;
-  if (text.endsWith('.json') || (hasVariables && pattern.includes('?'))) return [text];
-  // kubeconform reads any other location as a directory, but one with variables may name a file.
+  if (text === '' || withoutKnownVariables.includes('{{')) {
+    const known = Object.keys(variables).map((name) => `{{.${name}}}`);
+    throw new Error(`expected a path or URL with any of ${known.join(', ')}`);
+  }
+  const hasVariables = withoutKnownVariables !== pattern;
+  const isUrlWithQuery = hasVariables && pattern.includes('?');
+  if (text.endsWith('.json') || isUrlWithQuery) return [text];
+  // kubeconform reads any other location as a directory. A location with variables may also name a
+  // file without an extension. That is likely if it has the kind, so it is then tried first.
   const inDirectory = [below(text, catalogLayout), below(text, kubeconformLayout)];
   if (!hasVariables) return inDirectory;
   return pattern.includes('.ResourceKind') ? [text, ...inDirectory] : [...inDirectory, text];
 }
 
 /**
- * Returns the paths or URLs to try for a kind. For the release 1.32.4, they have `v1.32.4`, then
- * `v1.32.0`, and then `master`, which is kubeconform's default.
+ * Returns the paths or URLs to try for a kind. For the release 1.32.4, the variable
+ * `NormalizedKubernetesVersion` is first `v1.32.4`, then `v1.32.0`, and then `master`, which is
+ * kubeconform's default.
  */
 export function expandSchemaLocation(
   template: string,
@@ -72,7 +86,8 @@ export function expandSchemaLocation(
   const expand = (version: string): string =>
     literal +
     pattern.replaceAll(variable, (_, key: string) => variables[key]?.(name, version) ?? '');
-  // The version may come from a pull request and becomes part of a path, so it must have no slash.
+  // The version becomes part of a path, and a pull request can set it in .frontdesk.yaml. So the
+  // pattern takes no slash from it.
   const [, minor, patch = '0'] = /^v?(1\.\d+)(?:\.([\w.+-]+)$)?/.exec(kubernetesVersion) ?? [];
   const releases = [patch, '0'].map((it) => `v${minor}.${it}`);
   return [...new Set([...releases, 'master'].map(expand))];

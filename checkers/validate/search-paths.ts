@@ -1,4 +1,6 @@
-// Finds the files of the paths that the user names.
+// Finds the YAML and JSON files of the paths that the user names. A path may be a file, a directory
+// or a glob. Each path gets a result of its own, so that the report can name a directory that is
+// empty.
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/files/find-files.js';
@@ -6,11 +8,13 @@ import { createDiskHost, type Host } from './host.js';
 import type { Run } from './prepare-run.js';
 
 export interface PathSearch extends FoundFiles {
+  /** The path as the user has written it. */
   readonly path: string;
   /** The path, if it is a directory. */
   readonly directory: string | undefined;
 }
 
+/** Leaves out `-`, which means standard input. */
 export const searchPaths = (
   paths: readonly string[],
   matchesExclude: ExcludeMatcher,
@@ -25,7 +29,7 @@ export async function searchPath(
   matchesExclude: ExcludeMatcher,
   host: Host,
 ): Promise<PathSearch> {
-  // An unsaved file may not exist on the disk yet, so it is not searched for.
+  // A file that is unsaved in an editor may not exist on the disk yet, so it is not searched for.
   if (host.sources.unsavedTexts.has(resolve(path))) {
     const files = matchesExclude(path, path) ? [] : [path];
     return { path, directory: undefined, files, errors: [], roots: [], outsideLinks: [] };
@@ -38,6 +42,7 @@ export async function searchPath(
   };
 }
 
+/** Returns a warning for each symbolic link that the search has not followed. */
 export const describeOutsideLinks = ({ outsideLinks }: FoundFiles): string[] =>
   outsideLinks.map(
     (link) => `the link ${link} leads out of the repository, so it is checked only if you name it`,

@@ -18,34 +18,9 @@ export interface SettingsPart {
   readonly settingsFile: string | undefined;
   readonly paths: readonly string[];
   readonly kustomize: readonly string[];
-  /** The files and directories that the user has named. Their CRDs apply to each part. */
+  /** The real paths of all that the user has named. The CRDs there apply to every part. */
   readonly roots: readonly string[];
 }
-
-/** Groups the files by their settings file. The files without one have the key undefined. */
-function groupBySettings(searches: readonly PathSearch[]): Map<string | undefined, string[]> {
-  const byDirectory = new Map<string, string | undefined>();
-  const groups = new Map<string | undefined, string[]>();
-  for (const { files, directory: named } of searches)
-    for (const file of files) {
-      const directory = resolve(dirname(file));
-      const find = (): string | undefined => ifForValidate(findSettingsAround(directory, named));
-      getOrCompute(groups, getOrCompute(byDirectory, directory, find), () => []).push(file);
-    }
-  return groups;
-}
-
-const ifForValidate = (file: string | undefined): string | undefined =>
-  file !== undefined && hasSection(readText(file)) ? file : undefined;
-
-/**
- * A quick test of whether the files can have different settings. They cannot if the working
- * directory has settings, or if the only named path contains no settings file.
- */
-const mayDiffer = (searches: readonly PathSearch[]): boolean =>
-  findNearestFile(resolve()) === undefined &&
-  (searches.length > 1 ||
-    searches.some(({ files }) => files.some((file) => basename(file) === settingsFileName)));
 
 /** A run is `whole` if all its files have the settings of its first path. */
 type RunPlan =
@@ -56,66 +31,100 @@ export function planBySettings(
   searches: readonly PathSearch[],
   { paths, kustomize }: Pick<SettingsPart, 'paths' | 'kustomize'>,
 ): RunPlan {
-  if (!mayDiffer(searches)) return { type: 'whole' };
-  const main = ifForValidate(findSettingsFile([...paths, ...kustomize]));
-  const groups = groupBySettings(searches);
-  if ([...groups.keys()].every((file) => file === main)) return { type: 'whole' };
+  if (!mayHaveDifferentSettings(searches)) return { type: 'whole' };
+  const firstSettings = keepIfForValidate(findSettingsFile([...paths, ...kustomize]));
+  const filesBySettings = groupBySettings(searches);
+  if ([...filesBySettings.keys()].every((file) => file === firstSettings)) return { type: 'whole' };
 
-  // Standard input and the arguments of -k have the settings of the first path.
+  // Standard input and the arguments of -k have the settings of the first path, so that part must
+  // exist even if it has no files.
   const stdin = paths.filter((path) => path === '-');
-  if (stdin.length + kustomize.length > 0) getOrCompute(groups, main, () => []).push(...stdin);
+  if (stdin.length + kustomize.length > 0)
+    getOrCompute(filesBySettings, firstSettings, () => []).push(...stdin);
   const roots = searches.flatMap(({ directory, files }) => directory ?? files).map(realPathOf);
-  const parts = [...groups].map(([settingsFile, files]) => ({
+  const parts = [...filesBySettings].map(([settingsFile, files]) => ({
     settingsFile,
     paths: files,
-    kustomize: settingsFile === main ? kustomize : [],
+    kustomize: settingsFile === firstSettings ? kustomize : [],
     roots,
   }));
   return { type: 'split', parts };
 }
 
+/**
+ * A quick test that spares most runs the search from each directory. All files have the same
+ * settings if the working directory has a settings file, or if the only named path contains none.
+ */
+const mayHaveDifferentSettings = (searches: readonly PathSearch[]): boolean =>
+  findNearestFile(resolve()) === undefined &&
+  (searches.length > 1 ||
+    searches.some(({ files }) => files.some((file) => basename(file) === settingsFileName)));
+
+/** Groups the files by their settings file. The files without one have the key undefined. */
+function groupBySettings(searches: readonly PathSearch[]): Map<string | undefined, string[]> {
+  const settingsByDirectory = new Map<string, string | undefined>();
+  const filesBySettings = new Map<string | undefined, string[]>();
+  for (const { files, directory: namedDirectory } of searches)
+    for (const file of files) {
+      const directory = resolve(dirname(file));
+      const settingsFile = getOrCompute(settingsByDirectory, directory, () =>
+        keepIfForValidate(findSettingsAround(directory, namedDirectory)),
+      );
+      getOrCompute(filesBySettings, settingsFile, () => []).push(file);
+    }
+  return filesBySettings;
+}
+
+/** A settings file without the key `validate` is only for other commands, and counts as none. */
+const keepIfForValidate = (file: string | undefined): string | undefined =>
+  file !== undefined && hasSection(readText(file)) ? file : undefined;
+
 /** Searches upward as far as the repository root, or without git as far as the named directory. */
 const findSettingsAround = (directory: string, named: string | undefined): string | undefined =>
   findNearestFile(directory, findRepositoryRoot(directory) ?? resolve(named ?? directory));
 
+/**
+ * Combines the reports of the parts. A part is given single files, so it cannot see the problems of
+ * the original search, such as an empty directory. Those are added here.
+ */
 export function mergeReports(
-  all: readonly ValidateReport[],
+  reports: readonly ValidateReport[],
   searches: readonly PathSearch[],
 ): ValidateReport {
-  const uncheckedFiles = all.flatMap((it) => it.uncheckedFiles ?? []);
-  const files = new Set(all.flatMap((it) => it.files));
+  const uncheckedFiles = reports.flatMap((it) => it.uncheckedFiles ?? []);
+  const files = new Set(reports.flatMap((it) => it.files));
   // A named directory is an error if it has no content. A kustomization counts as content, because
   // all its objects may be in a base elsewhere.
   const hasContent = (file: string): boolean =>
     files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
-  const notRendered = all.flatMap((it) => it.notRendered ?? []);
+  const notRendered = reports.flatMap((it) => it.notRendered ?? []);
   const errors = [
-    ...[...searches, ...all].flatMap((it) => it.errors),
+    ...[...searches, ...reports].flatMap((it) => it.errors),
     ...searches
       .filter((it) => it.directory !== undefined && !it.files.some(hasContent))
       .map(({ path }) => describeEmpty(path, notRendered)),
   ];
   const warnings = [
     ...searches.flatMap(describeOutsideLinks),
-    ...all.flatMap((it) => it.warnings ?? []),
+    ...reports.flatMap((it) => it.warnings ?? []),
   ];
-  const accepted = withoutRepeats(all.flatMap((it) => it.accepted ?? []));
-  const newlyAccepted = withoutRepeats(all.flatMap((it) => it.newlyAccepted ?? []));
-  const unusedValuesFiles = all.flatMap((it) => it.unusedValuesFiles ?? []);
-  const unrenderedTemplates = all.flatMap((it) => it.unrenderedTemplates ?? []);
-  const excusedFiles = all.flatMap((it) => it.excusedFiles ?? []);
-  const unlistedFiles = all.flatMap((it) => it.unlistedFiles ?? []);
+  const accepted = withoutRepeats(reports.flatMap((it) => it.accepted ?? []));
+  const newlyAccepted = withoutRepeats(reports.flatMap((it) => it.newlyAccepted ?? []));
+  const unusedValuesFiles = reports.flatMap((it) => it.unusedValuesFiles ?? []);
+  const unrenderedTemplates = reports.flatMap((it) => it.unrenderedTemplates ?? []);
+  const excusedFiles = reports.flatMap((it) => it.excusedFiles ?? []);
+  const unlistedFiles = reports.flatMap((it) => it.unlistedFiles ?? []);
   return {
-    ok: errors.length === 0 && all.every(({ ok }) => ok),
-    kubernetesVersion: [...new Set(all.map((it) => it.kubernetesVersion))].join(', '),
-    diagnostics: withoutRepeats(all.flatMap((it) => it.diagnostics)),
+    ok: errors.length === 0 && reports.every(({ ok }) => ok),
+    kubernetesVersion: [...new Set(reports.map((it) => it.kubernetesVersion))].join(', '),
+    diagnostics: withoutRepeats(reports.flatMap((it) => it.diagnostics)),
     ...(accepted.length > 0 && { accepted }),
     ...(newlyAccepted.length > 0 && { newlyAccepted }),
     errors,
     ...(warnings.length > 0 && { warnings: [...new Set(warnings)] }),
     files: [...files],
     counts: {
-      ...all.map(({ counts }) => counts).reduce(addCounts),
+      ...reports.map(({ counts }) => counts).reduce(addCounts),
       ...(accepted.length > 0 && { acceptedDiagnostics: accepted.length }),
     },
     ...(notRendered.length > 0 && { notRendered }),
@@ -127,7 +136,7 @@ export function mergeReports(
   };
 }
 
-/** Removes the duplicates that arise if two parts build the same root. */
+/** Removes the duplicates that arise if two parts build the same kustomization. */
 const withoutRepeats = (diagnostics: readonly Diagnostic[]): Diagnostic[] =>
   uniqueBy(diagnostics, (it) => JSON.stringify([it.file, it.range, it.message]));
 

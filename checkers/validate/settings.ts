@@ -1,4 +1,12 @@
-// Combines the options of a run with those under `validate:` in .frontdesk.yaml.
+// Finds a run's .frontdesk.yaml, and combines the settings under its key `validate` with the
+// options that the caller has given. For example:
+//
+//   validate:
+//     kubernetesVersion: "1.32"
+//     crds: [vendor/crds]
+//
+// A flag such as --crds replaces the setting of that name. Paths in the file are relative to the
+// file. They must stay inside the repository, because a pull request can change them.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { findMisspelled } from '../../client/diagnostics/wording.js';
@@ -28,7 +36,9 @@ type Settings = Omit<
 >;
 
 export interface CombinedOptions {
+  /** The given options, completed by the settings. */
   readonly options: ValidateOptions;
+  /** The file that the settings come from, if any. */
   readonly settingsFile?: string;
   /**
    * The directory to which each option's patterns are relative. It is set only for an option that
@@ -52,7 +62,7 @@ export interface CombinedOptions {
 }
 
 /**
- * An option that the caller has given replaces its setting.
+ * Completes the given options with the settings file that applies to their paths.
  * @throws UsageError with the line of a mistake in the file.
  */
 export function applySettings(given: ValidateOptions): Promise<CombinedOptions> {
@@ -78,9 +88,9 @@ export async function applySettingsOf(
   if (file === undefined || !hasSection(text))
     return { options: given, directories: {}, warnings: findMisplacedSettings(file, text) };
   const settingsFile = new SettingsFile(file);
-  const isUnset = ([name]: [string, unknown]): boolean => Reflect.get(given, name) === undefined;
+  const isNotGiven = ([name]: [string, unknown]): boolean => Reflect.get(given, name) === undefined;
   const settings: Settings = Object.fromEntries(
-    Object.entries(await readSettings(settingsFile)).filter(isUnset),
+    Object.entries(await readSettings(settingsFile)).filter(isNotGiven),
   );
   const directories = {
     ...('exclude' in settings && { exclude: dirname(file) }),
@@ -104,13 +114,16 @@ export async function applySettingsOf(
 /**
  * Returns the settings file of the working directory, or else the one nearest to the first path.
  * That order gives a run on a few files the same settings as `validate .`. A path in another
- * repository always uses its own.
+ * repository always uses the settings of that repository.
  */
 export function findSettingsFile(paths: readonly string[]): string | undefined {
-  const named = findFirstDirectory(paths);
-  const ownRoot = findRepositoryRoot('.');
-  const isOwn = findRepositoryRoot(named) === ownRoot && isInside(ownRoot ?? '.', named);
-  return (isOwn ? findNearestFile(resolve()) : undefined) ?? findNearestFile(named);
+  const firstDirectory = findFirstDirectory(paths);
+  const workingRoot = findRepositoryRoot('.');
+  const isInWorkingRepository =
+    findRepositoryRoot(firstDirectory) === workingRoot &&
+    isInside(workingRoot ?? '.', firstDirectory);
+  const workingSettings = isInWorkingRepository ? findNearestFile(resolve()) : undefined;
+  return workingSettings ?? findNearestFile(firstDirectory);
 }
 
 /** Returns the first path, or its directory if it is a file, as an absolute path. */
@@ -120,7 +133,9 @@ export function findFirstDirectory(paths: readonly string[]): string {
   return resolve(isDirectory ? path : dirname(path));
 }
 
-/** Searches upward as far as `top`, which is by default the root of the directory's repository. */
+/**
+ * Searches for .frontdesk.yaml from `start` up to `top`, which is by default the repository root.
+ */
 export function findNearestFile(
   start: string,
   top = findRepositoryRoot(start) ?? start,
@@ -132,16 +147,20 @@ export function findNearestFile(
   }
 }
 
-/** These keys are valid at the top level too, where they are settings of `try`. */
+/** These keys are valid at the top level too, where they are settings of the command `try`. */
 const sharedKeys = ['ignore', 'failOnWarning'];
 
-/** Explains why settings that seem to be for `validate` have no effect. */
+/**
+ * Warns about settings that seem to be for `validate` but have no effect: a file named `.yml`, a
+ * typo such as `valdate:`, or a key such as `exclude:` at the top level.
+ */
 function findMisplacedSettings(file: string | undefined, text: string): string[] {
   if (file === undefined)
     return existsSync(join(workingDirectory(), '.frontdesk.yml'))
       ? [`rename .frontdesk.yml to ${settingsFileName}`]
       : [];
-  return Array.from(text.matchAll(/^\w+(?=:)/gm), ([key]) => key).flatMap((key) => {
+  const topLevelKeys = Array.from(text.matchAll(/^\w+(?=:)/gm), ([key]) => key);
+  return topLevelKeys.flatMap((key) => {
     if (findMisspelled(key, ['validate']) !== undefined)
       return `${file} has "${key}"; did you mean "validate"?`;
     const isSetting =
@@ -152,8 +171,12 @@ function findMisplacedSettings(file: string | undefined, text: string): string[]
   });
 }
 
+/**
+ * Returns the settings under `validate`, with the paths of `crds` and `schemaLocation` resolved.
+ */
 async function readSettings(file: SettingsFile): Promise<Settings> {
   const { validate: settings = {} } = file.read<{ validate?: Settings }>();
+  // Each value is parsed here only so that a mistake is reported with its line in the file.
   for (const [name, { parse, parseEach }] of Object.entries<Option>(validateOptionTable)) {
     const value: unknown = Reflect.get(settings, name);
     const texts = [value].flat().filter((it) => typeof it === 'string');
@@ -166,6 +189,7 @@ async function readSettings(file: SettingsFile): Promise<Settings> {
       throw new Error('it leaves the repository');
     return path;
   };
+  // `ecosystem` and `default` are keywords of --schema-location, and not paths.
   const toLocation = (text: string): string =>
     text === 'ecosystem' || text === 'default' ? text : toPath(text);
   return {

@@ -1,5 +1,7 @@
-// Finds the repository of each path that the user has named, and what that repository has:
-// kustomizations, charts, and Flux or Argo CD objects.
+// Finds the repository of each path that the user has named, and lists its kustomizations, charts,
+// and Flux or Argo CD objects. That list is a "survey". It covers the whole repository even if the
+// user names one file: for `validate base/web.yaml`, the run must know that `overlays/prod` patches
+// it.
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { listYamlFiles } from '../repository/files/find-files.js';
@@ -23,7 +25,7 @@ export interface Search {
   readonly directory: string | undefined;
 }
 
-/** A repository with the files in it that the user has selected. */
+/** A repository's survey, with its "selected" files: those at or below the named paths. */
 export interface SurveyedRepository extends Survey {
   readonly selectedFiles: readonly string[];
   /** Whether the user has named the repository root, so that all its files are selected. */
@@ -37,7 +39,11 @@ export interface SurveyedRepository extends Survey {
 export const realPathOf = (path: string): string =>
   isKustomizationFile(path) ? join(realPathOf(dirname(path)), basename(path)) : resolveLinks(path);
 
-/** Returns the name in the report for a file that the user has not named. */
+/**
+ * Returns the name in the report for a file that the user has not named, such as a base. The name
+ * is relative if the working directory is in the repository or contains the file, and else
+ * absolute.
+ */
 export const displayNameOf = (file: string, { root }: Repository): string =>
   isInside(root, workingDirectory()) || isInside(workingDirectory(), file)
     ? pathNameOf(file)
@@ -63,13 +69,19 @@ interface RepositoryFiles {
 }
 
 function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
-  const searched = new Set(searches.flatMap(({ directory }) => directory ?? []).map(realPathOf));
+  const namedDirectories = new Set(
+    searches.flatMap(({ directory }) => directory ?? []).map(realPathOf),
+  );
   const groups = new Map<string, RepositoryFiles>();
   for (const { files, directory } of searches) {
     if (files.length === 0) continue;
     const repository = findRepository(directory ?? commonDirectory(files));
     const { root } = repository;
-    const group = groups.get(root) ?? { repository, files: [], isSearched: searched.has(root) };
+    const group = groups.get(root) ?? {
+      repository,
+      files: [],
+      isSearched: namedDirectories.has(root),
+    };
     for (const file of files) group.files.push(file);
     groups.set(root, group);
   }
@@ -96,10 +108,12 @@ export function findGitRoot(directory: string): string | undefined {
 }
 
 /**
- * Returns the repository that confines the reads for a directory. Without git, that is the working
- * directory, or the named directory if it lies elsewhere. In the latter case its bases may be
- * anywhere, as in `try`. If a kustomization or a chart encloses that directory, the outermost one
- * is the repository.
+ * Returns the repository of a directory. A kustomization may read only files inside its root.
+ * - With git, the root is that of the Git repository.
+ * - Without git, the root is the working directory, or the directory itself if it lies elsewhere.
+ *   If kustomizations or charts enclose that place, the outermost one becomes the root.
+ * - For a directory outside both git and the working directory, the root is only a guess. A base
+ *   such as `../base` may then be anywhere, which `trustsBases` says.
  */
 function findRepository(directory: string): Repository {
   const gitRoot = findGitRoot(directory);
@@ -118,58 +132,87 @@ function findKustomizationsAbove(start: string): string[] {
   return dirname(start) === start ? own : [...own, ...findKustomizationsAbove(dirname(start))];
 }
 
-/**
- * Lists the kustomizations, charts and deliveries of a repository, or returns the cached result.
- */
+/** Returns the survey of a repository, from the host's cache if possible. */
 async function findSurvey(
-  { repository, files: selected, isSearched }: RepositoryFiles,
+  group: RepositoryFiles,
   isExcluded: (path: string) => boolean,
-  { sources, roles, surveys, mayRunGit }: Host,
+  host: Host,
 ): Promise<Survey> {
+  const { repository, files: selected, isSearched } = group;
   const { root } = repository;
-  const kustomizations = selected.filter((file) => isKustomizationFile(file) && existsSync(file));
-  const directories = isSearched ? [] : [...new Set(selected.map((it) => dirname(resolve(it))))];
-  const namedCharts = directories
-    .flatMap(listChartsAround)
-    .filter((it) => isInside(root, realPathOf(it)));
-  // If the user has named only some files, a further search finds what uses them. Without git, the
-  // root may be a huge home directory, so it is searched only if a kustomization or a chart is
-  // near.
-  const needsSearch =
-    !isSearched &&
-    (kustomizations.length + namedCharts.length > 0 ||
-      existsSync(join(root, '.git')) ||
-      directories.some((directory) => findKustomizationsAbove(directory).length > 0));
-  const key = [
+  const plan = planSearch(group);
+  // The key has all that the survey depends on. A search of the repository finds the same files for
+  // any selection, so an editor can reuse its result for most files.
+  const cacheKey = [
     root,
-    needsSearch,
-    ...(needsSearch ? [...kustomizations, ...namedCharts] : selected),
+    plan.needsSearch,
+    ...(plan.needsSearch ? [...plan.selectedKustomizations, ...plan.enclosingCharts] : selected),
   ].join('\0');
-  const known = surveys.get(key);
-  if (known !== undefined) return known;
+  const cached = host.surveys.get(cacheKey);
+  if (cached !== undefined) return cached;
 
+  let files = selected;
   // The search starts at a relative path, so that --exclude cannot match a parent directory.
-  const start = pathNameOf(root) || '.';
-  // A named pipe is left out. It can be read only once, and its check needs the content.
-  const listSelected = (): readonly string[] =>
-    isSearched ? selected : selected.filter((it) => !isPipe(it));
-  const files = needsSearch ? await listYamlFiles(start, isExcluded, mayRunGit) : listSelected();
-  const isOwnFile = (file: string): boolean => roles.of(file) !== 'chart-template';
-  const all = [...files.filter(isKustomizationFile), ...kustomizations].filter(
-    (file) => isOwnFile(file) && existsSync(file),
+  if (plan.needsSearch)
+    files = await listYamlFiles(pathNameOf(root) || '.', isExcluded, host.mayRunGit);
+  // A pipe, as in `validate <(helm template .)`, can be read only once, and its check needs the
+  // text.
+  else if (!isSearched) files = selected.filter((file) => !isPipe(file));
+  const survey = createSurvey(repository, files, plan, host);
+  host.surveys.set(cacheKey, survey);
+  return survey;
+}
+
+interface SearchPlan {
+  /** Whether the whole repository must still be searched, to find what uses the selected files. */
+  readonly needsSearch: boolean;
+  readonly selectedKustomizations: readonly string[];
+  /** The charts that contain a selected file. Empty if all files are selected. */
+  readonly enclosingCharts: readonly string[];
+}
+
+function planSearch({ repository: { root }, files, isSearched }: RepositoryFiles): SearchPlan {
+  const selectedKustomizations = files.filter(
+    (file) => isKustomizationFile(file) && existsSync(file),
   );
-  const chartFiles = files.filter((file) => basename(file) === 'Chart.yaml' && isOwnFile(file));
-  const survey: Survey = {
+  if (isSearched) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
+  const directories = [...new Set(files.map((file) => dirname(resolve(file))))];
+  const enclosingCharts = directories
+    .flatMap(listChartsAround)
+    .filter((chart) => isInside(root, realPathOf(chart)));
+  // Without git, the root may be a huge home directory. It is then searched only if a kustomization
+  // or a chart is near a selected file.
+  const needsSearch =
+    selectedKustomizations.length + enclosingCharts.length > 0 ||
+    existsSync(join(root, '.git')) ||
+    directories.some((directory) => findKustomizationsAbove(directory).length > 0);
+  return { needsSearch, selectedKustomizations, enclosingCharts };
+}
+
+function createSurvey(
+  repository: Repository,
+  files: readonly string[],
+  { selectedKustomizations, enclosingCharts }: SearchPlan,
+  { sources, roles }: Host,
+): Survey {
+  // A `templates/kustomization.yaml` in a chart is a template, and not a real kustomization.
+  const isTemplate = (file: string): boolean => roles.of(file) === 'chart-template';
+  const kustomizations = [...files.filter(isKustomizationFile), ...selectedKustomizations].filter(
+    (file) => !isTemplate(file) && existsSync(file),
+  );
+  const foundCharts = files
+    .filter((file) => basename(file) === 'Chart.yaml' && !isTemplate(file))
+    .map((file) => dirname(file));
+  return {
     repository,
     files,
-    index: all.length > 0 ? new KustomizationIndex(repository, all, sources) : undefined,
-    charts: [
-      ...new Set([...chartFiles.map((file) => dirname(file)), ...namedCharts].map(realPathOf)),
-    ],
-    gitOps: new GitOpsFiles(root, files, sources.unsavedTexts),
+    index:
+      kustomizations.length > 0
+        ? new KustomizationIndex(repository, kustomizations, sources)
+        : undefined,
+    charts: [...new Set([...foundCharts, ...enclosingCharts].map(realPathOf))],
+    gitOps: new GitOpsFiles(repository.root, files, sources.unsavedTexts),
   };
-  surveys.set(key, survey);
-  return survey;
 }
 
 const isPipe = (file: string): boolean =>

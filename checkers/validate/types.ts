@@ -1,4 +1,10 @@
 // The public options and report of `validate`. The report is also the shape of the JSON output.
+//
+// The comments use these terms:
+// - A root is a kustomization that no other includes, such as `overlays/prod`.
+// - A delivery is a Flux or Argo CD object that applies manifests or installs a chart.
+// - A case is one chart with one set of values.
+// - The baseline is `.frontdesk-baseline.yaml`. The findings in it are accepted, and fail no run.
 import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 
 export type {
@@ -14,15 +20,22 @@ type Strings = string | readonly string[] | undefined;
 
 /** An option that is not given may come from `validate:` in the repository's .frontdesk.yaml. */
 export interface ValidateOptions {
-  /** Files, directories or globs, or `-` for standard input. Directories are searched recursively. */
+  /**
+   * Files, directories or globs, or `-` for standard input. Directories are searched recursively.
+   */
   readonly paths?: Strings;
   /** Kustomizations to build and check, even bases. Their remote bases are fetched. */
   readonly kustomize?: Strings;
-  /** Values files, relative to each chart's directory. Each is a case of its own. */
+  /** Values files, relative to each chart's directory. The chart is rendered once with each. */
   readonly eachValues?: Strings;
-  /** Also renders each chart with generated values that switch on its other templates. Default: false. */
+  /**
+   * Also renders each chart with generated values that switch on its other templates. Default:
+   * false.
+   */
   readonly allTemplates?: boolean | undefined;
-  /** A release such as `1.32`. Default: the one that the server has by default. */
+  /**
+   * A release such as `1.32`. Default: the release that frontdesk's API server serves by default.
+   */
   readonly kubernetesVersion?: string | undefined;
   /** Items such as `ImageVolume=true`. */
   readonly featureGates?: Strings;
@@ -41,15 +54,29 @@ export interface ValidateOptions {
   readonly exclude?: Strings;
   /** Whether to disable each pattern of `exclude` that matches a given path. Default: false. */
   readonly checkNamedPaths?: boolean;
-  /** Diagnostics to accept, each as `CODE`, `CODE:PATH`, `CODE:KIND/NAME` or `CODE:KIND/NAMESPACE/NAME`. */
+  /**
+   * Diagnostics to accept, each as `CODE`, `CODE:PATH`, `CODE:KIND/NAME` or
+   * `CODE:KIND/NAMESPACE/NAME`.
+   */
   readonly ignore?: Strings;
-  /** Files whose templates and placeholders another tool fills in, as patterns like those of `exclude`. */
+  /**
+   * Files whose templates and placeholders another tool fills in, as patterns like those of
+   * `exclude`.
+   */
   readonly preprocessed?: Strings;
-  /** Whether to accept the run's errors and warnings in `.frontdesk-baseline.yaml`. Default: false. */
+  /**
+   * Whether to accept the run's errors and warnings in `.frontdesk-baseline.yaml`. Default: false.
+   */
   readonly writeBaseline?: boolean | undefined;
-  /** Whether to drop the baseline's outdated entries and record moves. It accepts nothing new. Default: false. */
+  /**
+   * Whether to drop the baseline's outdated entries and record moves. It accepts nothing new.
+   * Default: false.
+   */
   readonly pruneBaseline?: boolean | undefined;
-  /** Whether to leave the baseline unread. With `writeBaseline`, no old entry is kept. Default: false. */
+  /**
+   * Whether to leave the baseline unread. With `writeBaseline`, no old entry is kept. Default:
+   * false.
+   */
   readonly noBaseline?: boolean | undefined;
   /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
   readonly download?: boolean | undefined;
@@ -67,9 +94,10 @@ export interface ValidateOptions {
 }
 
 export interface ValidateReport {
+  /** Whether the run passes: `errors` is empty, and no diagnostic fails it. */
   readonly ok: boolean;
   readonly kubernetesVersion: string;
-  /** By file, and then by position. */
+  /** The errors and warnings in the user's files, sorted by file and then by position. */
   readonly diagnostics: readonly Diagnostic[];
   /** The diagnostics that the baseline accepts. Absent if none. */
   readonly accepted?: readonly Diagnostic[];
@@ -79,18 +107,29 @@ export interface ValidateReport {
   readonly writtenBaselines?: readonly string[];
   /** Why an input could not be checked, such as a missing file or a failed download. */
   readonly errors: readonly string[];
-  /** Problems of the run that never fail it, such as the use of an expired download. Absent if none. */
+  /**
+   * Problems of the run that never fail it, such as the use of an expired download. Absent if none.
+   */
   readonly warnings?: readonly string[];
   /** The files that have objects or diagnostics. */
   readonly files: readonly string[];
   readonly counts: ValidateCounts;
   /** The charts and deliveries whose objects were not checked, or only in part. Absent if none. */
   readonly notRendered?: readonly NotRenderedSource[];
-  /** The templates and packed subcharts of the rendered charts that yielded no object. Absent if none. */
+  /**
+   * The templates and packed subcharts of the rendered charts that yielded no object. Absent if
+   * none.
+   */
   readonly unrenderedTemplates?: readonly string[];
-  /** The files that may lack fields, each with the unrendered delivery that may add them. Absent if none. */
+  /**
+   * The files that may lack fields, each with the unrendered delivery that may add them. Absent if
+   * none.
+   */
   readonly excusedFiles?: readonly { readonly file: string; readonly delivery: string }[];
-  /** The manifests beside a kustomization that none lists. Each was checked alone. Absent if none. */
+  /**
+   * The manifests beside a kustomization that no kustomization lists. Each was checked alone.
+   * Absent if none.
+   */
   readonly unlistedFiles?: readonly string[];
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */
   readonly unusedValuesFiles?: readonly string[];
@@ -104,11 +143,15 @@ export interface ValidateReport {
 export interface UncheckedFile {
   /** A file, or the directory of a root. */
   readonly file: string;
-  /** `accepted` means that the baseline accepts a finding that stops the check, such as a failed build. */
+  /**
+   * - `template`: syntax such as `{{ if .A }}` keeps a `preprocessed` file from parsing.
+   * - `placeholder`: a `preprocessed` file has a value such as `$HOST`.
+   * - `accepted`: the baseline accepts a finding that stops the check, such as a failed build.
+   */
   readonly cause: 'template' | 'placeholder' | 'accepted';
 }
 
-/** A chart, or a Flux or Argo CD object. */
+/** A chart, or a Flux or Argo CD object, that was not rendered or only in part. */
 export interface NotRenderedSource {
   readonly type: 'chart' | 'delivery';
   /** The directory of a chart, or an object such as `HelmRelease shop/web`. */
@@ -124,13 +167,17 @@ export interface ValidateCounts {
   /** The checked objects. A manifest that does not parse counts as one. */
   readonly objects: number;
   readonly invalidObjects: number;
-  /** The number of checked objects that may lack fields: patches and the files of an unbuilt root. */
+  /**
+   * The number of checked objects that may lack fields: patches and the files of an unbuilt root.
+   */
   readonly incompleteObjects: number;
   /** The number of objects for which only the metadata was checked. */
   readonly objectsWithoutSchema: number;
   /** Objects of the kinds in `skip`, and documents with a kind that are not meant to be applied. */
   readonly skippedObjects: number;
-  /** Values with `${NAME}`, and those that SOPS has encrypted. */
+  /**
+   * The values that could not be checked, because they have `${NAME}` or SOPS has encrypted them.
+   */
   readonly unknownValues: number;
   /** Files that hold no manifest, such as workflows and values. */
   readonly otherFiles: number;
@@ -142,7 +189,7 @@ export interface ValidateCounts {
   readonly charts?: number;
   /** The Flux and Argo CD objects that were rendered. Absent if none. */
   readonly deliveries?: number;
-  /** The roots that were built, or that only list files. */
+  /** The roots that were built, or that only list files and so needed no build. */
   readonly kustomizations: number;
   /** The diagnostics that `ignore` has accepted. */
   readonly ignoredDiagnostics: number;

@@ -1,5 +1,9 @@
-// Describes what a run has not checked: as lists in the report, as findings for --fail-on-unchecked,
-// and as an error for a path in which nothing was checked.
+// Makes sure that a run which passes does not hide what it could not check, such as a chart that
+// needs values, a kustomization with a remote base, or a Flux object with a remote source. There
+// are three ways:
+// - `listPartlyCheckedFiles` lists the affected files in the report.
+// - `withNotBuiltFindings` creates the findings that --fail-on-unchecked turns into errors.
+// - `findEmptyPaths` and `describeEmpty` yield an error for a path in which nothing was checked.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
@@ -24,6 +28,8 @@ export function listPartlyCheckedFiles(
   const unrenderedTemplates = inputs.deployed
     .flatMap((it) => it.listUnrenderedTemplates())
     .filter((it) => !inputs.isExcluded(it));
+  // These files may lack required fields, because a Flux or Argo CD object that could not be
+  // rendered may patch them in.
   const excusedFiles = uniqueBy(
     [...results.keys()].flatMap(({ name: file, completingDelivery: delivery }) =>
       delivery === undefined ? [] : { file, delivery },
@@ -43,10 +49,14 @@ export function listPartlyCheckedFiles(
   };
 }
 
-/** Returns the files that pass only because `preprocessed` or the baseline hides what stopped their check. */
+/**
+ * Returns the files whose check was cut short by a finding that is not reported. For example, a
+ * file with a syntax error passes if the baseline accepts that error, but its objects remain
+ * unchecked.
+ */
 function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
   const pathOf = ({ diagnostic, input }: Finding): string => {
-    // A failed build leaves its whole root unchecked, wherever the mistake is.
+    // A failed build leaves its whole kustomization unchecked, wherever the mistake is.
     const isFailedBuild = input.explainedBy !== undefined;
     return isFailedBuild ? (input.root ?? diagnostic.file) : diagnostic.file;
   };
@@ -59,39 +69,44 @@ function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
   ];
 }
 
+/** The filters hide `not-built` for a chart that a search has found but the user has not named. */
 const isReportedAsNotBuilt = (diagnostic: Diagnostic): boolean =>
   diagnostic.code === 'not-built' && !hasFact(diagnostic, 'unrequested-chart');
 
 /**
- * For --fail-on-unchecked, gives each chart, root and delivery that was not rendered a `not-built`
- * finding. Each gets a result of its own, so that the summary counts it as one invalid object.
+ * For --fail-on-unchecked, gives a `not-built` finding to each chart, kustomization and Flux or
+ * Argo CD object that was not rendered. Each finding gets a result of its own, so that the summary
+ * counts it as one invalid object.
  */
 export function withNotBuiltFindings(
   results: Results,
   notRendered: readonly NotRenderedSource[],
   { inFileOrder }: Inputs,
 ): Results {
-  const added = new Map<Input, FileResult>();
-  const add = (diagnostic: Diagnostic, root?: string): void => {
-    added.set(findingInput(diagnostic, root), {
+  const notBuiltResults = new Map<Input, FileResult>();
+  const addNotBuilt = (diagnostic: Diagnostic, root?: string): void => {
+    notBuiltResults.set(findingInput(diagnostic, root), {
       ...resultOf([diagnostic]),
       objects: 1,
       invalidObjects: 1,
     });
   };
-  const others = new Map<Input, FileResult>();
+  // The existing `not-built` findings move out of their results.
+  const remainingResults = new Map<Input, FileResult>();
   for (const input of inFileOrder)
     for (const it of results.get(input)?.diagnostics ?? [])
-      if (isReportedAsNotBuilt(it)) add(it, input.root);
+      if (isReportedAsNotBuilt(it)) addNotBuilt(it, input.root);
   for (const [input, result] of results) {
-    others.set(input, {
+    remainingResults.set(input, {
       ...result,
       diagnostics: result.diagnostics.filter((it) => !isReportedAsNotBuilt(it)),
     });
   }
-  const reportedFiles = new Set([...added.keys()].map(({ name }) => name));
-  for (const source of notRendered) if (!reportedFiles.has(source.file)) add(toNotBuilt(source));
-  return new Map([...others, ...added]);
+  // An unrendered source gets a new finding, unless its file already has one.
+  const reportedFiles = new Set([...notBuiltResults.keys()].map(({ name }) => name));
+  for (const source of notRendered)
+    if (!reportedFiles.has(source.file)) addNotBuilt(toNotBuilt(source));
+  return new Map([...remainingResults, ...notBuiltResults]);
 }
 
 const toNotBuilt = ({ file, type, name, reason }: NotRenderedSource): Diagnostic => ({
@@ -101,9 +116,13 @@ const toNotBuilt = ({ file, type, name, reason }: NotRenderedSource): Diagnostic
   severity: 'warning',
 });
 
-/** Returns the directories and streams without any object. A wrong path or an empty pipe must not pass. */
+/**
+ * Returns each named directory, argument of `-k` or standard input that has no object. A wrong path
+ * or an empty pipe must not pass.
+ */
 export function findEmptyPaths({ groups }: Inputs, results: Results): string[] {
-  // A root that was not built may have all its objects in a remote base or a chart.
+  // A kustomization that was not built is not empty: it may have all its objects in a remote base
+  // or a chart.
   const hasContent = (result: FileResult | undefined): boolean =>
     hasObjects(result) || result?.diagnostics.some(isReportedAsNotBuilt) === true;
   return [...groups]
@@ -111,7 +130,9 @@ export function findEmptyPaths({ groups }: Inputs, results: Results): string[] {
     .map(([name]) => name);
 }
 
-/** Returns the error for a path without objects. It names an unrendered source there, if there is one. */
+/**
+ * Returns the error for a path without objects, with the reason if a chart there was not rendered.
+ */
 export function describeEmpty(path: string, notRendered: readonly NotRenderedSource[]): string {
   // A glob is compared by the part before its first wildcard.
   const literal = existsSync(path) ? path : splitPathPattern(path).literal;
