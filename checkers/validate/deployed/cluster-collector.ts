@@ -7,8 +7,8 @@
 // 1. A selected file affects the delivery.
 // 2. The tree contains further deliveries, or their sources, variables or values.
 // 3. The tree may define an object that an affected delivery refers to and that is still missing,
-//    such as the HelmRepository of that release. This shows only after the cluster is rendered, so
-//    the cluster is then rendered again with that tree.
+//    such as the HelmRepository of a selected HelmRelease. Such a tree is a "supplier". Only a
+//    rendered cluster shows what is missing, so the cluster is then rendered again with that tree.
 import { resolve } from 'node:path';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -51,14 +51,14 @@ type RenderedCluster = Omit<Cluster, 'fileNames'>;
 
 export class ClusterCollector {
   readonly dataFiles: DataFiles;
-  /** The names in --source that have matched no source of any cluster so far. */
+  /** The Flux sources that --source names, but that no cluster rendered so far has. */
   unusedSources: readonly string[];
   readonly #deps: ClusterCollectorDeps;
   /** Whether the run has any chart, local or remote, with which to render a HelmRelease. */
   readonly #rendersReleases: boolean;
   /** The GitRepositories that each cluster is assumed to have. */
   readonly #sharedSources: readonly KubeObject[];
-  /** The directories of --source, by the `NAMESPACE/NAME` of their Flux source. */
+  /** The local directory that --source gives for a Flux source, by its `NAMESPACE/NAME`. */
   readonly #localSources: ReadonlyMap<string, string>;
   /** The files that a delivery of any cluster applies, and that therefore are no entrypoints. */
   readonly #deliveredFiles = new Set<string>();
@@ -94,8 +94,9 @@ export class ClusterCollector {
     const cluster = await this.#renderWithSuppliers({ type, entry, name, impliedNames });
 
     for (const file of cluster.files) this.#deliveredFiles.add(file);
-    // The files that a FluxInstance syncs count as delivered only if their build succeeds.
-    // Otherwise, they remain candidates for entrypoints of their own.
+    // A `synced` entrypoint is the directory that a FluxInstance of the Flux Operator applies. If
+    // its build fails, its files are not marked, so that the kustomizations in it can still become
+    // entrypoints of their own.
     if (entrypoint.type === 'synced' && entry.errors.length === 0)
       for (const { roles } of entry.trees ?? [])
         for (const file of roles.keys()) this.#deliveredFiles.add(file);
@@ -108,9 +109,9 @@ export class ClusterCollector {
   }
 
   /**
-   * Renders a cluster until no skipped tree is a supplier, which is a tree that may define an
-   * object that an affected delivery misses. Without those trees, the object would be reported as
-   * missing.
+   * Renders a cluster, and repeats that while a skipped tree may define an object that an affected
+   * delivery refers to and that is missing. Otherwise, a HelmRepository would be reported as
+   * missing only because its tree was not built.
    */
   async #renderWithSuppliers(start: ClusterStart): Promise<RenderedCluster> {
     const supplierFiles = new Set<string>();
@@ -135,6 +136,7 @@ export class ClusterCollector {
     const { provenance, charts, checks, run, selected } = this.#deps;
     const context = this.#createContext(start);
     const { manifests } = context;
+    // A source without a namespace is put in `flux-system`.
     for (const source of this.#sharedSources) manifests.add(source, undefined, 'flux-system');
     const firstIndex = this.#addEntryObjects(start.entry, manifests);
 
@@ -148,6 +150,8 @@ export class ClusterCollector {
       requireBuildable: (tree, { manifest: owner }) => {
         requireOnlyLocalWork(tree);
         for (const file of tree.roles.keys()) files.add(file);
+        // The kustomization gives these charts their values, so their defaults alone are not
+        // checked.
         for (const { localPath } of listChartEntries(tree)) charts.markDeclared(localPath);
         const isNeeded =
           supplierFiles.has(tree.top.file) ||
@@ -173,8 +177,8 @@ export class ClusterCollector {
         for (const chart of listPinnedCharts(delivery)) charts.markPinned(chart);
       },
     }).catch((error: unknown) => {
-      // A Kustomization may deliver itself under ever new names, until it exceeds the limit. That
-      // is a mistake of the user, and is reported at the Kustomization.
+      // A Kustomization that applies itself under a new name each time exceeds the limit on
+      // deliveries. That is the user's mistake, and is reported at the Kustomization.
       const owner = error instanceof DeliveryLimitError ? error.parent?.manifest : undefined;
       if (owner === undefined) throw error;
       checks.addAtOwner(owner, ['spec'], { code: 'build-failed', message: errorMessage(error) });
@@ -190,6 +194,7 @@ export class ClusterCollector {
 
   /**
    * Adds the entrypoint's own objects to `manifests`, and returns the index of the first of them.
+   * The search for deliveries starts at that index.
    */
   #addEntryObjects(entry: Rendering, manifests: KnownManifests): number {
     const firstIndex = manifests.count;
@@ -208,12 +213,16 @@ export class ClusterCollector {
       // apps, because the repositories of those charts may no longer exist.
       ...(type === 'undeployed' && { charts: noRemoteCharts }),
       manifests: new KnownManifests(),
+      // `collectDeliveries` replaces this default once it has seen which Flux the cluster runs.
       flux: findFluxInstallation([]),
       defaultNamespace: undefined,
       localSources: this.#localSources,
       publishedDirectory: survey.gitOps.bootstrap.publishedDirectory,
+      // A source at a Git tag or commit may differ from the work tree, so it is not rendered from
+      // the work tree's files.
       omitsPinned: true,
       comparesRevisions: false,
+      // Argo CD objects are rendered whichever cluster is their destination.
       hasOneCluster: false,
       listCapabilities: () => charts.capabilities,
       templateRelease: (release, flags) => {
@@ -223,6 +232,7 @@ export class ClusterCollector {
     };
   }
 
+  /** Keeps the chart of a release from becoming an entrypoint. Its Chart.yaml stands for it. */
   #markChartDelivered({ displayPath }: Release): void {
     this.#deliveredFiles.add(resolve(displayPath, 'Chart.yaml'));
   }
@@ -233,6 +243,8 @@ export class ClusterCollector {
    */
   leadsToDeliveries({ roles }: Tree): boolean {
     const { gitOps } = this.#deps.survey;
+    // `gitOps.deliveries` lacks the files with only HelmReleases. Those lead further only if their
+    // charts are rendered.
     return [...roles.keys()].some(
       (file) =>
         gitOps.deliveries.has(file) ||
@@ -243,7 +255,8 @@ export class ClusterCollector {
   }
 
   /**
-   * Whether a selected file is part of the trees or of their `helmCharts`, or can change the owner.
+   * Whether a selected file belongs to one of the trees or to a chart in their `helmCharts`, or can
+   * change the owner, as a patch or a variable can.
    * @param owner The Flux or Argo CD object that applies the trees, if there is one.
    */
   isAffected(owner: KubeObject | undefined, trees: readonly Tree[]): boolean {
@@ -255,7 +268,7 @@ export class ClusterCollector {
   }
 }
 
-/** Returns the local charts that a delivery uses at a pinned Git tag or commit. */
+/** Returns the local charts that a delivery takes from a Git tag or commit, rendered or not. */
 const listPinnedCharts = ({ locations, omissions = [] }: Delivery): string[] => [
   ...locations.flatMap((it) => it.pathInWorkTree ?? []),
   ...omissions.flatMap((it) => (it instanceof Pinned ? (it.chart ?? []) : [])),

@@ -1,8 +1,8 @@
 // Records which files of a GitOps repository its clusters deploy.
 //
 // A repository often keeps files that nothing applies, such as the manifests of a retired app. A
-// missing field in such a file is only a warning. A wrong "undeployed" would thus hide an error, so
-// a file counts as deployed whenever that is uncertain.
+// missing field in such a file is only a warning. Wrongly calling a file undeployed would thus hide
+// an error, so a file counts as deployed in case of doubt.
 //
 // A delivery is a Flux or Argo CD object with the manifests that it applies. A cluster is an
 // entrypoint, such as `clusters/prod`, with all deliveries that follow from it. render-deployed.ts
@@ -37,6 +37,8 @@ export class ClusterCoverage {
 
   addCluster({ files, deliveries, context }: Cluster, entrypoint: Entrypoint): void {
     for (const file of [...entrypoint.files, ...files]) this.#deployedFiles.add(file);
+    // A copied path may be relative to any of `sourceRoots`: the repository root, or the directory
+    // that is published as an OCI artifact.
     for (const { manifest } of deliveries.filter(isUnrendered))
       for (const path of listCopiedPaths(manifest, context.manifests))
         for (const root of this.#survey.gitOps.sourceRoots) this.#copiedPaths.add(join(root, path));
@@ -49,9 +51,9 @@ export class ClusterCoverage {
   }
 
   /**
-   * Whether all deliveries that a file defines were rendered. A kustomize patch of a Flux
-   * Kustomization looks like a delivery, but defines none, so the answer for a deployed patch is
-   * true.
+   * Whether all deliveries that a file defines were rendered. A patch file with `kind:
+   * Kustomization` looks like a delivery, but is never added as one. It leaves nothing unrendered,
+   * so the answer for it is true if it is deployed.
    */
   hasRenderedDeliveriesOf(file: string): boolean {
     return this.#isRenderedByFile.get(file) ?? this.#isDeployedPatch(file);
@@ -74,10 +76,14 @@ export class ClusterCoverage {
     if (this.#mayBeInUnrenderedDelivery(file)) return false;
     // If Flux is bootstrapped from this repository, the repository shows all that is deployed.
     if (gitOps.bootstrap.isBootstrapped) return true;
-    // Otherwise, any tool may apply the file, and only `.sourceignore` shows that it is not meant
-    // for a cluster. Flux's default exclusions do not show that: Flux ignores `.github`, for
-    // example, but a workflow may apply the manifests there.
-    return isExcluded(file, repository.root, '') && !isExcludedByDefault(file, repository.root);
+    // Otherwise, any tool may apply the file, unless the user has excluded it in `.sourceignore`.
+    // Flux's default exclusions do not count: Flux ignores `.github`, for example, but a workflow
+    // may apply the manifests there.
+    const noExtraPatterns = '';
+    return (
+      isExcluded(file, repository.root, noExtraPatterns) &&
+      !isExcludedByDefault(file, repository.root)
+    );
   }
 
   /**
@@ -85,6 +91,7 @@ export class ClusterCoverage {
    * a path that is copied for such a delivery.
    */
   #mayBeInUnrenderedDelivery(file: string): boolean {
+    // A delivery with `path: ./` is left out, because every file is below that path.
     const deliveryFiles = this.#survey.gitOps.listFilesNaming(file, { includesRoot: false });
     const hasUnrenderedDelivery = (deliveryFile: string): boolean =>
       this.#deployedFiles.has(deliveryFile) && !this.hasRenderedDeliveriesOf(deliveryFile);
@@ -109,9 +116,11 @@ export class ClusterCoverage {
   ): Cluster['type'] {
     const { gitOps, repository } = this.#survey;
     const objects = manifests.map(({ object }) => object);
-    if (objects.some(isBootstrapKustomization) || type === 'synced') return 'bootstrapped';
-    // If the entrypoint's build has failed, `objects` is empty. The Kustomization of
-    // `flux bootstrap` is therefore also looked for in the entrypoint's files.
+    const isAppliedByFluxInstance = type === 'synced';
+    if (objects.some(isBootstrapKustomization) || isAppliedByFluxInstance) return 'bootstrapped';
+    // If the entrypoint's build has failed, `objects` is empty, although one of its files may have
+    // the Kustomization of `flux bootstrap`. The cluster is then `partial`, because its deliveries
+    // are unknown.
     const hasBootstrapFile = files.some((it) => gitOps.bootstrap.startFiles.has(it));
     const isBelowClusters = /(?:^|\/)clusters?(?:\/|$)/.test(
       portablePath(repository.root, directory),

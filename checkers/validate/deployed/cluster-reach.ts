@@ -29,9 +29,15 @@ export class ClusterReach {
   readonly #index: KustomizationIndex;
   readonly #mentionsByFile = new Map<string, Mentions>();
   readonly #filesByPath = new Map<string, readonly string[]>();
-  /** The files that a visited kustomization uses as anything but a resource, such as patches. */
+  /**
+   * The files that a kustomization found on the disk uses as a patch, or in any other role than a
+   * resource. The survey does not know these roles if --exclude hides the kustomization.
+   */
   readonly #nonResourceFiles = new Set<string>();
-  /** The real paths of the files that the initial search of the repository has classified. */
+  /**
+   * The real paths of the survey's files. Only for these is it known whether they have Flux or Argo
+   * CD objects.
+   */
   #surveyedFiles: ReadonlySet<string> | undefined;
 
   constructor(survey: SurveyedRepository, selected: SelectedFiles, index: KustomizationIndex) {
@@ -51,7 +57,8 @@ export class ClusterReach {
       // Each round looks at all files again, because a new file may define a variable that the path
       // in an earlier file uses.
       const mentions = [...files].map((file) => this.#mentionsOf(file));
-      if (mentions.some((it) => it.hasOtherPaths)) return true;
+      const hasUnknownPath = mentions.some((it) => it.hasOtherPaths);
+      if (hasUnknownPath) return true;
       for (const path of listDirectories(mentions))
         for (const file of this.#listFiles(path)) files.add(file);
     }
@@ -60,7 +67,8 @@ export class ClusterReach {
 
   /**
    * Returns the files below the `path` of a Flux or Argo CD object, and all that the kustomizations
-   * among them include.
+   * among them include. The path may be relative to any of `sourceRoots`: the repository root, or
+   * the directory that is published as an OCI artifact.
    */
   #listFiles(path: string): readonly string[] {
     return getOrCompute(this.#filesByPath, path, () =>
@@ -78,14 +86,15 @@ export class ClusterReach {
     const { root } = this.#survey.repository;
     const directory = resolveInside(root, path);
     if (directory === undefined) return [];
-    // A directory that contains a selected file counts as selected itself, so returning it ends the
-    // search without a listing.
+    // `selected.has` is also true for a directory that contains a selected file. Returning such a
+    // directory is enough for `mayReachSelection` to answer true, so it is not listed.
     if (this.#selected.has(directory)) return [directory];
     const excludeNothing = (): boolean => false;
     return fallBackOnError([], () => listEntries(directory, excludeNothing))
       .filter((file) => isKustomizationFile(file) || /\.(?:ya?ml|json)$/.test(file))
       .flatMap((file) => {
-        if (leadsOut(root, file)) return [];
+        const isLinkOutOfRepository = leadsOut(root, file);
+        if (isLinkOutOfRepository) return [];
         const tree = isKustomizationFile(file) ? this.#index.findTree(dirname(file)) : undefined;
         for (const [includedFile, role] of tree?.roles ?? [])
           if (role !== 'resource') this.#addNonResourceFile(includedFile);

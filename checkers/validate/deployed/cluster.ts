@@ -21,11 +21,11 @@ export interface Cluster {
   readonly name: string;
   /**
    * The Flux sources and Kustomizations that exist without a manifest, each as `NAMESPACE/NAME`.
-   * They are those that Flux creates itself, such as `flux-system/flux-system`, and those of
-   * --source.
+   * Flux creates some itself, such as `flux-system/flux-system`. The others are the sources for
+   * which the user has given a local directory with --source.
    */
   readonly impliedNames: readonly string[];
-  /** The context of the renderings. Its `manifests` are all known objects of the cluster. */
+  /** What the deliveries were rendered with. `context.manifests` has all known objects. */
   readonly context: DeliveryContext;
   /** The rendered objects of the entrypoint itself. */
   readonly entry: Rendering;

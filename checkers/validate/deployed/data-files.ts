@@ -27,6 +27,7 @@ export class DataFiles {
    *   not, the `valuesFrom` of HelmReleases does not matter.
    */
   constructor({ gitOps }: Survey, sources: SourceFiles, rendersReleases: boolean) {
+    // `gitOps.deliveries` lacks the files with only HelmReleases, which are in `gitOps.releases`.
     const gitOpsFiles = [...gitOps.deliveries, ...(rendersReleases ? gitOps.releases : [])];
     const names = gitOpsFiles
       .filter((file) => /substituteFrom|valuesFrom/.test(readText(file)))

@@ -28,7 +28,10 @@ export interface Variable {
   readonly at: SourceField | undefined;
 }
 
-/** The settings with which a delivery changes objects, apart from its patches. */
+/**
+ * The settings with which a delivery changes objects, apart from its patches. `kustomize` and
+ * `destination` belong to Argo CD, and the others to Flux.
+ */
 const editingFields = new Set([
   'targetNamespace',
   'namePrefix',
@@ -48,9 +51,9 @@ const variableName = /(?<=\$\{)\w+/g;
 const optionalUnit = /^(?:[KMGT]i?|m|%)?$/;
 
 /**
- * Whether a text can make a name or a label that contains it invalid. A text is taken to be safe if
- * it has only the characters of a DNS name, and at most 53 of them, like the name of a Helm
- * release.
+ * Whether a text can make a name or a label invalid by being a part of it, as `Prod` does in
+ * `web-Prod`. A text counts as safe if it has only the characters of a DNS name, and at most 53 of
+ * them, which is Helm's limit for a release name.
  */
 export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
 
@@ -66,8 +69,9 @@ export function findFaultyVariable(
   trace: Trace,
   findVariable: (name: string) => Variable | undefined,
 ): SourceField | undefined {
-  // A problem with a key does not come from the value. Missing quotes, as in `value: ${PORT}`, are
-  // reported at the use, because the same variable may be valid in a field that takes a number.
+  // A problem with a field's name, such as an unknown field, does not come from the variable's
+  // value. Missing quotes, as in `value: ${PORT}`, are reported where the variable is used, because
+  // the same variable may be valid in a field that takes a number.
   if (problem.isAtKey === true || needsQuotes(problem)) return undefined;
   const writtenText = stringOrEmpty(trace.at.value);
   const hasOnlyVariables = optionalUnit.test(writtenText.replaceAll(variableReference, ''));
@@ -103,6 +107,10 @@ export function findFaultySetting(
   return findPaths(owner['spec'], ['spec'], isAtFault)[0];
 }
 
-/** Patches do not count, because the trace of a field already leads into the patch that sets it. */
+/**
+ * Whether a path in a delivery is at or below one of `editingFields`. A patch there, as in
+ * `kustomize.patches`, does not count, because `trace` already points into the patch that sets the
+ * invalid field.
+ */
 const isEditingSetting = (path: FieldPath): boolean =>
   path.some((key) => editingFields.has(String(key))) && !path.includes('patches');

@@ -108,9 +108,10 @@ export class DeliveryChecks {
       const problem = this.#explainOmission(reason, owner, cluster);
       if (problem === undefined) continue;
       const diagnostic = markIfUndeployed(provenance.place(owner, problem.path, problem), cluster);
-      // If a chart has rendered the owner, the faulty field may only lack a value that the
-      // installer sets, as in `values-.yaml` from `values-{{ .Values.env }}.yaml`. Finding that out
-      // takes another run of Helm, so the callback below does it later, and then tags the finding.
+      // The owner may come from a chart whose values.yaml leaves a value empty for the installer to
+      // set. For example, `values-{{ .Values.env }}.yaml` then names the missing file
+      // `values-.yaml`. Detecting that takes another run of Helm, so it is left to this callback,
+      // which runs when the inputs are checked. The fact moves the finding to "Not checked".
       const place: Input['place'] = async (result) =>
         (await this.#deps.charts.emptyDefaults.affectsField(owner, problem.path))
           ? resultOf([withFact(diagnostic, 'from-missing-value')])
@@ -134,13 +135,17 @@ export class DeliveryChecks {
     if (hasPlaceholder(message)) return undefined;
     if (mistake?.type === 'missing-path')
       return { ...describeMissingPath(mistake), path: findPathField(owner, mistake.path ?? '') };
+    // The rest concerns remote charts. None is downloaded for a cluster that nothing applies.
     if (!reason.needsDownload || cluster.type === 'undeployed') return undefined;
     const [path = ['spec']] = [
       ...findFields(owner, versionField),
       ...findFields(owner, chartField),
     ];
     const { run, provenance } = this.#deps;
-    // `isCertain` means that the controller could not get the chart either.
+    // `isCertain` means that the controller could not get the chart either. That can be known
+    // without a download, as for a HelmRepository with an `oci://` URL but no `type: oci`. If the
+    // user has not asked for remote charts, it is reported only for an owner whose patches are all
+    // known.
     if (reason.isCertain && (usesRemoteCharts(run) || provenance.isDelivered(owner)))
       return { code: 'build-failed', path, message };
     if (run.options.download !== true) return undefined;
@@ -197,11 +202,14 @@ export class DeliveryChecks {
     const { provenance } = this.#deps;
     const isFlux = owner.kind === 'Kustomization';
     const isDelivered = provenance.isDelivered(owner);
-    // Flux has no default namespace, and leaves `${NAME}` as it is without `postBuild`. Both matter
-    // only if the run has seen what applies the Flux Kustomization. Otherwise, an unknown patch may
-    // still give the Kustomization a `targetNamespace` or variables.
+    // Flux fails on an object without a namespace, and leaves `${NAME}` as it is if there is no
+    // `postBuild`. But an unknown patch may still give the Kustomization a `targetNamespace` or a
+    // `postBuild`. All its patches are known if a rendered delivery applies it (`isDelivered`). For
+    // the namespace, a bootstrapped cluster is enough, because Flux then applies the entrypoint
+    // too.
     const needsNamespace = isFlux && (isDelivered || cluster?.type === 'bootstrapped');
     const isLiteral = isFlux && isDelivered && variables === undefined;
+    // The cluster's files tell the check which CRDs apply to the objects.
     const clusters = cluster ? [cluster.fileNames] : [];
     return {
       ...provenance.deliveryOf(owner, { isLiteral }),
@@ -214,6 +222,7 @@ export class DeliveryChecks {
    */
   #addUndefinedVariables({ mistakes = [], trees: [tree] = [] }: Partial<DeliveryContent>): void {
     for (const { severity, use, message, advice = '' } of mistakes) {
+      // Only a mistake about a variable has a `use`.
       if (use === undefined) continue;
       // Since Flux 2.9, an undefined variable fails the build. Before, it becomes an empty string.
       const failsBuild = severity === 'error';
@@ -227,8 +236,9 @@ export class DeliveryChecks {
   }
 
   /**
-   * Reports the likely typos among the variables of unknown value. Their Kustomization reads a
-   * ConfigMap or a Secret that is not in the repository, and that may define any other name.
+   * Reports likely typos in the names of variables. A variable's value is `unknown` if the
+   * repository does not define it, but `substituteFrom` names a ConfigMap or a Secret that is not
+   * in the repository. That object may define the variable, so only a typo is reported.
    */
   #addMisspelledVariables(
     { variables, trees: [tree] = [] }: Partial<DeliveryContent>,
@@ -260,9 +270,10 @@ export class DeliveryChecks {
     const diagnostic = placeProblem({ ...mistake, at: field }, selected.nameOf);
     const fieldLine = diagnostic.range?.line;
     const expression = `\${${name}}`;
-    // In a string of several lines, such as a script, the variable may be below the field's first
-    // line. If the object's own file lacks the variable, a patch or a generator's file has added
-    // it.
+    // `diagnostic` is at the start of the field, which is too vague in two cases:
+    // - In a string of several lines, such as a script, the variable may be on a later line.
+    // - If no field has the variable, `findStringWith` has returned the whole object. The variable
+    //   then comes from a patch or from a generator's file.
     const isInOwnFile = field !== written;
     const exact = isInOwnFile
       ? findInFiles([field.file], expression, fieldLine)
@@ -293,7 +304,8 @@ export class DeliveryChecks {
       const message = `built only in part, because ${downloadReason ?? reason}`;
       this.#add({ at, isAtKey: true, severity: 'warning', code: 'not-built', message }, tree);
     }
-    // Kustomize rejects an unknown field in a kustomization, but Flux drops it, so it is a warning.
+    // Kustomize rejects an unknown field in a kustomization. Flux rewrites the top kustomization
+    // before the build and drops such a field, so there it is only a warning.
     for (const mistake of index.read(tree.top.file).mistakes)
       if (mistake.code === 'unknown-field')
         this.#add(
@@ -318,8 +330,9 @@ export class DeliveryChecks {
       // Helm has failed for an entry of `helmCharts`.
       this.#deps.chartFailures.addFailure(helmFailure, tree);
     } else if (manifest?.written !== undefined) {
-      // Flux cannot substitute the variables of one object. The message starts with the object's
-      // source, which is replaced by its kind and name.
+      // Flux cannot substitute the variables of one object. The message starts with
+      // `manifest.source`, which says where the object comes from. The finding has its kind and
+      // name there instead.
       const { kind, metadata } = manifest.object;
       const reason = `${kind} ${metadata.name ?? ''}${message.slice(manifest.source.length)}`;
       const at = findStringWith(manifest.written, '${');
@@ -357,6 +370,8 @@ export class DeliveryChecks {
       this.addAtOwner(owner, path, mistake);
       return;
     }
+    // `#addError` falls back on kustomize's own message only if the tree has no known mistakes.
+    // That message is vague, so an error in one of the tree's files may replace it.
     const isFromKustomizeMessage = tree.mistakes.length === 0;
     this.#add(problem, tree, { mayBeExplained: isFromKustomizeMessage });
   }
@@ -401,7 +416,7 @@ function findPathField(owner: KubeObject, missingPath: string): FieldPath {
   return exact ?? fields[0] ?? ['spec'];
 }
 
-/** In a cluster that nothing applies, this fact makes a finding a warning. */
+/** Tags a finding in a cluster that nothing applies, so that it is reported as a warning. */
 const markIfUndeployed = (diagnostic: Diagnostic, { type }: Cluster): Diagnostic =>
   type === 'undeployed' ? withFact(diagnostic, 'undeployed-delivery') : diagnostic;
 
@@ -415,6 +430,8 @@ const concernsOneManifest = (error: RenderError): boolean =>
  */
 function findUnbuiltKustomization({ manifest, errors, trees = [] }: Delivery): Problem[] {
   const file = errors.flatMap(({ source }) => source?.file ?? []).find(isKustomizationFile);
+  // Without a tree, kustomize has not run, so an error in a kustomization.yaml means that the file
+  // was read as a manifest.
   if (manifest.kind !== 'Application' || trees.length > 0 || file === undefined) return [];
   const [path = ['spec']] = findPaths(
     manifest['spec'],
@@ -476,13 +493,15 @@ function findRejectedField(owner: KubeObject): FieldPath {
 
 /**
  * Decides how the objects of one tree are checked:
- * - `listed`: the delivery has changed nothing, so the ordinary check of the files is enough.
+ * - `listed`: the objects are as their files have them, so checking those files is enough.
  * - `built`: the built objects are checked.
  * - `undelivered`: Flux's build would fail, so there are no objects to check.
  * @param deliveryManifests The output of all trees and charts of the delivery.
  */
 function toOutcome(tree: Tree, deliveryManifests: readonly RenderedManifest[]): TreeOutcome {
-  // The output of a chart is left out, because charts/chart-checks.ts checks it.
+  // This keeps the objects that come from the tree's files, and those whose file is unknown. The
+  // output of a chart, which has a `helmRun`, is left out, because charts/chart-checks.ts checks
+  // it.
   const manifests = deliveryManifests.filter(
     ({ helmRun, written }) =>
       helmRun === undefined && tree.roles.has(written?.file ?? tree.top.file),

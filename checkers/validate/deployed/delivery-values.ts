@@ -64,8 +64,9 @@ const listValuesFields = (owner: Json): FieldPath[] =>
   findPaths(owner, [], (_, at) => at.length <= maxValuesDepth && valuesField.test(at.join('.')));
 
 /**
- * Returns the path of the field `value` in the Argo CD parameter that sets a value. If several
- * parameters have the same name, the last one wins.
+ * Returns the path of the Argo CD parameter's `value` that sets a chart value, such as
+ * `spec.source.helm.parameters[0].value`. If several parameters have the same name, the last one
+ * wins.
  */
 function findParameter(owner: Json, valuePath: FieldPath): FieldPath | undefined {
   const isMatchingParameter = (item: Json | undefined, at: FieldPath): boolean => {
@@ -115,8 +116,9 @@ export function readReferencedValues(
 }
 
 /**
- * Finds a value in the file that an item of a generator names, as in `files: [values.yaml]`. The
- * file is safe to read, because the build has already checked that it is inside the repository.
+ * Finds a value in the file that an item of a `configMapGenerator` or a `secretGenerator` names, as
+ * in `files: [values.yaml]`. The file is safe to read, because the build has already checked that
+ * it is inside the repository.
  */
 function findInGeneratorFile(
   item: SourceField,
@@ -140,7 +142,8 @@ function findInYamlText(
 ): SourceField | undefined {
   const [values] = text === undefined ? [] : readInline(text);
   if (values === undefined || memberAt(values.value, valuePath) === undefined) return undefined;
-  // `readInline` returns a block scalar as a document of its own, whose path is empty.
+  // `readInline` parses the string. For a block scalar, it returns a document of its own with the
+  // right line numbers, so the path is empty. For any other string, it keeps the string's path.
   const isBlockScalar = values.path.length === 0;
   return isBlockScalar ? fieldAt(values, ...valuePath) : text;
 }

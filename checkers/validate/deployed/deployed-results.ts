@@ -1,8 +1,11 @@
 // Collects the results while render-deployed.ts renders one repository's Helm charts and its Flux
-// and Argo CD objects (deliveries). The renderers add three things: kustomize builds, inputs
-// (objects to check, or ready findings), and the parts that they could not render. The rest of
-// `validate` reads the results through the interface `Deployed`, which documents those members in
-// deployed.ts.
+// and Argo CD objects (deliveries). The renderers add three things:
+// - The outcome of each kustomize build, such as its objects.
+// - Inputs. An input is an object to check, or a finding that needs no further check.
+// - The parts that could not be rendered, for the report's list of what was not checked.
+//
+// The rest of `validate` only reads the results, through the interface `Deployed`. Its members are
+// documented in deployed.ts.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -29,9 +32,11 @@ export class DeployedResults implements Deployed {
   readonly outcomes = new Map<SelectedTree, TreeOutcome>();
   readonly inputs: Input[] = [];
   readonly charts = new Set<string>();
+  /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues = new Set<string>();
-  /** The real paths of the templates and archives that have yielded an object. */
+  /** The real paths of the templates and subchart archives that have yielded an object. */
   readonly usedTemplates = new Set<string>();
+  /** The patterns of --each-values that match a values file. */
   readonly usedPatterns = new Set<string>();
   /** The directory for temporary files. */
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));
@@ -57,6 +62,7 @@ export class DeployedResults implements Deployed {
     this.#selected = selected;
   }
 
+  /** The repository root, if only some of its files are selected and anything was rendered. */
   get partlyCheckedRoot(): string | undefined {
     const hasRendered = this.inputs.length + this.outcomes.size > 0;
     return hasRendered && !this.#selected.hasAll ? this.#root : undefined;
@@ -83,7 +89,7 @@ export class DeployedResults implements Deployed {
    * @param tree The kustomization, with all that it includes, in whose build the finding arose.
    * @param options.mayBeExplained Whether to drop the finding if a file of `tree` has an error of
    *   its own. For example, a syntax error says more than the failed build that it causes.
-   * @param options.place Revises the finding before the report is written. See `Input.place`.
+   * @param options.place Is called later, when the inputs are checked, and may replace the finding.
    */
   addFinding(
     diagnostic: Diagnostic,
@@ -94,6 +100,7 @@ export class DeployedResults implements Deployed {
     const directory = dirname(tree === undefined ? diagnostic.file : nameOf(tree.top.file));
     const input = {
       ...findingInput(diagnostic, directory.split(sep).join('/')),
+      // The finding counts as deployed if a cluster deploys this kustomization.
       deployedAs: tree === undefined ? [] : [tree.top.file],
       ...(place && { place }),
     };
@@ -135,10 +142,14 @@ export class DeployedResults implements Deployed {
     return [...new Set([...namedByUser, ...templates])].map(this.#selected.nameOf);
   }
 
+  /**
+   * Whether a build here has included a root kustomization, which then needs no build of its own.
+   */
   replaces({ top }: Tree): boolean {
     return this.#renderedPaths.has(top.file);
   }
 
+  /** Whether a rendering has used a file, or the chart directory that contains it. */
   hasRendered(file: string): boolean {
     return withParents(file).some((path) => this.#renderedPaths.has(path));
   }

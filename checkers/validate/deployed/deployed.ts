@@ -26,10 +26,10 @@ export interface Deployed {
   readonly deliveryCount: number;
   /** Tells which files a cluster deploys. */
   readonly coverage: ClusterCoverage;
-  /** The problems of the run itself, such as a failed download. */
+  /** The failures that are no mistakes in the user's files, such as a failed download. */
   readonly errors: ReadonlySet<string>;
   readonly warnings: ReadonlySet<string>;
-  /** The glob patterns of the option `eachValues` that match a values file. */
+  /** The glob patterns of --each-values that match a values file. */
   readonly usedPatterns: ReadonlySet<string>;
   /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues: ReadonlySet<string>;
@@ -39,7 +39,10 @@ export interface Deployed {
    * repository.
    */
   readonly partlyCheckedRoot: string | undefined;
-  /** Whether a build in `outcomes` includes a root, which then needs no build of its own. */
+  /**
+   * Whether a build in `outcomes` has already covered this root kustomization, as when a Flux
+   * Kustomization points to it. The root then needs no build of its own.
+   */
   replaces(root: Tree): boolean;
   /** Whether a rendering has used the file at a real path. */
   hasRendered(file: string): boolean;
@@ -47,7 +50,8 @@ export interface Deployed {
   inputsFor(files: readonly string[]): Input[];
   /**
    * Returns the charts and deliveries that were not rendered, each with the reason. Call it after
-   * `inputs` are checked, because only that check finds the charts whose defaults lack a value.
+   * `inputs` are checked. That check adds the charts that are invalid only because they need a
+   * value which their values.yaml leaves empty.
    */
   listNotRendered(): NotRenderedSource[];
   /**

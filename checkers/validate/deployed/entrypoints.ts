@@ -55,7 +55,7 @@ export type Entrypoint = {
     | { readonly type: 'synced' }
   );
 
-/** Returns the possible entrypoints, including those that another one turns out to apply. */
+/** Returns the possible entrypoints. A candidate may later turn out to be applied by another. */
 export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint[] {
   const { index, gitOps } = survey;
   const deliveryFiles = new Set([...gitOps.deliveries, ...gitOps.releases]);
@@ -81,9 +81,9 @@ function toRootEntrypoint(tree: Tree): Entrypoint {
 }
 
 /**
- * Returns one candidate for each directory with deliveries that no kustomization lists. The
- * candidate also gets the unlisted files in that directory which its deliveries may need: Flux
- * sources, and ConfigMaps and Secrets with variables or values.
+ * Groups the delivery files that no kustomization lists by their directory, and returns one
+ * candidate for each group. The candidate also gets the other unlisted files in that directory
+ * which its deliveries may need: Flux sources, and ConfigMaps and Secrets with variables or values.
  */
 function listPlainDirectories(
   deliveryFiles: readonly string[],
@@ -144,9 +144,9 @@ function toSyncedEntrypoint(directory: string, { index, files }: Survey): Entryp
 }
 
 /**
- * Returns the candidates to render next. Those from which Flux is bootstrapped come first. Without
- * any, the result is the candidates to which the fewest files of other candidates point with a
- * `path`.
+ * Returns the candidates to render next. Those from which Flux is bootstrapped come first. If there
+ * are none, it counts each candidate's referrers: the files of other candidates with a `path` that
+ * names the candidate's directory or one above it. The candidates with the fewest referrers win.
  *
  * The order matters: if `clusters/prod` points to `apps`, it probably applies `apps` with patches
  * and variables, which a rendering of `apps` alone would lack.
@@ -169,9 +169,9 @@ export function chooseTopmost(
 }
 
 /**
- * Returns one GitRepository for each name that has the same URL throughout the repository. Each
- * cluster is assumed to have these sources, even if its entrypoint lacks them, because a tool such
- * as Terraform often applies them separately.
+ * Returns the GitRepositories that each cluster is assumed to have, even if its entrypoint lacks
+ * them, because a tool such as Terraform often applies them separately. A name that is defined with
+ * different URLs is left out, because it is unknown which URL a cluster uses.
  */
 export function listSharedSources({ gitOps }: Survey, sources: SourceFiles): KubeObject[] {
   const gitRepositories = [...gitOps.sources]

@@ -49,8 +49,10 @@ const maxExpansions = 100;
 /** Each setting of interest is below `spec`, so a text without that word need not be parsed. */
 const specWord = /spec\b/;
 /**
- * Matches the target of a kustomize replacement that sets a path, such as `spec.path`. It also
- * matches Flux's ExternalArtifact, a source whose paths differ from those of the repository.
+ * Matches two signs that the text does not show the real path:
+ * - The target of a kustomize replacement, as in `fieldPaths: [spec.path]`.
+ * - A Flux ExternalArtifact, which is a source whose files may have other paths than in the
+ *   repository.
  */
 const computedPath = /\bspec\.(?:path|components|sources?)\b|\bExternalArtifact\b/;
 /** Matches a kustomize replacement that sets a whole `spec`, as with `fieldPaths: [spec]`. */
@@ -59,7 +61,8 @@ const replacedSpec = /\bfieldPaths\b[^:]*:[^:]*\bspec\b(?![.:])/;
 const chartUser = /\b(?:HelmRelease|Application|helmCharts)\b/;
 
 /**
- * @param options.isPatch Whether kustomizations include the file, but never as a resource.
+ * @param options.isPatch Whether kustomizations use the file, but only as a patch or in another
+ *   role than a resource.
  * @param options.hasLocalCharts Whether the repository has a chart. The templates of a chart may
  *   yield a Flux or Argo CD object with any path.
  */
@@ -90,7 +93,8 @@ export function parseMentions(
 }
 
 /**
- * Removes the CRDs from a text. Those of Flux describe all its fields, and so match the patterns.
+ * Removes the CRDs from a text. Flux's own CRDs mention words such as `substituteFrom` and
+ * `ExternalArtifact`, which would make every path and variable count as unknown.
  */
 const withoutCrds = (text: string): string =>
   text
@@ -118,7 +122,8 @@ function addMentions(
       if (typeof inline.value === 'object') addMentions(inline.value, mentions, { isPatch: true });
   if (Array.isArray(value)) for (const item of value) addMentions(item, mentions, { isPatch });
   if (!isJsonObject(value)) return;
-  if (isSet(value, 'op')) {
+  const isJsonPatchOperation = isSet(value, 'op');
+  if (isJsonPatchOperation) {
     addJsonPatchOperation(value, mentions);
     return;
   }
@@ -145,9 +150,10 @@ function addSpec(object: JsonObject, mentions: Mentions, { isPatch }: { isPatch:
   const spec = getObject(object, 'spec');
   const isFluxKustomization = !isPatch && spec !== undefined && object['kind'] === 'Kustomization';
   for (const settings of [spec, getObject(spec, 'source'), ...getObjects(spec, 'sources')]) {
-    // Without a `path`, a Flux Kustomization and an Argo CD Git source apply the repository root. A
-    // patch of a Kustomization without a `path` only leaves the path as it is.
     const isArgoSource = isSet(settings, 'repoURL');
+    // Without a `path`, a Flux Kustomization and an Argo CD Git source apply the repository root.
+    // An Argo CD source with `chart` is a Helm repository, and has no path. A patch of a
+    // Kustomization that has no `path` leaves the existing path as it is.
     const defaultsToRoot = isFluxKustomization
       ? settings === spec
       : isArgoSource && !isSet(settings, 'chart');
@@ -160,6 +166,7 @@ function addSpec(object: JsonObject, mentions: Mentions, { isPatch }: { isPatch:
       ...getStrings(settings, 'kustomize', 'components'),
     );
   }
+  // Quotes are removed, because `ENV: '"prod"'` gives `prod` once the substituted YAML is parsed.
   for (const [name, text] of Object.entries(getObject(spec, 'postBuild', 'substitute') ?? {}))
     mentions.variables.push({ name, value: stringOrEmpty(text).replaceAll(/["']/g, '') });
 }

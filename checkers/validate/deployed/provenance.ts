@@ -78,8 +78,9 @@ export class Provenance {
 
   /**
    * Records the output of one rendering.
-   * @param objects The copy that `cluster` holds of each of `manifests`, in the same order. The
-   *   other methods recognize an object by the identity of that copy.
+   * @param objects `cluster` stores a copy of each manifest's object, with a default namespace.
+   *   These are those copies, in the order of `manifests`. The other methods must be given these
+   *   same instances, because they look an object up by its identity.
    */
   add(
     objects: readonly KubeObject[],
@@ -148,9 +149,9 @@ export class Provenance {
   /**
    * Whether a selected file is an input of the owner that applies `object`.
    *
-   * The owner's variables and values count only if `object` is a Flux or Argo CD object too. For a
-   * ConfigMap, following them could recurse forever, because a Kustomization may apply the very
-   * ConfigMap from which it takes its variables.
+   * The ConfigMaps and Secrets with the owner's variables and values count only if `object` is a
+   * Flux or Argo CD object. If `object` were a ConfigMap, following them could recurse forever,
+   * because a Kustomization may take its variables from a ConfigMap that it applies itself.
    */
   #hasSelectedOwnerInput(owner: KubeObject, object: KubeObject): boolean {
     const dataObjects = gitOpsKindOf(object) === undefined ? [] : this.#listDataObjects(owner);
@@ -234,8 +235,8 @@ export class Provenance {
   }
 
   /**
-   * Returns the file or the patch that last sets a field in the object's build. Unlike `find`, it
-   * does not follow a variable to its definition.
+   * Returns the file or the patch that last sets a field in the object's build, or undefined if a
+   * chart has rendered the object. Unlike `find`, it does not follow a variable to its definition.
    */
   #trace(object: KubeObject, path: FieldPath): Trace | undefined {
     const record = this.#records.get(object);
@@ -268,9 +269,9 @@ export class Provenance {
     const text = stringOrEmpty(memberAt(object, path));
     const isEncoded = object.kind === 'Secret' && path[0] === 'data';
     const value = isEncoded ? Buffer.from(text, 'base64').toString() : text;
-    // The value may itself be `${OTHER}`. That is followed in `substitute`, but not in a ConfigMap
-    // or a Secret, where it could recurse forever: a Kustomization may apply the very ConfigMap
-    // from which it takes its variables.
+    // The value may itself be `${OTHER}`. In `substitute`, `find` follows that to its definition.
+    // In a ConfigMap or a Secret, `#trace` does not. Following it there could recurse forever,
+    // because a Kustomization may take its variables from a ConfigMap that it applies itself.
     return {
       value,
       at: object === owner ? this.find(object, path) : this.#trace(object, path)?.at,
@@ -316,8 +317,9 @@ export class Provenance {
   }
 
   /**
-   * Returns what a Flux or Argo CD object adds to the kustomize builds that it applies: its
-   * patches, and the variables and settings that may make a built object invalid.
+   * Returns two lookups for the check of the objects that a Flux or Argo CD object applies.
+   * `listPatches` returns where the owner's patches are written. `findCause` returns the owner's
+   * variable or setting that has made a built object invalid, if there is one.
    * @param options.isLiteral Whether it is certain that no variables are substituted.
    */
   deliveryOf(owner: KubeObject, { isLiteral = false } = {}): TreeDelivery {

@@ -10,12 +10,12 @@
 // the cluster:
 // - In a bootstrapped cluster, Flux manages itself from the repository, so all Flux objects are
 //   known, and a missing one is an error. It is a warning if something that was not rendered may
-//   supply it. A missing ConfigMap of `valuesFrom` is a warning too.
+//   supply it. A missing ConfigMap of `valuesFrom` is always only a warning.
 // - In any other cluster, and for an object that is often created by hand, such as a Secret, there
 //   is a warning only if a similar object suggests a typo.
 //
-// The last two functions serve a run on a few files: they decide whose references to check, and
-// which skipped kustomizations to build first.
+// For a run on a few files, `hasAffectedReferences` decides whose references to check, and
+// `findSkippedSuppliers` decides which skipped kustomizations must be built after all.
 import { posix } from 'node:path';
 import {
   getBool,
@@ -71,7 +71,10 @@ const sourceKinds = [
   'ExternalArtifact',
 ];
 
-/** The kinds of `Cluster.impliedNames`, which exist without a manifest, such as `flux-system`. */
+/**
+ * `Cluster.impliedNames` lists the objects that exist without a manifest, such as
+ * `flux-system/flux-system`. It gives no kinds, so each name counts for all of these.
+ */
 const impliedKinds = ['GitRepository', 'OCIRepository', 'Kustomization'];
 
 /** The kinds whose controllers create objects of another kind, with the names of those objects. */
@@ -108,7 +111,10 @@ function listMissing(delivery: Delivery, cluster: ClusterObjects): Reference[] {
   return listReferences(delivery).filter(({ target }) => !mayExist(target));
 }
 
-/** Returns the references whose target is known. A suspended delivery needs none of its targets. */
+/**
+ * Returns a delivery's references, without those whose kind or name is empty or has an unknown
+ * variable. Flux does not reconcile a suspended delivery, so it has none.
+ */
 function listReferences({ manifest }: Delivery): Reference[] {
   const spec = getObject(manifest, 'spec');
   if (!['Kustomization', 'HelmRelease'].includes(manifest.kind) || getBool(spec, 'suspend'))
@@ -170,9 +176,11 @@ function judgeMissing(
   if (!mustBeInRepository && correction === undefined) return undefined;
 
   const supplier = findUnrenderedSupplier(target, cluster);
+  // A ConfigMap or a Secret is never certainly missing, because a controller may create it.
   const isCertain = isBootstrapped && !isConfigMapOrSecret(target) && supplier === undefined;
   // The fact `may-be-supplied` makes the finding a warning.
   const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
+  // These facts let --ignore match the finding by its name in `try`, such as `missing-configmap`.
   if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
   if (target.kind === 'Secret') facts.push('refers-to-secret');
   // The field to correct may be absent, as `namespace` often is. The problem is then at `name`.
@@ -190,9 +198,9 @@ function judgeMissing(
 }
 
 /**
- * Whether the build that contains the delivery has the target's name with the hash of a kustomize
- * generator, such as `values-5f7h8k9m2b` for `values`. The check `generated-name-not-used` reports
- * that.
+ * Whether the target exists under a name to which a kustomize generator has added its hash, such as
+ * `values-5f7h8k9m2b` for `values`. Only the objects that were built together with the delivery's
+ * own object count. Another check reports that mistake, as `generated-name-not-used`.
  */
 function isGeneratedWithHash(target: Target, delivery: Delivery, cluster: Cluster): boolean {
   const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
@@ -210,6 +218,7 @@ function findCorrection(
   cluster: Cluster,
 ): Correction | undefined {
   const { kind, namespace, name } = target;
+  // The delivery itself is no candidate, because it must not depend on itself.
   const candidates = [
     ...listExisting(kind, cluster),
     ...listMoreOftenNamed(target, cluster),
@@ -231,6 +240,7 @@ function findCorrection(
       hint: `it is in the namespace ${inOtherNamespace.namespace ?? ''}`,
     };
 
+  // An entry of `dependsOn` has no `kind` to correct.
   if (isInDependsOn(path)) return undefined;
   const otherKind = sourceKinds.find((sourceKind) =>
     listExisting(sourceKind, cluster).some((it) => it.name === name && it.namespace === namespace),
@@ -274,7 +284,8 @@ function findUnrenderedSupplier({ kind }: Target, cluster: Cluster): string | un
 /** Whether a delivery may apply an object of a kind that its rendering does not show. */
 function maySupply(delivery: Delivery, kind: string): boolean {
   const { manifest, errors, remoteBases, omissions = [] } = delivery;
-  // A generator, such as a ResourceSet, may create the object itself or through a Kustomization.
+  // An object with templates, such as a ResourceSet of the Flux Operator, may create the missing
+  // object from a template, or may create a Kustomization that applies it.
   const templates = delivery.kind.templatesOf?.(manifest) ?? [];
   if (templates.length > 0)
     return templates.some((it) => [kind, 'Kustomization'].includes(getString(it, 'kind')));
@@ -286,9 +297,9 @@ function maySupply(delivery: Delivery, kind: string): boolean {
 }
 
 /**
- * Whether the chart of a HelmRelease may contain Flux objects, which few charts do. That is assumed
- * for a chart from Git, for the chart `flux2-sync`, and if the release's values contain Flux
- * objects.
+ * Whether the chart of a HelmRelease may contain Flux objects. Few charts do, so it is assumed only
+ * for a chart from Git, for the chart `flux2-sync`, and for a release with Flux objects in its
+ * values.
  */
 function mayHaveFluxObjects(release: KubeObject): boolean {
   const chart = getObject(release, 'spec', 'chart', 'spec');
@@ -331,6 +342,9 @@ export function hasAffectedReferences(
   cluster: ClusterObjects,
   provenance: Provenance,
 ): boolean {
+  // Any affected object of the missing kind may have had the missing name before. ConfigMaps and
+  // Secrets do not count, because they are often missing on purpose, and each changed one would
+  // bring up unrelated deliveries.
   const mayBeRenamed = ({ target }: Reference): boolean =>
     !isConfigMapOrSecret(target) &&
     cluster.context.manifests.listManifestsOf(target.kind).some((it) => provenance.isAffected(it));
@@ -342,8 +356,8 @@ export function hasAffectedReferences(
 /**
  * Returns the skipped trees that may define an object which these deliveries miss. A skipped tree
  * is a kustomization that was not built, because no selected file affects it. The caller must build
- * the returned ones before an object is reported as missing. They are chosen by a search of their
- * text.
+ * the returned trees before it reports an object as missing. A tree is chosen if the text of one of
+ * its files has the object's kind and a similar name.
  */
 export function findSkippedSuppliers(
   { skippedTrees, ...cluster }: ClusterObjects & Pick<Cluster, 'skippedTrees'>,
@@ -377,6 +391,8 @@ export function findSkippedSuppliers(
  * ConfigMap or a Secret, so does a kustomize generator.
  */
 function createKindPattern(target: Target): RegExp {
+  // This matches an unindented `kind: X` in YAML, and `"kind": "X"` in JSON, either on its own line
+  // or on a line that starts with `{`.
   const kindField = `^(?:\\{.*| *")?kind\\W+\\w*${target.kind.replaceAll(/\W/g, '')}\\b`;
   const generatorField = '^\\w+Generator:';
   return new RegExp(

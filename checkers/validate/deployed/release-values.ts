@@ -54,9 +54,9 @@ interface ApplicationSource {
 }
 
 /**
- * Returns the mistakes in the values of a HelmRelease or an Application. The rendering of a release
- * already reports those in `valuesFrom` and `valueFiles`, so these two are checked only if the
- * delivery has `omissions`, which are the reasons why a part of it was not rendered.
+ * Returns the mistakes in the values of a HelmRelease or an Application. Rendering a chart already
+ * reports the mistakes in `valuesFrom` and `valueFiles`, so those fields are checked here only if
+ * the chart was not rendered. The delivery then has `omissions`, which give the reasons.
  */
 export function checkValues(
   { manifest, omissions = [] }: Delivery,
@@ -67,6 +67,7 @@ export function checkValues(
   if (manifest.kind === 'HelmRelease' && omissions.length > 0)
     return checkValuesFrom(manifest, context, deps);
   if (manifest.kind !== 'Application') return [];
+  // The chart is remote, or is taken from a Git tag or commit (`Pinned`).
   const lacksChart = omissions.some(
     (it) => it.needsDownload || it instanceof RemoteSource || it instanceof Pinned,
   );
@@ -115,7 +116,8 @@ function checkValuesFrom(
         return syntaxError ?? placeAtEntry({ code: 'build-failed', message });
       }
       if (!(error instanceof NotRendered)) throw error;
-      // A missing key is no mistake if its name has a variable, such as `${ENV}.yaml`.
+      // `mistake` is set if the key is missing, and not if the data is only encrypted. A
+      // missing key is not reported if its name has a variable, such as `${ENV}.yaml`.
       if (error.mistake === undefined || hasPlaceholder(message)) return [];
       const hint = suggest(getString(reference, 'valuesKey'), keys, 'it has').replace(/^; /, '');
       return withFact(placeAtEntry({ code: 'missing-reference', message, hint }), 'refers-to-key');
@@ -124,9 +126,9 @@ function checkValuesFrom(
 }
 
 /**
- * Captures `values` in `$values/prod.yaml`, which names a file in the source that has
- * `ref: values`. No other entry of `valueFiles` can be checked: it is a file of the unavailable
- * chart, or has a variable such as `$ARGOCD_APP_NAME`.
+ * Captures `values` in `$values/prod.yaml`, which names a file in the Application's source that has
+ * `ref: values`. Other entries of `valueFiles` cannot be checked, because they name a file of the
+ * unavailable chart, or have a variable such as `$ARGOCD_APP_NAME`.
  */
 const fileInOtherSource = /^\$(?!ARGOCD_)([\w-]+)\/[^$]*$/;
 
@@ -154,6 +156,8 @@ function checkValueFiles(
       return placeAtEntry({ code: 'missing-reference', message, hint });
     }
     try {
+      // `chart` matters only for entries without a `$ref`, so any directory will do. `confine`
+      // throws if the file is outside the repository.
       const file = context.repository.confine(
         resolveValuesFile(entry, { chart: root, root, isOptional }, application, context),
       );
@@ -163,7 +167,8 @@ function checkValueFiles(
         : [];
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      // Without a `mistake`, the file is only out of reach, as in another repository.
+      // `mistake` is set if the file is missing. Otherwise, the file cannot be read here, as when
+      // it is in another repository.
       return error.mistake === undefined ? [] : placeAtEntry(describeMissingPath(error.mistake));
     }
   });

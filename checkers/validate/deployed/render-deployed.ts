@@ -5,8 +5,8 @@
 // There are three stages:
 // 1. The clusters. Each starts at an entrypoint such as `clusters/prod` (see entrypoints.ts), and
 //    consists of deliveries: Flux or Argo CD objects, each with the manifests that it applies.
-// 2. The root kustomizations, which no other includes, that have `helmCharts`, unless a delivery
-//    has already built them.
+// 2. The root kustomizations that have `helmCharts`, unless a delivery has already built them. A
+//    root is a kustomization that no other includes.
 // 3. The charts of the repository, with their own values files.
 //
 // A run on a few files, such as `validate apps/web`, skips what those files cannot affect.
@@ -51,8 +51,8 @@ interface Options extends RunContext {
   /** The files and directories to check. */
   readonly paths: readonly string[];
   /**
-   * The paths that the user has named. A chart that one of them names gets a warning for each part
-   * that was not checked. The default is `paths`.
+   * The arguments that the user has typed. If one of them is a chart or a file in it, that chart
+   * gets a warning for each part that was not checked. The default is `paths`.
    */
   readonly namedPaths?: readonly string[];
   readonly run: Run;
@@ -106,9 +106,11 @@ class RepositoryRenderer {
       charts: openRemoteCharts(run, results),
       cache,
       secrets,
+      // Helm must not fetch a URL in a chart's values.schema.json. Downloads of charts are
+      // separate.
       isOffline: true,
-      // A file that Git ignores is in no commit, so Flux and Argo CD do not see it. A tracked file
-      // may match `.gitignore` too, but the survey lists such a file.
+      // A file that Git ignores is in no commit, so Flux and Argo CD do not see it. A file that is
+      // tracked although it matches `.gitignore` is in the survey, and so is not local only.
       isLocalOnly: (file) => !surveyedFiles.has(file) && isIgnoredByGit(file),
       signal,
     };
@@ -137,7 +139,8 @@ class RepositoryRenderer {
   async render(): Promise<void> {
     await this.#renderClusters();
     const roots = (this.#survey.index?.listTrees() ?? []).filter((it) => !it.top.isComponent);
-    // A chart that a kustomization gives values to need not be valid with its defaults alone.
+    // A kustomization gives the charts in its `helmCharts` their values. Marking those charts keeps
+    // `renderLocalCharts` from checking them with their defaults alone.
     for (const chart of roots.flatMap(listChartEntries)) this.#charts.markDeclared(chart.localPath);
     await inParallel(roots, (root) => this.#renderRootWithCharts(root), maxParallelRenderers);
     await this.#charts.renderLocalCharts();
@@ -189,17 +192,19 @@ class RepositoryRenderer {
   }
 
   /**
-   * Returns the entrypoint's own objects. Each rendering starts one cluster. There is usually one,
-   * but a chart has one for each set of values, such as `values-dev.yaml` and `values-prod.yaml`. A
-   * failed build is not reported here, because the ordinary check of the kustomization reports it.
+   * Renders the entrypoint's own objects. There is usually one rendering, but a chart has one for
+   * each set of values, such as `values-dev.yaml` and `values-prod.yaml`. Each rendering starts a
+   * cluster of its own. A failed build is not reported here, because the kustomization is also
+   * checked as a root, which reports the failure.
    */
   async #renderEntrypoint(entrypoint: Entrypoint): Promise<Rendering[]> {
     if (entrypoint.type === 'chart') return this.#charts.renderEntrypoint(entrypoint.directory);
     if (entrypoint.type === 'files') return [this.#readWithoutBuild(entrypoint.files)];
     const { directory: path } = entrypoint;
     const resources = entrypoint.type === 'root' ? entrypoint.tree.resources : [];
-    // If a root's only deliveries are HelmReleases, and the run has no chart to render them with,
-    // the report only lists them as not rendered. That needs no build.
+    // For a root, `leadsToDeliveries` is false if its only deliveries are HelmReleases and the run
+    // has no chart to render them with. The report then only lists them as not rendered, which
+    // needs no build.
     if (entrypoint.type === 'root' && !this.#collector.leadsToDeliveries(entrypoint.tree))
       return [this.#readWithoutBuild(resources)];
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);
@@ -246,6 +251,7 @@ class RepositoryRenderer {
     if (trees.length === 0)
       for (const { position } of delivery.manifests)
         if (position) this.#results.markRendered(position.file);
+    // `locations` are the paths in the repository from which the delivery was rendered.
     const hasRenderedPaths = locations.length > 0;
     const wasSkipped = !hasRenderedPaths && omissions.some((it) => it instanceof Unaffected);
     // A delivery that no selected file affects may still have been built, to find further
@@ -277,6 +283,7 @@ class RepositoryRenderer {
         reportNotRendered(getString(fields, 'name'), new RemoteSource('it is remote'));
       return;
     }
+    // The root is built as it is, so the overlay adds no fields.
     const overlay = { path, entries: [path], fields: {}, helm: this.#charts.capabilities };
     try {
       const build = await renderOverlay(overlay, {

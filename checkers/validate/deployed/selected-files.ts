@@ -18,13 +18,14 @@ export class SelectedFiles {
   readonly #namedPaths: readonly string[];
 
   constructor(
-    { repository, selectedFiles, isSearched }: SurveyedRepository,
+    { repository, selectedFiles, isSearched: isRootNamed }: SurveyedRepository,
     paths: readonly string[],
   ) {
-    this.hasAll = isSearched;
+    this.hasAll = isRootNamed;
     this.#repository = repository;
-    // A chart that an argument names is checked more strictly than one that a search has found.
-    // `validate .` is a search, even if the whole repository is one chart.
+    // A chart that an argument names gets a warning for each part that was not checked, unlike a
+    // chart that is only found below an argument. `.` is left out, so that `validate .` names no
+    // chart, even if the whole repository is one.
     this.#namedPaths = paths.filter((path) => relative('.', path) !== '').map(realPathOf);
     // If symbolic links give a file several names, the reversed order lets the first name win.
     for (const name of selectedFiles.toReversed()) {
