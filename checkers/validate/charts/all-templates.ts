@@ -73,8 +73,8 @@ const maxRenderingsPerRound = 20;
 const reportedCodes = ['unknown-field', 'wrong-type', 'unknown-kind', 'not-an-object'];
 
 /**
- * Whether a mistake is of a kind that samples do not cause. An invalid value counts only if it has
- * a fix, as `tcp` has in `TCP`, because a sample is not that close to a valid value.
+ * Whether a mistake is of a kind that samples do not cause. An invalid value counts only if the
+ * check suggests a fix, such as `TCP` for `tcp`. No sample is that close to a valid value.
  */
 const isReportable = ({ code, fixes }: Diagnostic): boolean =>
   reportedCodes.includes(code) || (code === 'invalid-value' && fixes !== undefined);
@@ -86,19 +86,22 @@ const isReportable = ({ code, fixes }: Diagnostic): boolean =>
 const isWrittenOut = ({ excerpt = [] }: Diagnostic): boolean =>
   excerpt.some(({ mark, text }) => mark !== undefined && !text.includes('{{'));
 
-/** Like `isReportable`, this rules out false alarms, but only once the mistake's cause is known. */
+/**
+ * Whether a mistake that has passed `isReportable` may still be a false alarm, now that it has been
+ * placed at its cause. It may come from a value that no sample has filled in, or from a sample.
+ */
 const mayComeFromSample = (placed: Diagnostic): boolean =>
   hasFact(placed, 'from-missing-value') ||
   (placed.code === 'invalid-value' && !isWrittenOut(placed));
 
 /**
  * Whether Helm has failed because a template misspells a value, includes an unknown named template,
- * or does not reach a built-in object such as `.Release`. No sample can cause that.
+ * or reads a built-in object wrongly, as in `.Releas.Name`. No sample can cause that.
  */
 const isWrongName = (failure: Failure, error: string, values: CaseValues): boolean =>
   failure.isMisspelled === true || missesBuiltInObject(error, values) || unknownHelper.test(error);
 
-/** Adds the command, and the tag for which findings/filters.ts makes the finding a warning. */
+/** Adds the command, and the fact by which findings/filters.ts makes the finding a warning. */
 const asGenerated = (diagnostic: Diagnostic, command: string): Diagnostic =>
   withFact({ ...diagnostic, command }, 'from-generated-values');
 
@@ -120,7 +123,8 @@ export class AllTemplates {
     this.#deps = deps;
     this.#templates = readTemplates(start.input.chart);
     this.#checkedTexts = new Set(start.documents.map(({ document }) => document.text));
-    // A sample may end up in a Secret, and reports would then hide that word everywhere.
+    // Reports hide the values of Secrets wherever they occur. The word `sample` is exempted,
+    // because a template may print it into a Secret.
     deps.context.secrets.addPublicWords([sampleText]);
   }
 
@@ -132,7 +136,8 @@ export class AllTemplates {
       const edits = listValueEdits(round, input.chart, values, this.#templates);
       const maxRenderings = this.#renderings.size + maxRenderingsPerRound;
       kept = await this.#keepRenderable(kept, edits, maxRenderings);
-      // Even without an edit, the output may be new if the chart asks for the API of a CRD.
+      // Even without an edit, the output may be new if the chart looks up a CRD in `.Capabilities`,
+      // because the constructor has claimed that all CRDs exist.
       const mayHaveNewOutput = kept.length > 0 || input.prepared.askedApis.names.length > 0;
       if (mayHaveNewOutput) this.#addObjects(await this.#render(kept), kept);
     }
@@ -158,6 +163,7 @@ export class AllTemplates {
     const all = [...kept, ...edits];
     const { error, isAborted = false } = await this.#render(all);
     if (error === undefined) return all;
+    // Helm has timed out or crashed. Bisecting would repeat that, so all of `edits` are given up.
     if (isAborted) return kept;
     if (edits.length === 1) {
       await this.#addFailure(error, kept, edits);
@@ -201,8 +207,8 @@ export class AllTemplates {
   }
 
   /**
-   * Describes a rendering with generated values. It is partial and optional, so a value that is
-   * still missing causes neither an error nor a warning.
+   * Describes a rendering with generated values. A value that is still missing causes no error
+   * (`isPartial`), and no warning that the chart was not checked (`isOptional`).
    */
   #caseOf({ run }: ChartRendering): ChartCase {
     return {
@@ -230,10 +236,14 @@ export class AllTemplates {
       values,
       context.repository.kustomizations.sources,
     );
+    // The chart is rendered without a dependency or without its parent, which may be the cause.
     if (this.#start.chartCase.lacksChart === true && mayNeedOtherChart(error, chartCase.run.chart))
       return;
+    // The other types, such as an old Helm or an invalid values file, are no mistakes of a
+    // template.
     if (explanation.type !== 'bad-output' && explanation.type !== 'failed') return;
-    // Invalid YAML is the template's fault. Any other failure counts only if it is a wrong name.
+    // Output that is invalid YAML (`bad-output`) is always the template's fault. Any other failure
+    // may come from the sample, unless the template uses a wrong name.
     if (explanation.type === 'failed' && !isWrongName(explanation, error, values)) return;
 
     const at = this.#locate(error);
@@ -264,7 +274,10 @@ export class AllTemplates {
     });
   }
 
-  /** Has the new objects of a rendering checked. Their mistakes pass through `#placeMistakes`. */
+  /**
+   * Adds an input for each object of a rendering that has not been checked yet. `#placeMistakes`
+   * later filters the mistakes of these inputs.
+   */
   #addObjects(rendering: ChartRendering, edits: Edits): void {
     if (rendering.error !== undefined) return;
     const adapt = (input: Input, written: SourceField): Input | undefined => {
@@ -278,7 +291,8 @@ export class AllTemplates {
   }
 
   /**
-   * Returns the new mistakes of an object that no sample causes, with their places and commands.
+   * Keeps those of an object's mistakes that are new and that no sample can have caused. Each gets
+   * its place, and a command that reproduces it.
    */
   async #placeMistakes(
     { input, template, edits }: GeneratedObject,

@@ -49,7 +49,8 @@ interface ValuesSource {
 }
 
 /**
- * A scalar, a list or a map in the values. A map has only the keys that its own source gives it.
+ * A scalar, a list or a map in the values. A map is as one source has it, and is not merged with
+ * the maps that other sources have at the same path.
  */
 export interface ChartValue {
   /** The path below `.Values` of the top chart. */
@@ -70,7 +71,7 @@ export const isUnknown = (it: ChartValue | undefined): boolean =>
 export class CaseValues {
   readonly #run: HelmRun;
   readonly #findInline: (path: FieldPath) => SourceField | undefined;
-  readonly #isSetByAnyCase: (path: FieldPath) => boolean;
+  readonly #isSetByKnownFile: (path: FieldPath) => boolean;
   readonly #scopes: readonly Scope[];
   /** The sources in order of precedence, the highest first. */
   readonly #sources: readonly ValuesSource[];
@@ -86,7 +87,7 @@ export class CaseValues {
   ) {
     this.#run = run;
     this.#findInline = findInline;
-    this.#isSetByAnyCase = (path) =>
+    this.#isSetByKnownFile = (path) =>
       knownValuesFiles
         .flatMap((file) => files.documentsOf(file))
         .some((content) => fieldAt(content, ...path).value !== undefined);
@@ -116,8 +117,8 @@ export class CaseValues {
   }
 
   /**
-   * Returns the value at a path from the source with the highest precedence. With `isDefault`, only
-   * the defaults are searched.
+   * Returns the value at a path from the source with the highest precedence. With
+   * `isDefault: true`, only the defaults are searched.
    */
   find(path: FieldPath, { isDefault = false } = {}): ChartValue | undefined {
     for (const source of this.#sources) {
@@ -184,13 +185,14 @@ export class CaseValues {
 
   /**
    * Returns the existing value that a path probably misspells, such as `image` for `imgae.tag`. A
-   * path is not misspelled if another values file of the chart sets it.
+   * path is not misspelled if any of the chart's values files (`knownValuesFiles`) sets it, even
+   * one that this case does not use.
    */
   findIntended(path: FieldPath): ChartValue | undefined {
     const missingKeyIndex = path.findIndex(
       (_, end) => this.find(path.slice(0, end + 1)) === undefined,
     );
-    if (missingKeyIndex < 0 || this.#isSetByAnyCase(path)) return undefined;
+    if (missingKeyIndex < 0 || this.#isSetByKnownFile(path)) return undefined;
     const parent = path.slice(0, missingKeyIndex);
     const siblings = this.list().filter(
       (it) => it.path.length === missingKeyIndex + 1 && isWithin(it.path, parent),
@@ -253,7 +255,8 @@ interface Scope {
 const maxSubchartDepth = 4;
 
 /**
- * Returns a chart, followed by its subcharts at all levels, except for those in archives.
+ * Returns a chart, followed by its subcharts and theirs in turn, except for those in archives. The
+ * subcharts of a chart that is nested deeper than `maxSubchartDepth` are left out.
  * @param prefix The path of the chart's own values, which is empty for the top chart.
  */
 export function listScopes(chart: string, prefix: FieldPath): Scope[] {

@@ -90,8 +90,7 @@ export const findUnknownHooks = (
 
 /**
  * Warns about each dependency that `validate` could render the chart with, but for which the user's
- * own `helm dependency build` would fail.
- *
+ * own `helm dependency build` would fail, as when Chart.lock is out of date.
  */
 export const findRefusedDependencies = (
   outdated: readonly OutdatedDependency[],

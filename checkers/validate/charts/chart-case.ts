@@ -58,7 +58,6 @@ export interface ChartCase {
   /**
    * Whether the case is rendered without a chart that may supply named templates or values: a
    * dependency that is not available, or the parent of a chart that is a dependency itself.
-   *
    */
   readonly lacksChart?: boolean;
 }

@@ -81,7 +81,10 @@ interface ChartObject {
   readonly chartCase: ChartCase;
   /** The document in Helm's output. Its `file` is the template. */
   readonly written: SourceField;
-  /** The applied document, which differs if kustomize has changed the object. */
+  /**
+   * The document that would be applied. It differs from `written` if kustomize has changed the
+   * object, in a post-renderer or in a kustomization with `helmCharts`.
+   */
   readonly document: ParsedDocument;
   /**
    * If kustomize has changed the object, returns the origin of a field of `document`: an edit such
@@ -99,7 +102,8 @@ export class ChartChecks {
   /** The keys (`mistakeKeyOf`) of the mistakes so far, which --all-templates must not repeat. */
   readonly foundMistakes = new Set<string>();
   /**
-   * Caches the results of valid built-in objects by their text, because cases share most objects.
+   * Caches the results of valid objects by their text, because cases share most objects. Custom
+   * resources are left out, because their results depend on which CRDs have been loaded.
    */
   readonly #validObjects = new Map<string, FileResult>();
   #helmVersion: Promise<number> | undefined;
@@ -178,6 +182,7 @@ export class ChartChecks {
     trees: readonly SelectedTree[],
     owner: KubeObject | undefined,
   ): void {
+    // A tree records each `helmCharts` field as a build blocker, because building it runs Helm.
     const selected = trees.find(({ tree }) =>
       tree.buildBlockers.some(({ at }) => fieldNameOf(at) === 'helmCharts'),
     );
@@ -213,14 +218,15 @@ export class ChartChecks {
       const { chartCase, written } = object;
       this.#markRendered(chartCase);
       this.#deps.results.usedTemplates.add(realPathOf(written.file));
-      // The report counts an object once, however many cases render it. Its name differs between
-      // releases, so its ID says instead that it is, for example, the second Service of a template.
+      // The report counts an object once, however many cases render it. The name may differ between
+      // cases, so `objectId` has the template, the kind and a number, as for its second Service.
       const templateAndKind = `${written.file}\n${getString(written.value, 'kind')}`;
       const ordinal = (counts.get(templateAndKind) ?? 0) + 1;
       counts.set(templateAndKind, ordinal);
       const input = this.#createInput(object, {
         objectId: `${templateAndKind}\n${ordinal}`,
-        // --all-templates records its own mistakes, once it has seen that they are new.
+        // Only --all-templates passes `adapt`. It adds to `foundMistakes` itself, after it has
+        // looked there to see whether a mistake is new.
         recordsMistakes: adapt === undefined,
       });
       const adapted = adapt === undefined ? input : adapt(input, written);
@@ -264,8 +270,8 @@ export class ChartChecks {
 
   /**
    * Whether to check an object again as a server-side apply. Helm 4 installs that way, which turns
-   * the warning for a repeated variable or port into an error. To save time, Helm is asked for its
-   * version only if the object has a warning.
+   * the warning for a repeated environment variable or port into an error. To save time, Helm is
+   * asked for its version only if the object has a warning.
    */
   async #needsServerSideCheck({ owner, tree }: ChartCase, { diagnostics }: FileResult) {
     // With Flux, Argo CD or kustomize, the user's own Helm does not install the chart.
@@ -300,6 +306,7 @@ export class ChartChecks {
     const result = checkDocument(name, document, catalog, {
       ...options,
       cache: undefined,
+      // Helm would apply each document, so one that looks unlike a manifest is checked too.
       isListed: true,
       locate: (problem, diagnostic) => {
         const found = withPlaceholderFact(problem, diagnostic);
@@ -356,7 +363,8 @@ export class ChartChecks {
     const { chartCase } = object;
     const placement = this.cases.placementOf(chartCase);
     const cause = await placement.findCause(mistake);
-    // The faulty line reads a value with a placeholder such as `${NAME}`.
+    // `unknown` means that the faulty line reads a value with a placeholder such as `${NAME}`. The
+    // fact `from-missing-value` keeps the error out of the report.
     if (cause.input === 'unknown') return [withFact(found, 'from-missing-value')];
     const { text, firstLine } = mistake.written.document;
     const outputLine = text.split('\n')[mistake.line - firstLine] ?? '';
@@ -415,6 +423,7 @@ export class ChartChecks {
     for (const written of outputs) {
       const { document } = written;
       const problems = new Map<Diagnostic, Problem>();
+      // These errors can make Helm's parser fail. Others, such as an unknown field, cannot.
       const found = this.#check(file, document, catalog, {}, problems).diagnostics.filter(
         (it) => isError(it) && ['syntax', 'wrong-type', 'not-an-object'].includes(it.code),
       );

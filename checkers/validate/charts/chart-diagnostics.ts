@@ -2,7 +2,8 @@
 // of a mistake in that output, and the functions here rewrite its diagnostic to point at the cause:
 // `atTemplate` at a line of a template, and `atValue` at a value, such as `type: Clusterip` in
 // values.yaml. They also choose the lines that the report quotes (the excerpt), without showing
-// credentials. The functions at the end deal with repetitions.
+// credentials. The functions at the end handle repeated YAML keys, and mistakes that are found
+// several times.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -20,8 +21,9 @@ import { textOf, type TemplateLine } from './template-text.js';
 export type Namer = (file: string) => string;
 
 /**
- * A `Locator` asks this to decide whether to hide text because of a Secret elsewhere in the file.
- * The answer here is always no, so only the document with the mistake decides.
+ * A `Locator` finds the range and the excerpt of a field. It calls this function to ask whether
+ * another document of the same file is a Secret, which would make it hide more of the excerpt. The
+ * answer is always no, so only the document with the mistake decides what is hidden.
  */
 const isInSecretFile = (): boolean => false;
 
@@ -87,6 +89,7 @@ export function atValue(
     fixes = [],
   } = locatorOf(at).atFieldWithFixes(
     { code, message, path: at.path, isAtKey: problem?.isAtKey === true, changes },
+    // The field is in no Kubernetes object, and `at.path` starts at the root of the document.
     { object: {}, path: [] },
   );
   const placed = { file, range, ...withoutPlace(diagnostic) };
@@ -111,8 +114,8 @@ const flowCollection = /[{[].*,/;
 
 /**
  * Removes the lines of an excerpt that may show another value, which could be a credential. Of the
- * context, only keys without a value remain, such as `service:`. If the marked line itself has
- * several values, there is no excerpt.
+ * lines around the faulty one (which has the `mark`), only keys without a value remain, such as
+ * `service:`. If the faulty line itself has several values, there is no excerpt.
  */
 function withoutOtherValues(excerpt: Diagnostic['excerpt'] = []): Diagnostic['excerpt'] {
   const shown = excerpt.filter(({ mark, text }) =>
@@ -136,8 +139,8 @@ const withoutIndexes = (text: string): string => text.replaceAll(/\[\d+\]/g, '')
 
 /**
  * Merges the warnings that differ only in a list index. A template line inside `{{ range }}` causes
- * its warning once for each item, but is only one mistake. Errors are all kept, because each is its
- * own key.
+ * its warning once for each item, but is only one mistake. Errors are never merged: `uniqueBy`
+ * compares them by identity.
  */
 export const withoutRepeatedWarnings = (placed: readonly Diagnostic[]): Diagnostic[] =>
   uniqueBy(placed, (it) =>
@@ -147,7 +150,6 @@ export const withoutRepeatedWarnings = (placed: readonly Diagnostic[]): Diagnost
 /**
  * Returns a key that is equal for the same mistake in different renderings of a template. It leaves
  * out what depends on the values: the object's name, the message and list indexes.
- *
  */
 export const mistakeKeyOf = ({ file, code, object, field = '' }: Diagnostic): string =>
   [file, code, object?.kind, withoutIndexes(field)].join('\n');

@@ -68,7 +68,8 @@ export class ChartFailures {
 
   /**
    * Reports that Helm has failed for a case.
-   * @param isAborted Whether Helm was ended before it could name a cause, as in an endless loop.
+   * @param isAborted Whether Helm has timed out or crashed, as in an endless loop. Its error then
+   *   names no cause, so it is never excused as a missing value.
    */
   addFailedCase(
     chartCase: ChartCase,
@@ -89,6 +90,7 @@ export class ChartFailures {
         return;
       case 'bad-values': {
         const { file, document } = explanation.content;
+        // Any value in the file may be a credential, so the excerpt shows none.
         const locator = Locator.forSecret(nameOf(file), document);
         for (const it of explainSyntax(document, locator).diagnostics)
           this.#checks.addFinding(chartCase, it);
@@ -98,8 +100,9 @@ export class ChartFailures {
         this.#addBadOutput(chartCase, explanation);
         return;
       case 'failed':
-        // A missing dependency is reported separately. A chart that lacks its parent is also
-        // checked through that parent.
+        // The failure is not reported if it may come from rendering the chart without a dependency
+        // or without its parent chart (`lacksChart`). A missing dependency has a warning of its
+        // own, and a chart with a parent is also checked as a part of that parent.
         if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
         if (!isAborted && mayPassWithFurtherValues(explanation, chartCase)) {
           this.#checks.unchecked.addNotRendered(run.chart, new NeedsValues(), chartCase);
@@ -123,6 +126,7 @@ export class ChartFailures {
       message,
     };
     this.#checks.addFinding(chartCase, failure, async (result, catalog) => {
+      // A template inside a `.tgz` archive has no line to point at, so Helm's message stays.
       if (isArchive(file)) return result;
       const found = await this.#checks.findUnreadable(chartCase, file, catalog);
       return found === undefined ? result : resultOf(found);
@@ -173,9 +177,8 @@ export class ChartFailures {
       stringOrEmpty(value).endsWith(basename(file));
     const [path = ['spec']] = findPaths(chartCase.owner?.['spec'], ['spec'], namesFile);
     const message = `the values file ${this.#deps.selected.nameOf(file)} does not exist`;
-    // A file that Git ignores may be created before the deployment, and a name such as
-    // `values-${ENV}.yaml` is filled in then. Neither is a mistake.
-    //
+    // A pipeline may create a file that Git ignores, or fill in a name such as
+    // `values-${ENV}.yaml`, before it deploys. So neither is a mistake.
     if (isIgnoredByGit(file) || hasPlaceholder(file))
       this.#checks.unchecked.addNotRendered(
         chartCase.run.chart,

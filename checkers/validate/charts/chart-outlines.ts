@@ -32,10 +32,7 @@ export class ChartOutlines {
     return outline.find(document.text.split('\n'), indexInDocument);
   }
 
-  /**
-   * Returns the lines of `{{ define "NAME" }}` from the chart or a subchart, or none.
-   *
-   */
+  /** Returns the lines of `{{ define "NAME" }}` from the chart or a subchart, or none. */
   #findHelper(name: string): TemplateLine[] {
     this.#templates ??= listScopes(this.#chart, []).flatMap((it) => readTemplates(it.directory));
     const definitions = this.#templates

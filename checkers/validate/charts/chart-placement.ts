@@ -125,6 +125,8 @@ export class ChartPlacement {
     const input = await this.#findMissingInput(mistake, output, line);
     const value =
       this.#findValueOfWrongType(line) ?? (await this.#findCausingValue(mistake, output, line));
+    // The search below is for text that a helper adds to a field's content. It is skipped if an
+    // action has printed the whole line, because that action is then the best known place.
     if (value !== undefined || isInsertedLine(output)) return { line, value, input };
 
     // No value is at fault, so the mistake is in the line or in a helper that it includes.
@@ -141,7 +143,10 @@ export class ChartPlacement {
     };
   }
 
-  /** Decides whether an empty or an unknown value causes the mistake, and tests an empty one. */
+  /**
+   * Decides whether an empty value, or one with a placeholder, causes the mistake. An empty value
+   * is blamed unless a test rendering with a sample in its place prints the same faulty line.
+   */
   async #findMissingInput(
     mistake: OutputMistake,
     output: OutputLine,
@@ -189,7 +194,10 @@ export class ChartPlacement {
     );
   }
 
-  /** Returns a value that the line reads, and whose type differs from that of its default. */
+  /**
+   * Returns a value that the line reads, and whose type differs from that of its default. A null
+   * does not count, because it is treated as an empty value.
+   */
   #findValueOfWrongType(line: TemplateLine): ChartValue | undefined {
     return this.values
       .listPathsIn(textOf(line), line.template)
@@ -211,6 +219,8 @@ export class ChartPlacement {
     if (values.some(isUnknown)) return 'unknown';
     const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
     const hasFallback = /\bdefault\b/.test(textOf(line));
+    // With `| default "a"`, an empty value prints the fallback, so only the field's content can
+    // tell.
     if (readsEmpty && !hasFallback) return 'empty';
     if (problem === undefined) return undefined;
     const printing = { line, isInserted: isInsertedLine(output), readsEmpty };
@@ -224,6 +234,7 @@ export class ChartPlacement {
     line: TemplateLine,
   ): Promise<ChartValue | undefined> {
     const isInserted = isInsertedLine(output);
+    // A syntax error has no field to compare the values with, and a line without `{{` reads none.
     if (problem === undefined || !textOf(line).includes('{{')) return undefined;
     const suspects = listSuspects(written.value, problem, this.values.list(), {
       text: textOf(line),
@@ -251,7 +262,7 @@ export class ChartPlacement {
       return lines.some((it) => it.includes(probe));
     }
     // A scalar is replaced. The faulty line is counted, because the output may have equal lines
-    // that come from other values. An empty output means that Helm has failed, and shows nothing.
+    // that come from other values. An empty output proves nothing, because Helm may have failed.
     const changed = await render(this.values.withValue(path, otherThan(value, probe)));
     const countFaulty = (lines: readonly string[]): number =>
       lines.filter((it) => it === document.lines[index]).length;
@@ -294,10 +305,14 @@ function suggestsEmptyValue(
   const lines = isNullOrMissing && !isInserted ? line.template.blockAt(line.line) : [line];
   const templateText = lines.map(textOf).join('\n');
   if (!templateText.includes('{{')) return false;
-  // `web-` seems to lack a part, but does not if the line names all its values, and each is set.
+  // A text such as `web-` only looks incomplete. An empty value can be its cause only if the line
+  // names one, or may read one indirectly.
   if (!isEmpty(content ?? null)) return readsEmpty || indirectInput.test(templateText);
+  // The field exists but is empty, and an action has printed it.
   if (content !== undefined) return true;
-  // The field is missing. That depends on the values only if the template can print its key.
+  // The field is missing. Other values could add it if an action prints whole lines here, if the
+  // template has its key, as inside an `if`, or if its parent is null because nothing was printed
+  // below it.
   const hasKeyInTemplate = templateText.includes(`${String(path.at(-1))}:`);
   const isParentNull = memberAt(object, parentOf(path)) === null;
   return isInserted || hasKeyInTemplate || isParentNull;
@@ -310,10 +325,7 @@ function sampleLike(empty: Json): Json {
   return isJsonObject(empty) ? { sample: 'sample' } : '1';
 }
 
-/**
- * Returns another value: the opposite of a boolean, the next number, or else `text`.
- *
- */
+/** Returns another value: the opposite of a boolean, the next number, or else `text`. */
 export function otherThan(value: Json, text: string): Json {
   if (typeof value === 'boolean') return !value;
   return typeof value === 'number' ? value + 1 : text;

@@ -67,7 +67,10 @@ type Output = Pick<TemplateOutput, 'manifests' | 'directoryCrds' | 'documents'>;
 const noOutput: Output = { manifests: [], directoryCrds: [], documents: [] };
 
 interface CaseResult {
-  /** The case, if Helm has rendered it and its output must be checked. */
+  /**
+   * The case, if its output must be checked. It is absent if Helm has failed, or if no selected
+   * file affects the case.
+   */
   readonly chartCase?: ChartCase;
   readonly output: Output;
 }
@@ -107,13 +110,14 @@ export class ChartRenderer {
   readonly capabilities: Capabilities;
   readonly #deps: ChartRendererDeps;
   /**
-   * The charts to which a delivery or a kustomization's `helmCharts` gives values. Their defaults
-   * alone are no case, because the repository does not install them that way.
+   * The charts to which a delivery or a kustomization's `helmCharts` gives values. They are not
+   * checked with their defaults alone, because the repository does not install them that way.
    */
   readonly #declared = new Set<string>();
   /**
-   * The local charts that a HelmRelease takes from a tag or a commit. Its values are not used for
-   * the working copy of the chart, but may override a faulty default.
+   * The local charts that a HelmRelease takes from a tag or a commit. That version may differ from
+   * the working copy, so the working copy is not rendered with the HelmRelease's values. Those
+   * values may still override a faulty default.
    */
   readonly #pinned = new Set<string>();
   /** The charts whose own cases have been handled. */
@@ -171,7 +175,8 @@ export class ChartRenderer {
 
   /**
    * Renders the case of a delivery. A release that no selected file affects is not checked. It is
-   * still rendered if its templates have further deliveries, which a selected file may affect.
+   * still rendered if the chart's templates have Flux or Argo CD objects, because a selected file
+   * may affect what those deploy.
    */
   async #renderRelease(
     release: Release,
@@ -195,6 +200,7 @@ export class ChartRenderer {
     if (!isAffected && !hasDeliveries) return { output: noOutput };
     const input: ChartInput = {
       chart,
+      // Helm gets the unpacked directory in place of the downloaded archive, too.
       prepared: { ...release, path: release.chart === pulled?.archive ? chart : release.chart },
       name,
       namespace,
@@ -226,7 +232,8 @@ export class ChartRenderer {
 
   /**
    * Renders a chart whose templates have Flux or Argo CD objects, and that no delivery installs,
-   * such as an app of apps. The caller follows the deliveries of each result as one cluster.
+   * such as an app of apps. There is one result for each complete values file, or else one for the
+   * defaults. The caller treats each result as the entrypoint of a separate cluster.
    */
   async renderEntrypoint(chart: string): Promise<Rendering[]> {
     const outputs = await this.#renderOwnCases(chart, { isEntrypoint: true });
@@ -262,6 +269,7 @@ export class ChartRenderer {
     run.onProgress?.(`rendering all templates of ${portableNameOf(chart)}`);
     const candidates = this.#renderedCases.get(chart) ?? [];
     // The defaults of a chart that a delivery or `helmCharts` installs have not been rendered yet.
+    // They are tried only if Helm has rendered some case of the chart (`results.charts`).
     if (this.#declared.has(chart) && results.charts.has(chart)) {
       const input = inputOf(chart, await this.#prepare(chart), undefined);
       const output = await renderChart(input, 'helm', {
@@ -279,7 +287,7 @@ export class ChartRenderer {
   }
 
   /**
-   * Adds a chart's dependencies, apart from those that are not available.
+   * Prepares a chart for Helm by adding its dependencies. One that is not available is left out.
    * @throws NotRendered if the chart cannot be rendered, as when Helm is not installed.
    */
   #prepare(chart: string): Promise<PreparedChart> {
@@ -294,6 +302,7 @@ export class ChartRenderer {
   }
 
   #isLocalDependency(chart: string): boolean {
+    // `listWithDependencies` returns the chart itself first, and then its `file://` dependencies.
     this.#localDependencies ??= new Set(
       this.#deps.survey.charts.flatMap((it) => listWithDependencies(it).slice(1)),
     );
@@ -311,7 +320,8 @@ export class ChartRenderer {
 
   /**
    * Renders a chart with its defaults and with each of its values files. It returns the output of
-   * the cases that stand for a cluster: the complete values files, or without any the defaults.
+   * only those cases that stand for a cluster (see `renderEntrypoint`). These are the complete
+   * values files, or the defaults if the chart has no such file.
    * @param isEntrypoint Whether to render those cases even if no selected file affects them.
    */
   async #renderOwnCases(
@@ -320,8 +330,8 @@ export class ChartRenderer {
   ): Promise<Output[]> {
     const { context, selected, checks } = this.#deps;
     this.#done.add(chart);
-    // Reports hide the values of Secrets. A default password or user name often equals the chart's
-    // name, which they must still show.
+    // Reports hide the values of Secrets. The chart's name is exempted, because a default password
+    // or user name often equals it.
     context.secrets.addPublicWords([basename(chart)]);
     const valuesFiles = await findValuesFiles(chart, this.#deps);
     const isChartSelected = this.isSelected(chart);
@@ -364,7 +374,10 @@ export class ChartRenderer {
     }
   }
 
-  /** The defaults are no case if --each-values or a delivery says which values the chart gets. */
+  /**
+   * The defaults are left out if --each-values (`hasRequested`), a delivery or `helmCharts` says
+   * which values the chart gets.
+   */
   #listOwnCases(chart: string, { complete, partial, hasRequested }: ValuesFiles): OwnCase[] {
     const defaults: OwnCase[] =
       hasRequested || this.#declared.has(chart) ? [] : [{ type: 'defaults' }];
@@ -377,7 +390,8 @@ export class ChartRenderer {
 
   /**
    * Whether a delivery or `helmCharts` installs a chart, or a Flux or Argo CD file names its path,
-   * as an ApplicationSet does. The chart then gets values that its own cases lack.
+   * as an ApplicationSet does. The chart then gets values that its own cases lack. A file that
+   * names only the repository root, as with `path: ./`, does not count.
    */
   #isInstalledByRepository(chart: string): boolean {
     return (
@@ -404,6 +418,8 @@ export class ChartRenderer {
     const lacksParent = type === 'defaults' && isDependency;
     const description = {
       name: file && portableNameOf(file),
+      // A partial file often lacks values on purpose. The user gets a warning about that only after
+      // naming the file itself.
       isRequested: type === 'partial' && file !== undefined ? selected.isNamed(file) : isRequested,
       hasUnknownValues,
       isPartial,
@@ -421,7 +437,7 @@ export class ChartRenderer {
 
   /**
    * Runs Helm for one case. If the case `isChecked`, this reports a failure of Helm, and the
-   * warnings about the case as a whole. The caller has the single objects checked.
+   * warnings about the case as a whole. Checking each object of the output is left to the caller.
    */
   async #renderCase(
     description: Omit<ChartCase, 'run'>,

@@ -20,12 +20,13 @@ export function findCapabilities(catalog: KindCatalog, files: readonly string[])
     const patterns = listCrdPatterns(api);
     return crdTexts.some((text) => patterns.every((pattern) => pattern.test(text)));
   };
+  const kubernetesMinorVersion = catalog.release.name;
   return {
-    kubeVersion: `${catalog.release.name}.0`,
+    kubeVersion: `${kubernetesMinorVersion}.0`,
     apiVersions: [...new Set(builtInResources.flatMap(capabilitiesOf))],
     hasCrd,
-    // The user's cluster may have CRDs from elsewhere. If a chart calls `fail`, it is rendered
-    // again with all the APIs that it asks for.
+    // The user's cluster may have CRDs from elsewhere. So if `fail` or `required` stops a chart, it
+    // is rendered again with all the APIs that it looks up in `.Capabilities.APIVersions`.
     mayHaveOtherCrds: true,
   };
 }

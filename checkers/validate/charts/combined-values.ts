@@ -29,9 +29,10 @@ const maxOtherFiles = 4;
 const sharedName = /[-.](?:common|base|shared|global|defaults?)\.ya?ml$/;
 
 /**
- * Returns the error, with a hint and a fact (a tag for findings/filters.ts) if it disappears on top
- * of another values file. The error is later dropped if that file is named like a base. Otherwise
- * it becomes a warning, because the file may belong to another environment.
+ * Returns the error, with a hint and a fact added if another values file makes it disappear.
+ * Because of that fact, findings/filters.ts drops the error if the other file is named like a base,
+ * such as `values-common.yaml`. Otherwise it makes the error a warning, because the other file may
+ * belong to another environment.
  */
 export async function tryOnOtherValues(
   { diagnostic, written, path }: ValuesMistake,
@@ -57,6 +58,7 @@ export async function tryOnOtherValues(
     const values = [{ file, content: Buffer.from(readText(file)) }, ...run.values];
     const { stdout } = await runHelmTemplate({ ...run, values }, context);
     const objects = parseFields('', stdout).filter(isSameObject);
+    // If the object is gone, Helm has failed or the other file has disabled it, which is no fix.
     const isFixed = objects.length > 0 && !objects.some(hasMistake);
     if (!isFixed) continue;
     const hint = `it is valid only together with ${basename(file)}`;

@@ -76,7 +76,8 @@ export class EmptyDefaults {
 
   /**
    * Whether a marker in one of the parent's empty values appears in a field of the owner.
-   * @param readField Returns the field to compare, from the owner or from its marked variant.
+   * @param readField Returns the field to compare. It is called for the owner, and for the same
+   *   object as rendered with the marker.
    * @param extraPaths The values to try besides those that the owner's template names.
    */
   async #affects(
@@ -98,8 +99,8 @@ export class EmptyDefaults {
         (object) => isVariantOf(owner, object) && addsMarker(readField(object), readField(owner)),
       );
       if (!reachesField) continue;
-      // A parent that is not partial is itself deployed by another chart. Its value may be empty
-      // only if that chart has passed on an empty default.
+      // The topmost case is partial, so a parent that is not partial must have a parent of its own.
+      // The empty value is then excused only if it comes from an empty default of that grandparent.
       if (parentCase.isPartial === true || (await this.affectsValues(parentCase.owner, [path])))
         return true;
     }
@@ -150,7 +151,6 @@ const emptyOutputs = ['', '%!s(<nil>)'];
 /**
  * Whether the marker fills a gap in the original text, as in `values-.yaml`. If it replaces a text
  * instead, such as that of `default "prod"`, nothing was missing from the original.
- *
  */
 function addsMarker(variant: Json | undefined, original: Json | undefined): boolean {
   const text = stringOrEmpty(variant);

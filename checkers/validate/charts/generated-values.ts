@@ -109,6 +109,7 @@ export function listValueEdits(
     templates.flatMap(({ text }) => text.match(copiedValue) ?? []).join(' '),
   );
   const isCopied = (path: FieldPath): boolean => copiedPaths.some((it) => isSamePath(it, path));
+  // A value that `toYaml` copies is a map or a list, and only round 1 has samples of those types.
   const candidates = [...values.list(), ...(round === 1 ? listAbsent(copiedPaths, values) : [])];
   const edits = candidates.flatMap(({ path, value, isDefault }): ValueEdit[] => {
     if (!isDefault || !path.every(isPlainKey) || isOfDependency(path)) return [];
@@ -149,7 +150,6 @@ const isPlainKey = (key: string | number): key is string =>
 /**
  * Returns the two arguments that pass an edit to Helm, such as `--set` and `ingress.enabled=true`.
  * A number needs --set-json, which gives it the type that it would have in a values file.
- *
  */
 export function toSetFlag({ path, value }: ValueEdit): [flag: string, assignment: string] {
   const key = path.map((it) => it.replaceAll('.', '\\.')).join('.');

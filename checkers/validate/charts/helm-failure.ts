@@ -56,7 +56,7 @@ export interface Failure {
 const maxMessageLength = 300;
 
 /** `chart requires kubeVersion: <1.20 which is incompatible with Kubernetes v1.36.0` */
-const otherRelease = /^chart requires kubeVersion: (.*) which/;
+const unsupportedKubeVersion = /^chart requires kubeVersion: (.*) which/;
 /** `unknown flag: --skip-schema-validation` */
 const oldHelm = /^unknown flag: (\S+)/;
 /** `YAML parse error on web/templates/a.yaml: error converting YAML to JSON: …` */
@@ -85,7 +85,7 @@ export function explainHelmFailure(
   files: SourceFiles,
 ): Explanation {
   const text = error.replace(/\s*Use --debug flag.*/s, '');
-  const [, range] = otherRelease.exec(text) ?? [];
+  const [, range] = unsupportedKubeVersion.exec(text) ?? [];
   if (range !== undefined)
     return notRendered(`it needs Kubernetes ${range}; use --kubernetes-version`);
   const [, flag] = oldHelm.exec(text) ?? [];
@@ -118,6 +118,7 @@ export function explainHelmFailure(
  * Returns the template line that an error names, unless the template is inside an archive. Of
  * several positions, the last is the innermost helper (named template), where the action has
  * failed. For a deliberate failure, which is a call of `fail` or `required`, the first is used.
+ * Helm gives only one position then, and any other is part of the chart's own message.
  */
 function findFailedLine(text: string, templates: TemplateFiles): TemplateLine | undefined {
   const positions = [...text.matchAll(templatePosition)];
@@ -180,6 +181,7 @@ function explainSchemaFailure(text: string, values: CaseValues): Explanation {
   const { path, reason, isMissing } = complaint;
   // The schema of a subchart names a value without the subchart's key.
   const value = values.find(path) ?? values.list().find((it) => isSamePath(it.path.slice(1), path));
+  // A value is unknown if it has a placeholder such as `${NAME}`, which may become valid.
   if (isUnknown(value)) return notRendered('a value that its schema checks is unknown');
   const message = toMessage(
     `values.schema.json rejects ${path.join('.') || 'the values'}: ${reason}`,
@@ -204,9 +206,9 @@ const failedMember =
 export const unknownHelper = /no template "|template "[^"]*" not defined/;
 
 /**
- * Whether an action fails because it does not reach one of Helm's built-in objects, which no values
- * can correct. The name may be misspelled, as in `.Releas.Name`. Or `.` may not be the top-level
- * context, as for `.Values.a` inside a `range`.
+ * Whether an action fails because it reads one of Helm's built-in objects wrongly. No values can
+ * correct such a failure. The name may be misspelled, as in `.Releas.Name`. Or `.` may not be the
+ * top-level context, as for `.Values.a` inside a `range`.
  */
 export function missesBuiltInObject(error: string, values?: CaseValues): boolean {
   const [, memberOfNil, memberOfOtherType = ''] = failedMember.exec(error) ?? [];
@@ -219,6 +221,7 @@ export function missesBuiltInObject(error: string, values?: CaseValues): boolean
   const nilIndex = keys.lastIndexOf(memberOfNil) - 1;
   const nilKey = keys[nilIndex] ?? '';
   const isBelowValues = keys.slice(0, nilIndex).includes('Values');
+  // In `.Values.a.b`, the nil key `a` is a missing value, and `.Values` itself was found.
   if (isBelowValues) return false;
   if (builtInObjects.includes(nilKey)) return true;
   const resemblesBuiltIn = nilIndex === 0 && findMisspelled(nilKey, builtInObjects) !== undefined;
@@ -268,6 +271,7 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   // A `fail` on a line of its own may depend on any value, through the `if` around it.
   const readValues =
     isDeliberate && paths.length === 0 ? values.list() : paths.map((it) => values.find(it));
+  // A value with a placeholder such as `${NAME}` may work once it is filled in.
   if (readValues.some(isUnknown)) return notRendered('it fails with a value that is unknown');
 
   // The first suspect is a value of the wrong type, such as `image: nginx` for `.Values.image.tag`.
@@ -281,7 +285,9 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
     return { ...failure, at: retyped.locate(), lacksValue };
   }
 
-  // The next is a typo: the template reads `imgae` and the values have `image`, or the reverse.
+  // The next is a typo: the template reads `imgae` and the values have `image`, or the reverse. A
+  // deliberate failure is not taken for a typo, because the chart's author expects that key to be
+  // missing at times.
   const similar = paths.map((path) => values.findIntended(path)).find((it) => it !== undefined);
   if (similar !== undefined && !isDeliberate) {
     const at = isTypoInValues(similar, line.template, values) ? similar.locate() : undefined;
@@ -310,8 +316,8 @@ function withCaller(failure: Failure, text: string): Failure {
 }
 
 /**
- * A template and the values spell a key differently. The typo is in the values if the template has
- * its own spelling more than once, and never that of the values.
+ * Decides where the typo is if, for example, a template reads `image` and the values have `imgae`.
+ * It is in the values if the template reads `image` more than once, and never `imgae`.
  */
 function isTypoInValues(value: ChartValue, template: TemplateText, values: CaseValues): boolean {
   const readPaths = template.lines.flatMap((it) => values.listPathsIn(it, template));

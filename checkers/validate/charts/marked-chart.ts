@@ -91,6 +91,7 @@ export class MarkedChart {
     const templates: TemplateText[] = [];
     for (const name of listTemplates(copy)) {
       const position = files.locate(toSourceName(name));
+      // A template that the user has only inside an archive is not marked.
       if (!isTemplateFile(position)) continue;
       templates.push(new TemplateText(realPathOf(position.file), readText(position.file)));
       const isHelperFile = basename(name).startsWith('_');
@@ -198,8 +199,9 @@ const insertingAction = /\{\{.*\b(?:toYaml|toJson|include|template|tpl|n?indent)
  *
  * The markers around the line narrow the search. If the nearest marker above is from line 10 of a
  * template, and that template's next marker is from line 14, the action is in lines 10 to 13. If
- * those lines have no fitting action, the search goes on with the next template or helper above. A
- * line that has a marker itself can only have been inserted from another template or helper.
+ * those lines have no fitting action, the search goes on with the nearest marker above that is from
+ * another template or helper. If the line has a marker itself, as one from a helper does, the
+ * search skips that helper or template and looks for the `include` in its caller.
  */
 export function findInsertingAction({ document, index }: OutputLine): TemplateLine | undefined {
   const { sources, lines } = document;

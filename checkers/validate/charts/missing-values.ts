@@ -33,16 +33,21 @@ const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
   isJsonObject(value) &&
   !isEmpty(value);
 
-/** Whether a mistake comes from a value that another values file or an absent chart may supply. */
+/**
+ * Whether a mistake comes from a value that may be supplied by another values file, or by a
+ * dependency or parent chart without which the case was rendered (`lacksChart`).
+ */
 export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase): boolean {
   const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
   if (value !== undefined && isGivenItem(value)) return false;
-  if (input === 'empty') return isPartial || lacksChart;
+  const isFromEmptyValue = input === 'empty';
+  if (isFromEmptyValue) return isPartial || lacksChart;
   if (!isPartial || value === undefined) return false;
-  // The value is not empty, but may still be meant to be replaced. If other cases check the chart,
-  // a default such as `port: 0` stands for the number that they give.
+  // The value is not empty, but may still be meant to be replaced. If other cases check the chart
+  // (`isOptional`), a default such as `port: 0` is taken to mean that each of them sets a port.
   const isUnsetNumber = value.value === 0 && chartCase.isOptional === true;
-  // The repository installs the chart with further values, as through an ApplicationSet.
+  // A default may never be used if the repository installs the chart with values that `validate`
+  // does not know, as through an ApplicationSet.
   const mayBeOverridden = hasUnknownValues && value.isDefault;
   // A dummy is a text such as `CHANGE_ME`.
   return isUnsetNumber || mayBeOverridden || dummyValue.test(stringOrEmpty(value.value));
@@ -50,7 +55,8 @@ export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase
 
 /**
  * Whether the faulty line of Helm's output has a placeholder from a values file, such as `$HOST`. A
- * pipeline replaces the placeholder before Helm runs, which cannot correct an unknown field.
+ * pipeline is expected to replace it before Helm runs. An unknown field is never excused, because
+ * its key stays wrong whatever the value becomes.
  */
 export function needsSubstitution(
   { code }: Diagnostic,
@@ -101,15 +107,17 @@ export function findMissingDependency(
 }
 
 /**
- * Returns the paths of the values that may cause an error because they are empty or lack a part, as
- * `.example.com` does. empty-defaults.ts then tests whether a parent chart has left them so.
+ * Returns the paths of the values that may have caused an error. If another chart renders the
+ * case's Application, empty-defaults.ts then tests whether these values come from an empty default
+ * of that chart, as `host: .example.com` may come from `host: {{ .Values.name }}.example.com`.
  */
 export function listCausingPaths(
   { value, input, line }: Cause,
   { written, problem }: OutputMistake,
   values: CaseValues,
 ): FieldPath[] {
-  // An unknown field is wrong whatever its content is.
+  // `value` is the value at fault, if one was found. It is ignored for an unknown field, whose key
+  // is wrong whatever the value is.
   if (value !== undefined && problem?.code !== 'unknown-field') return [value.path];
   if (input !== 'empty' || line === undefined) return [];
   const namedPaths = values.listPathsIn(textOf(line), line.template);

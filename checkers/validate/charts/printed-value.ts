@@ -2,7 +2,7 @@
 // For example, the output has `resources.limits.memory: 1.2Gi`, from the line
 // `{{- toYaml .Values.resources | nindent 12 }}`. The search narrows the values down in steps:
 //
-// 1. It takes the values that equal the content, `1.2Gi`, and whose key the line can have used.
+// 1. It takes the values that equal the content, `1.2Gi`, and have a fitting key, here `memory`.
 // 2. It keeps those at or below a path that the line reads, here `resources`.
 // 3. If several remain, the keys above them decide: `limits.memory` fits, and `requests.memory`
 //    does not.
@@ -35,6 +35,7 @@ export function findPrintedValue(
   const hasFittingKey = ({ path }: ChartValue): boolean => {
     const key = path.at(-1);
     const isListItem = typeof key === 'number';
+    // A list item has no key to compare, and a value whose whole path the line reads needs none.
     if (isListItem || readPaths.some((it) => isSamePath(path, it))) return true;
     // An action that inserts whole lines, such as `toYaml`, copies the key along with its value.
     // Any other action must name the key, as `{{ .size }}` does.

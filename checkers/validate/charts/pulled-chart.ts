@@ -39,11 +39,13 @@ export function placeInRepository(input: Input, chartCase: ChartCase, deps: Plac
   const moveToRepository = (diagnostic: Diagnostic): FoundDiagnostic => {
     const { file, severity, code, message, hint, object, field } = diagnostic;
     const isInUserFile = !isInside(run.chart, file) && isFile(file);
-    // `through` names the template that prints a value, which here is in a temporary directory.
+    // `through` names the template that has printed the faulty value. It is removed, because the
+    // templates of a pulled chart are not among the user's files.
     if (isInUserFile) return { ...diagnostic, through: undefined };
     const { facts } = withFact(diagnostic, 'in-pulled-chart');
     const mistake = { code, message, hint, facts };
-    // For an entry of `helmCharts`, the finding names the kustomization without a line.
+    // Only an entry of `helmCharts` has a `tree`. Its finding names the kustomization without a
+    // line, even if a Flux or Argo CD object (the `owner`) deploys that kustomization.
     if (owner === undefined || tree !== undefined)
       return { ...mistake, file: declaringFile, severity, object, field };
     const [chartFieldPath = ['spec']] = findPaths(owner['spec'], ['spec'], (_, path) =>

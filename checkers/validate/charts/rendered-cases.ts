@@ -38,13 +38,15 @@ export class RenderedCases {
     this.#cases.set(chartCase.run, chartCase);
   }
 
-  /** Returns the case whose output has an object, if the object comes from a chart. */
+  /** Returns the case that has rendered `object`, or undefined if `object` comes from no chart. */
   findRenderingCase(object: KubeObject): ChartCase | undefined {
     const run = this.#deps.provenance.helmRunOf(object);
     return run && this.#cases.get(run);
   }
 
-  /** Returns the object that has a case's values, and that finds the causes of its errors. */
+  /**
+   * Returns a case's `ChartPlacement`, which holds its values and finds the causes of its errors.
+   */
   placementOf(chartCase: ChartCase): ChartPlacement {
     const { run } = chartCase;
     return getOrCompute(this.#placements, run, () => {
@@ -77,7 +79,8 @@ export class RenderedCases {
 
   /**
    * Finds a value that is in no values file: in the HelmRelease or Application (the `owner`), or in
-   * the `valuesInline` of a kustomization's `helmCharts`.
+   * the `valuesInline` of a kustomization's `helmCharts`. Only a case from `helmCharts` has a
+   * `tree`.
    */
   #findInlineValue({ owner, tree }: ChartCase, path: FieldPath): SourceField | undefined {
     if (tree === undefined) return owner && this.#deps.provenance.findValue(owner, path);

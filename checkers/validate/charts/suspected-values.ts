@@ -19,7 +19,10 @@ import { mayBreakName } from '../deployed/delivery-causes.js';
 import type { ChartValue } from './case-values.js';
 import { listValuePaths } from './template-text.js';
 
-/** A value also scores one point for each key that its path and the field's share at their ends. */
+/**
+ * The points that a value scores for each sign that it is the cause. It gets one more for each key
+ * that its path and the field's path share at their ends.
+ */
 const points = {
   equalContent: 6,
   /**
@@ -65,7 +68,8 @@ export function listSuspects(
   );
   const fieldPath = problem.path.slice(0, lastExistingIndex + 1);
   const content = memberAt(object, fieldPath);
-  // No value is at fault if the template has misspelled the key, or has left out `quote`.
+  // No value is at fault if the template has misspelled the key, or has left out `quote`. Both are
+  // possible only if the key is literal text, and not printed by an action such as `toYaml`.
   const isKeyInTemplate =
     problem.code === 'unknown-field' && lineText.includes(`${String(fieldPath.at(-1))}:`);
   if (!isInserted && (isKeyInTemplate || needsQuotes(problem))) return [];

@@ -61,7 +61,8 @@ export function isMisindented(
     return isListItem ? width < column : width <= column;
   }
   // The key above has a value, so the action may be meant to add siblings at any level. The width
-  // is blamed only if the YAML is broken, or if the check suggests moving the field.
+  // is blamed only if the YAML is broken, or if the field is indented less than that key and the
+  // check suggests moving it.
   const isSyntaxError = problem === undefined;
   const belongsElsewhere = problem?.changes?.[0]?.type === 'move';
   return isSyntaxError || (width < column && belongsElsewhere);
@@ -124,8 +125,8 @@ const printedArgument = /(?:printf|print|default|replace "[^"]*") +"([^"]*)"/g;
  * `name: {{ .name }}_db` and for `{{ printf "%s_db" .name }}`.
  */
 function listFixedTexts(line: TemplateLine): string[] {
-  // In `literals`, each character of an action is `\0`. The key is no part of the field's content.
-  //
+  // In `literals`, each character of an action is `\0`. The key, such as `name: `, is removed,
+  // because it is no part of the field's content.
   const afterKey = (line.template.literals[line.line - 1] ?? '').replace(/^[^\0]*: /, '');
   const outsideActions = afterKey.split(/[\0"']+/);
   const insideActions = [...textOf(line).matchAll(printedArgument)].flatMap(([, text = '']) =>

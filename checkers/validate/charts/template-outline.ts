@@ -237,7 +237,6 @@ class OutlineBuilder<Line> {
   /**
    * Adds an action that prints whole lines. If the action has the same indentation as an empty key
    * such as `env:` right above it, or as an item of the current list, it is taken to print items.
-   *
    */
   addInsertion(indent: number, line: Line): void {
     const last = this.#open.at(-1);

@@ -99,10 +99,7 @@ export class TemplateText {
 export const listValuePaths = (text: string): FieldPath[] =>
   Array.from(text.matchAll(/\.Values\.([\w.]*\w)/g), ([, path = '']) => path.split('.'));
 
-/**
- * Returns the helpers that a text calls, such as `web.labels` for `include "web.labels" .`.
- *
- */
+/** Returns the helpers that a text calls, such as `web.labels` for `include "web.labels" .`. */
 export const listIncludedNames = (text: string): string[] =>
   Array.from(text.matchAll(/\b(?:include|template)\s+"([^"]+)"/g), ([, name = '']) => name);
 

@@ -37,7 +37,8 @@ export class UncheckedCharts {
   }
 
   /**
-   * Reports a dependency that is `missing`, and those that `helm dependency build` would refuse.
+   * Lists a chart as not fully checked if a dependency is `missing`. Also warns about each
+   * dependency that `helm dependency build` would refuse, as when Chart.lock is out of date.
    */
   checkDependencies(
     chart: string,
@@ -51,8 +52,9 @@ export class UncheckedCharts {
   }
 
   /**
-   * Lists a chart as not checked, and adds the warning. If a chart repository lacks the chart or
-   * the version that the user asks for, that is reported as an error instead.
+   * Lists a chart as not checked, and adds the warning. If Chart.yaml names a dependency or a
+   * version that its chart repository lacks, an error at that entry (`reason.position`) is reported
+   * instead.
    */
   addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
     if (reason instanceof NotPublished && reason.position !== undefined) {
@@ -60,15 +62,17 @@ export class UncheckedCharts {
       this.#deps.results.addInput(findingInput(error, undefined), [chart]);
       return;
     }
-    // The warning is tied to no path, so that it does not count as a checked input. If the user
-    // names a directory with only this chart, the run must still fail with "nothing was checked".
+    // The warning is added with an empty list of paths, so that the chart does not count as
+    // checked. If the user names a directory with only this chart, the run must still fail with
+    // "nothing was checked".
     for (const warning of this.recordNotRendered(chart, reason, request))
       this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
   }
 
   /**
-   * Excuses an error that an empty default of a parent chart causes (see empty-defaults.ts). The
-   * case is listed as not checked, and the error gets a tag that keeps it from being reported.
+   * Handles an error that is no mistake: another chart renders the case's Application or
+   * HelmRelease, and leaves a value in it empty for the user to set. The case is listed as not
+   * checked, and the returned error has a fact that keeps it from being reported.
    */
   recordEmptyDefault(chartCase: ChartCase, error: Diagnostic): Diagnostic {
     const reason = new NotRendered('it needs a value that is empty in the chart that renders it');
@@ -96,6 +100,7 @@ export class UncheckedCharts {
     const extent = reason instanceof LacksDependency ? 'not fully' : 'not';
     const file = join(chart, 'Chart.yaml');
     this.#deps.results.addNotRendered('chart', name, file, reason);
+    // A named case of a local chart is usually a values file, whose path is `request.name`.
     const hint =
       request.name === undefined
         ? 'add ci/test-values.yaml, or use --each-values'
@@ -108,7 +113,7 @@ export class UncheckedCharts {
       message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
       hint: needsValues ? hint : undefined,
     };
-    // With this tag, the warning is not shown for a chart that only a search has found.
+    // This fact hides the warning if the user has not named the chart, as with `validate .`.
     return [request.isRequested ? warning : withFact(warning, 'unrequested-chart')];
   }
 }

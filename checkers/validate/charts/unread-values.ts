@@ -35,13 +35,15 @@ export async function findUnreadValues(
     const intendedKey = findIntendedKey(value.path, values);
     return intendedKey === undefined ? [] : { value, intendedKey };
   });
+  // The templates in a `.tgz` archive cannot be searched for a key.
   if (suspects.length === 0 || isArchive(run.path)) return [];
   const usage = readValueUsage(run, values);
   const unnamed = suspects.filter(({ value }) => !usage.namesKey(String(value.path.at(-1))));
 
   const changesOutput = async (path: FieldPath): Promise<boolean> => {
     const changed = await runHelmTemplate(values.withValue(path, probe), context);
-    // The texts cannot be compared, because generated passwords differ in each rendering.
+    // The outputs are compared only by length, because generated passwords differ in each
+    // rendering.
     return changed.stdout.length !== stdout.length || changed.stdout.includes(probe);
   };
   const warnings: Diagnostic[] = [];
@@ -49,8 +51,9 @@ export async function findUnreadValues(
     const { path } = value;
     const at = value.locate();
     if (at === undefined || (await changesOutput(path))) continue;
-    // The key may be correct, and belong to a template that these values disable. That is assumed
-    // if the intended key has no effect either.
+    // A correct key has no effect either if its template is disabled, as `ingress.enabled: false`
+    // disables the one with `toYaml .Values.ingress.annotations`. So if a template may read the key
+    // without naming it, the key is reported only if the suggested spelling does have an effect.
     const intendedPath = [...parentOf(path), intendedKey];
     if (usage.mayReadUnnamed(path) && !(await changesOutput(intendedPath))) continue;
     warnings.push(toWarning(path, intendedKey, at, selected.nameOf));
@@ -112,7 +115,6 @@ function toWarning(path: FieldPath, intended: string, at: SourceField, nameOf: N
 /**
  * Returns the key that the last key of `path` probably misspells. The candidates are its siblings
  * in the defaults that the user has not set. A path that the defaults have is not misspelled.
- *
  */
 function findIntendedKey(path: FieldPath, values: CaseValues): string | undefined {
   if (values.find(path, { isDefault: true }) !== undefined) return undefined;

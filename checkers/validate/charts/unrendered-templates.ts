@@ -13,11 +13,12 @@ import { listScopes } from './case-values.js';
 
 /**
  * Returns the paths of the unused templates of a chart and its subcharts. A subchart in a `.tgz`
- * archive is listed as a whole.
+ * archive is listed as a whole, and only if it has a `condition` such as `redis.enabled`.
  * @param used The real paths of the templates and archives that have produced an object.
  */
 export function listUnrenderedTemplates(topChart: string, used: ReadonlySet<string>): string[] {
-  return listScopes(topChart, []).flatMap(({ directory: chart }) => {
+  const chartAndSubcharts = listScopes(topChart, []).map(({ directory }) => directory);
+  return chartAndSubcharts.flatMap((chart) => {
     const isIgnored = readHelmIgnore(chart);
     const isUnused = (path: string): boolean => !used.has(realPathOf(path)) && !isIgnored(path);
     const templates = listFilesInTemplates(chart)
@@ -41,8 +42,10 @@ const isMeantToPrintObjects = (path: string, chart: string): boolean =>
   roleInChart({ path, chart, text: readText(path) }) === 'template';
 
 /**
- * Returns the archives in `charts/` whose dependency has a `condition` in Chart.yaml. A subchart
- * without a condition is always rendered, so if it produces no object, it is a library chart.
+ * Returns the archives in `charts/` whose dependency has a `condition` in Chart.yaml. Other
+ * archives are left out, because one that produces no object is often a library chart, which has
+ * nothing to check. The archive is not opened, so this also leaves out a subchart that only `tags`
+ * disable, or whose values turn off all of its templates.
  */
 function listConditionalArchives(chart: string): string[] {
   // A `file://` dependency has a `directory`, whose templates are listed one by one instead.

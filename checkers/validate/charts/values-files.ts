@@ -82,7 +82,10 @@ export async function findValuesFiles(
 const isUsable = (file: string): boolean =>
   !exampleName.test(file) && !needsOtherTool(file) && !isManifest(file) && !isIgnoredByGit(file);
 
-/** Whether another tool must decrypt or render the file before Helm can read it. */
+/**
+ * Whether another tool must decrypt or render the file before Helm can read it. A file with
+ * template syntax counts only if it is not valid YAML as it is.
+ */
 function needsOtherTool(file: string): boolean {
   const text = readText(file);
   if (encrypted.test(text)) return true;

@@ -7,8 +7,8 @@
 // 3. The warning is reported at that value, or else at the template line.
 //
 // For an error, chart-placement.ts does the same more exactly, by rendering the chart again. That
-// would be too slow here, because a repository may keep a warning in each of a hundred renderings
-// for years. So this file only reads the templates and the values.
+// would be too slow here. Users fix errors soon but often leave warnings, so every run may have to
+// place a warning in each of a hundred renderings. This file only reads templates and values.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -61,8 +61,8 @@ export class WarningPlacement {
       at === undefined
         ? atTemplate(warning, file, line, nameOf)
         : { ...atValue(warning, mistake.problem, at, document, nameOf), through };
-    // The tag records that the warning has left its template for a values file or a helper, so that
-    // the user can still select, ignore and exclude the warning by the template's path.
+    // If the warning is now in a values file or a helper, this fact lets the user still select,
+    // ignore and exclude it by the path of the object's template.
     return placed.file === nameOf(file) ? placed : withFact(placed, 'placed-outside-template');
   }
 
@@ -73,8 +73,9 @@ export class WarningPlacement {
     catalog: KindCatalog,
   ): ChartValue | undefined {
     if (problem === undefined) return undefined;
-    // If the key is literal text of the template, and not the output of an action such as `toYaml`,
-    // a value can be at fault only for the field's content.
+    // `isInserted` means that an action such as `toYaml` has printed the key too. Otherwise the key
+    // is literal text, and a value is at fault only if the line has an action and the warning is
+    // about the field's content.
     if (!printing.isInserted) {
       const hasAction = textOf(printing.line).includes('{{');
       if (!hasAction || concernsKey(problem, written, catalog)) return undefined;
@@ -98,10 +99,10 @@ function concernsKey(
   // Apart from `server-warning`, the remaining codes are about presence, as `dropped-field` is.
   if (problem.code !== 'server-warning') return true;
   const value = memberAt(object, problem.path) ?? null;
+  // A map, a list or a null is not tested, and its warning is taken to be about the key.
   if (typeof value === 'object') return true;
   // A `server-warning` can be about either, so the object is checked again with other content in
   // the field. A string is replaced by "1", which is valid as a name, a label and a quantity.
-  //
   const changed = toDocument(withValueAt(object, problem.path, otherThan(value, '1')));
   return checkDocument('', changed, catalog, {}).diagnostics.some(
     ({ message }) => message === problem.message,
