@@ -76,11 +76,15 @@ function copyTree({ tree, index }: SelectedTree, disabled: readonly Selector[]):
     if (target.type === 'kustomization' && dirname(target.file) !== namedPath)
       links.set(namedPath, dirname(target.file));
   }
-  // A reference such as `../shared/pod.yaml` builds only without kustomize's load restrictor.
+  // `tree.restricted` has the references such as `../shared/pod.yaml`, which kustomize refuses by
+  // default. If there are any, `readsAnyFile` turns off its load restrictor.
   return { contents, links, readsAnyFile: tree.restricted.length > 0 };
 }
 
-/** Returns a YAML document as JSON text, in which each of the disabled selectors matches nothing. */
+/**
+ * Returns a document in which each of the disabled selectors matches nothing. The text is JSON,
+ * which kustomize reads as YAML.
+ */
 function disableSelectors(
   { file, document, value = null }: SourceField,
   disabled: readonly Selector[],

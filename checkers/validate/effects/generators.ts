@@ -72,14 +72,18 @@ function findStaleReferencesTo(
   objects: readonly BuiltObject[],
 ): StaleReference[] {
   const kind = kindOf(generated);
+  // This is the name in the generator's entry, such as `settings`, which has no hash.
   const plainName = writtenNameOf(generated.origin);
   const withPlainName = objects.filter((it) => kindOf(it) === kind && nameOf(it) === plainName);
   const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(plainName)} gets none`;
   return objects.flatMap((referrer) => {
-    // In another namespace, the plain name may mean an object that is created outside this build.
+    // If the referrer is in another namespace, it may mean an object that is created outside this
+    // build.
     if (!mayShareNamespace(referrer, generated)) return [];
     // A reference is correct if the build also has an object with the plain name.
     if (withPlainName.some((it) => mayShareNamespace(referrer, it))) return [];
+    // If the namespaces are equal, kustomize does not know the field. Otherwise only one of the two
+    // objects has a namespace, and kustomize has not linked them for that reason.
     const hint =
       namespaceOf(referrer) === namespaceOf(generated)
         ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
@@ -114,8 +118,9 @@ function findReferences({ object }: BuiltObject, kind: string, name: string): Fi
 const hashSuffix = /-[a-z\d]{10}$/;
 
 /**
- * Whether a generator has made the object and added a hash to its name. The last condition excludes
- * a name that only looks hashed, such as `app-production` with `disableNameSuffixHash`.
+ * Whether a generator has made the object and added a hash to its name. The `origin` of such an
+ * object is an entry like `configMapGenerator[0]`. A name that still ends with the entry's name
+ * only looks hashed, such as `app-production` with `disableNameSuffixHash`.
  */
 const isGeneratedWithHash = (built: BuiltObject): boolean =>
   String(built.origin.path[0]).endsWith('Generator') &&

@@ -44,14 +44,17 @@ export const patchFieldsInput = ({ document }: SourceField, name: string): Input
     const { diagnostics } = checkDocument(name, document, catalog, {
       ...options,
       completeness: 'patch',
-      // This option leaves out all other problems, which the check of the built object finds.
+      // `isOverridden` drops a problem. All problems but an unknown field of a list item are
+      // dropped, because the check of the built object finds them.
       isOverridden: (problem, patch) => !isUnknownFieldOfListItem(problem, patch),
     });
-    // Kustomize replaces the lists of a custom resource instead of merging them, so an unknown
-    // field in such a list reaches the built object too.
+    // Nothing is reported for a custom resource. Kustomize replaces its lists instead of merging
+    // them, so the unknown field reaches the built object, and is reported there.
     const isBuiltIn =
       catalog.find(getString(document.value, 'apiVersion'), getString(document.value, 'kind'))
         ?.isCustom !== true;
+    // The code is tested again, because `isOverridden` does not see mistakes in the YAML text, such
+    // as a repeated key.
     return resultOf(diagnostics.filter(({ code }) => isBuiltIn && code === 'unknown-field'));
   },
 });

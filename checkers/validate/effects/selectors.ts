@@ -86,8 +86,9 @@ export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
 }
 
 /**
- * Whether a selector is a field of its file's YAML. That is not so if `transformers` has a whole
- * configuration inline, as a string. A selector in that string has no position to report.
+ * Whether a selector's path leads to the selector itself. If `transformers` has a whole
+ * configuration inline, as a string, the path leads only to that string. Such a selector has no
+ * position to report, and is not checked.
  */
 const hasPosition = ({ at }: Selector): boolean =>
   memberAt(at.document.value, at.path) === at.value;
@@ -104,17 +105,20 @@ export function listUses(
   if (selectors.length === 0) return [];
   const objects = listTreeObjects(tree, built, sources);
   const imageEntries = listImageEntries(tree.layers);
-  // The last layer is the top kustomization, and the others are its bases and components.
+  // These are the `images` entries of which the output shows no trace, such as their `newTag`. The
+  // last layer is the top kustomization, and the others are its bases and components.
   const entriesWithoutResult = findUnappliedImages(
     listImageEntries(tree.layers.slice(-1)),
     listImageEntries(tree.layers.slice(0, -1)),
     built.map(({ object }) => object),
   );
   return selectors.map((selector) => {
-    // An edit in a base cannot change the objects that an overlay adds.
+    // `scope` has the files that the selector's kustomization includes. An edit in a base cannot
+    // change the objects that an overlay adds.
     const listCandidates = (): TreeObject[] =>
       objects.filter(({ file }) => selector.layer.scope.has(file));
     if (selector.type !== 'image') return toTargetUse(selector, listCandidates);
+    // The selector is the `name` of an entry of `images`, so the entry is its parent.
     const { document, path } = selector.at;
     const entry = memberAt(document.value, path.slice(0, -1));
     return toImageUse(selector, listCandidates, {
@@ -171,10 +175,12 @@ function toImageUse(
     listCandidates()
       .flatMap(({ object }) => listImages(object))
       .map(imageNameOf);
+  const setsOtherName = (entry: JsonObject): boolean =>
+    (getString(entry, 'newName') || name) !== name;
   // If a base renames `shop` to `mirror/shop`, an overlay's entry for `shop` matches nothing,
   // although the manifest still has that name.
   const isRenamedByOtherEntry = otherEntries.some(
-    (it) => getString(it, 'name') === name && ![name, ''].includes(getString(it, 'newName')),
+    (it) => getString(it, 'name') === name && setsOtherName(it),
   );
   return {
     ...selector,
@@ -188,9 +194,10 @@ function toImageUse(
 /** Returns the use of a patch's `target` or of a replacement's `select`. */
 function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): SelectorUse {
   const { type, at: target, layer } = selector;
-  // Kustomize applies the patches of a kustomization before its prefix, namespace and labels. With
-  // `namePrefix: a-`, the target `a-shop` thus matches nothing, although the output has `a-shop`.
-  // A target that tests such a field must match the object as it is written.
+  // Kustomize applies the `patches` of a kustomization before its prefix, namespace and labels.
+  // With `namePrefix: a-`, the target `a-shop` thus matches nothing, although the output has
+  // `a-shop`. So if a target tests something that its own kustomization changes, such as the name
+  // here, it must match the object as it is written.
   const keysChangedLater = listChangedKeys([layer]);
   const mustMatchAsWritten =
     type === 'patch' && membersOf(target).some((it) => keysChangedLater.includes(fieldNameOf(it)));

@@ -5,7 +5,8 @@
 // 1. selectors.ts estimates whether each edit's selector (its `target`, `select` or image `name`)
 //    matches an object. A selector that seems to match nothing is a suspect.
 // 2. Each tree (a kustomization with all that it includes) that has suspects is built again, with
-//    those edits disabled. A suspect that changes the output is cleared.
+//    those edits disabled. If the output changes, the edit does have an effect, so its selector
+//    is cleared of suspicion.
 // 3. The remaining suspects are reported.
 //
 // Several trees may share a selector, as through a base. It is cleared for all of them as soon as
@@ -31,7 +32,7 @@ import { listSelectors, listUses, type Selector, type SelectorUse } from './sele
 interface Scope {
   /** Whether a file is at or below one of the command's path arguments. */
   readonly isNamed: (file: string) => boolean;
-  /** Whether nothing is excluded, so that the run has built every tree that uses a named file. */
+  /** Whether the run has no `--exclude`, and so has built every tree that includes a named file. */
   readonly hasAllUsers: boolean;
 }
 
@@ -50,6 +51,7 @@ export async function findUnmatchedEdits(
 
 /** The selectors that seem to match nothing. */
 class Suspects {
+  /** The suspects of each tree, including those that have been cleared since. */
   readonly usesByTree = new Map<SelectedTree, SelectorUse[]>();
   /** The IDs of the selectors that are never reported: they match somewhere, or cannot be judged. */
   readonly #clearedIds = new Set<string>();
@@ -62,7 +64,10 @@ class Suspects {
     return this.#clearedIds.has(idOf(selector));
   }
 
-  /** Returns each selector that is still a suspect once. By default, it covers all trees. */
+  /**
+   * Returns the uses that are still suspects, with one use for each selector.
+   * @param uses The uses to filter. The default is those of all trees.
+   */
   list(uses: readonly SelectorUse[] = [...this.usesByTree.values()].flat()): SelectorUse[] {
     return uniqueBy(uses, idOf).filter((use) => !this.isCleared(use));
   }
@@ -111,6 +116,8 @@ function canJudge(
   // it, so it can be judged only if all of those trees were built.
   const isShared = kustomization.isComponent || at.file !== kustomization.file;
   if (isShared) return hasAllUsers && isNamed(at.file);
+  // Any other edit is judged if the user has asked for its kustomization. An unselected base, for
+  // example, is not judged, because only some of its overlays may have been built.
   const isArgumentOfK = requestedAs !== undefined;
   return isArgumentOfK || isNamed(kustomization.file);
 }
@@ -147,9 +154,9 @@ async function findEffective(
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
   const outputWithoutAll = await buildWithout(selectors, selected, context);
-  // Comparing with the output that the run already has saves a build. That output is not comparable
-  // if it was built for a Flux or Argo CD object, whose own patches could undo the effect of an
-  // edit.
+  // The usual case is that no suspect has an effect. To confirm that without a second build,
+  // `outputWithoutAll` is compared with the run's own output. That is not done if the run built the
+  // tree for a Flux or Argo CD object, whose patches the copy lacks.
   const isPlainBuild = outcome?.type === 'built' && selected.delivery === undefined;
   if (isPlainBuild && outputWithoutAll === stringifyObjects(outcome.objects)) return [];
   const fullOutput = await buildWithout([], selected, context);
@@ -197,7 +204,8 @@ function advise(
   choices: readonly string[],
 ): string | undefined {
   // An object does have the written value, such as the namespace `prod`, but gets it too late:
-  // kustomize applies patches before the `namespace` of their own kustomization.
+  // kustomize applies patches before the `namespace` of their own kustomization. This cannot be the
+  // cause for `name`, whose choices are the names before any prefix or suffix.
   if (type === 'patch' && key !== 'name' && choices.includes(written))
     return `the patch is applied before this kustomization sets the ${key}`;
   // The entry has a wrong registry or none, such as `shop` for `example.com/shop`.
@@ -206,7 +214,8 @@ function advise(
     (it) => type === 'image' && lastSegment(it) === lastSegment(written),
   );
   if (inOtherRegistry !== undefined) return `did you mean "${inOtherRegistry}"?`;
-  // If no choice is similar, the hint lists the choices, except for images and kinds.
+  // If no choice is similar, the hint lists the choices, as in "the name could be shop, db".
+  // Without `listIntro`, it lists none, which is the case for images and kinds.
   const listIntro = type === 'image' || key === 'kind' ? undefined : `the ${key} could be`;
   // `suggest` returns the end of a message, such as `; did you mean "shop"?`, or an empty string.
   return suggest(written, choices, listIntro).replace(/^; /, '') || undefined;

@@ -53,7 +53,7 @@ const noise: readonly RegExp[] = [
   / in object (?:\{\{|map\[).*/s,
   /map\[string\]interface \{\}\{.*\}: (?=json: )/s,
   /merging from generator &\S+ \S+ /,
-  // These repeat the ID of a patch that has no object.
+  // If a patch matches no object, these repeat the ID that the error has already given.
   /: no matches for Id .*|; failed to find unique target.*/s,
   // This is the stack trace of a panic.
   /\s+goroutine \d+ .*/s,
@@ -90,6 +90,7 @@ export function explainBuildFailure(
 ): KustomizeProblem {
   const [prefixes = '', directory = tree.top.directory] = pathPrefixes.exec(error) ?? [];
   const innerError = error.slice(prefixes.length);
+  // A quoted error has its opening quote at its very start, or within the prefixes.
   const isQuoted = prefixes.includes('"') || error.startsWith('"');
   const text = isQuoted ? unquote(innerError) : innerError;
   const failedLayer = tree.layers.find((it) => it.kustomization.directory === directory);
@@ -110,8 +111,8 @@ function unquote(text: string): string {
     .replaceAll(/^"|(?<!\\)"$/g, '')
     .replaceAll(/\\+n/g, ' ')
     .replaceAll(/\\+(?=")/g, '');
-  // An error that was quoted twice still ends with a quote whose partner was in the removed
-  // prefixes.
+  // If the error was quoted twice, one closing quote is left over, because its opening quote was in
+  // the removed prefixes. An even number of quotes splits the text into an odd number of parts.
   const hasPairedQuotes = unescaped.split('"').length % 2 === 1;
   return hasPairedQuotes ? unescaped : unescaped.replace(/"$/, '');
 }
@@ -123,8 +124,8 @@ function shorten(text: string, directory: string): string {
     .replaceAll(directory + sep, '')
     .replaceAll(/\s+/g, ' ');
   const abbreviated = abbreviate(hideUrlSecrets(reword(reason)), maxReasonLength);
-  // The word before a final `...` is dropped. It could be the first half of a Secret's value, and
-  // the report hides only the values that it finds whole.
+  // `abbreviate` ends a long text with `...`, and may cut a word there. That word is dropped: it
+  // could be the first half of a Secret's value, and the report hides only whole values.
   return abbreviated.replace(/\S+(?=\.{3}$)/, '');
 }
 
@@ -149,12 +150,14 @@ function findFaultyField(
   // A JSON patch is a list of operations, and a strategic merge patch is a map.
   const operations = patches.filter(({ value }) => Array.isArray(value)).flatMap(membersOf);
   const operationPaths = operations.map((operation) => fieldAt(operation, 'path'));
+  // `layer.scope` has the files of the kustomization's resources, including those of its bases.
   const objects = [...layer.scope].flatMap((file) => sources.objectsOf(file));
 
   const isAboutNonStringKey = text.includes('unsupported type: map[');
   if (isAboutNonStringKey) return [...objects, ...patches].flatMap(findNonStringKeys)[0];
   const isAboutPatchWithoutObject = /no matches for Id|unique target/.test(text);
-  const isAboutOnlyPatch = patches.length === 1 && /patch|merge key/i.test(text);
+  // An error that mentions a patch without naming it is unambiguous if there is only one patch.
+  const isAboutSolePatch = patches.length === 1 && /patch|merge key/i.test(text);
   return (
     findMentionedKey(text, settingFields) ??
     operations.map(findMalformedMember).find((field) => field !== undefined) ??
@@ -162,7 +165,7 @@ function findFaultyField(
     findMentionedObject(text, isAboutPatchWithoutObject ? patches : objects) ??
     findNamelessObject(text, [...objects, ...patches]) ??
     findMentionedText(text, settingFields) ??
-    (isAboutOnlyPatch ? patches[0] : undefined)
+    (isAboutSolePatch ? patches[0] : undefined)
   );
 }
 
@@ -180,6 +183,7 @@ const nonStringKey = /(?<=^|[\s{,])(?:\d+(?:\.\d+)?|true|false)(?=:\s)/gi;
 
 /** Finds keys such as the number in `9000: web`, which kubectl accepts and kustomize rejects. */
 export function findNonStringKeys(object: SourceField): SourceField[] {
+  // All keys of a parsed object are strings, so only the text shows which ones lack quotes.
   const keys = object.document.text.match(nonStringKey)?.map((key) => key.toLowerCase());
   if (keys === undefined) return [];
   return listDescendants(object).filter(({ path }) => keys.some((key) => key === path.at(-1)));
@@ -194,8 +198,8 @@ function findMentionedKey(text: string, fields: readonly SourceField[]): SourceF
     /unmarshal (\w+) into Go struct field \S*?([^.\s]+) /.exec(text) ?? [];
   const hasWrongType = ({ value }: SourceField): boolean => jsonKind(value).startsWith(wrongType);
   const withKey = fields.filter((field) => fieldNameOf(field) === key);
-  // For a wrong value in a map or a list, such as `commonLabels`, the error names only the
-  // container.
+  // For a wrong value inside a map or a list, the error names only that map or list, such as
+  // `commonLabels`. So its members are searched too.
   return withKey.find(hasWrongType) ?? withKey.flatMap(membersOf).find(hasWrongType) ?? withKey[0];
 }
 
@@ -229,8 +233,9 @@ function findMentionedObject(
 }
 
 /**
- * Finds an object or a patch without `metadata.name`, if the error is one that this mistake causes.
- * A Kustomization or a Component needs no name.
+ * Finds an object or a patch without `metadata.name`, if the error is one that a missing name
+ * causes. A Kustomization or a Component needs no name, and a document without a kind is not an
+ * object.
  */
 function findNamelessObject(
   text: string,

@@ -26,7 +26,8 @@ export const toBuiltObject = (
   { object, document, written, isExternal = false }: RenderedManifest,
   { top }: Tree,
 ): BuiltObject => ({
-  // The manifest's text is reused only if it still describes this very object.
+  // An object may have been changed after it was parsed from `document`. The text is then outdated,
+  // and is generated again from the object.
   document: document?.value === object ? document : toDocument(object),
   object,
   origin: written ?? top.content,

@@ -49,8 +49,8 @@ import { mayOverride } from './trace-field.js';
 export interface DeliveryEdits {
   readonly edits: readonly Edit[];
   /**
-   * Whether changes that are not in `edits`, such as those of a remote component, may add any
-   * field.
+   * Whether the deliveries also make changes that `edits` does not list, as through a remote
+   * component. Any object may then get any field.
    */
   readonly hasUnknownEdits: boolean;
   /** Whether a delivery, or a patch of one, sets the namespace of the objects. */
@@ -60,8 +60,8 @@ export interface DeliveryEdits {
 }
 
 /**
- * One finder is cached for each scan of a repository, because an editor needs the results at each
- * keystroke.
+ * One finder is cached for each search of a repository, because an editor needs the results at each
+ * keystroke. The key, `gitOps`, is the list of Flux and Argo CD files that the search has found.
  */
 const findersBySurvey = new WeakMap<Survey['gitOps'], EditFinder>();
 
@@ -75,6 +75,7 @@ export function findDeliveryEdits(
   survey: Survey,
   sources: SourceFiles,
 ): DeliveryEdits | undefined {
+  // As a shortcut, nothing is parsed if no Flux or Argo CD file has a `path:` that covers `path`.
   if (survey.gitOps.listFilesNaming(path).length === 0) return undefined;
   const all = finderOf(survey, sources).find(path);
   if (all.length === 0) return undefined;
@@ -105,7 +106,8 @@ export function createCompletingDeliveryFinder(
 ): CompletingDeliveryFinder | undefined {
   const isRendered = (file: string): boolean =>
     deployed.some((it) => it.coverage.hasRenderedDeliveriesOf(file));
-  // A delivery with `path: ./` is left out, because it usually means another repository.
+  // `listFilesNaming` returns the Flux and Argo CD files with a `path:` that covers `path`. Those
+  // with `path: ./` are left out, because that usually means the root of another repository.
   if (survey.gitOps.listFilesNaming(path, { includesRoot: false }).every(isRendered))
     return undefined;
   return (candidate) => {
@@ -120,11 +122,13 @@ export function createCompletingDeliveryFinder(
 function mayComplete(delivery: OwnerEdits, candidate: Candidate, path: string): boolean {
   const { owner, edits, hasUnknownEdits, setsNamespace } = delivery;
   if (hasUnknownEdits) return true;
-  // The delivery's namespace also fills in references, such as that to a webhook's Service.
+  // A delivery's namespace can be a required field too. `namespacedReferences` has the kinds in
+  // which kustomize writes it into a reference, such as that from a webhook to its Service.
   const kind = getString(candidate.object, 'kind');
   if (setsNamespace && kind in namespacedReferences) {
-    // One case is left to `isCompletedByFlux` in tree-inputs.ts, which knows exactly which subjects
-    // of a binding get Flux's `targetNamespace`.
+    // A ClusterRoleBinding is an exception if it is in a kustomization that Flux applies with a
+    // `targetNamespace`. tree-inputs.ts works out which of its subjects get that namespace, so the
+    // binding's other missing fields can still be reported.
     const isBindingWithTargetNamespace =
       kind === 'ClusterRoleBinding' &&
       hasKustomization(path) &&
@@ -135,7 +139,8 @@ function mayComplete(delivery: OwnerEdits, candidate: Candidate, path: string): 
 }
 
 /**
- * Returns a name such as `Kustomization apps`. A template that is not valid YAML has only its file.
+ * Returns a name such as `Kustomization apps`. A Helm template that is not valid YAML has no
+ * readable kind or name, so it is named by its file.
  */
 const describeOwner = ({ value, file }: SourceField): string =>
   isJsonObject(value)
@@ -154,6 +159,7 @@ export function toFileOptions(
   const candidateOf = (object: JsonObject): Candidate =>
     toCandidate(object, { file, value: object });
   return {
+    // With `partial`, missing fields are reported only for the objects that `isComplete` accepts.
     completeness: 'partial',
     isComplete: (object) =>
       !hasUnknownEdits && !edits.some(({ target }) => mayBeSelected(candidateOf(object), target)),
@@ -233,9 +239,9 @@ class EditFinder {
   }
 
   /**
-   * Returns the patches that may change a delivery itself. They come from its ancestors, and from
-   * the kustomizations that include the delivery or an ancestor. The patches' targets are not
-   * compared: every patch counts.
+   * Returns the patches that may change a delivery's own manifest. They come from its ancestors
+   * (the deliveries that apply that manifest, directly or indirectly), and from the kustomizations
+   * that include the delivery or an ancestor. Every such patch counts, whatever its target is.
    */
   #listPatchesOf(owner: SourceField): SourceField[] {
     const ancestors = this.#listAncestors(owner);
@@ -293,6 +299,7 @@ class EditFinder {
    */
   #readComponents(owner: SourceField): (Tree | 'unknown')[] {
     const { index, repository } = this.#survey;
+    // The path of a component is relative to the directory that the delivery applies.
     const directory = join(repository.root, listPaths(owner)[0] ?? '');
     return findSettings(owner, 'components').map(
       ({ value }) =>
@@ -301,6 +308,9 @@ class EditFinder {
   }
 }
 
-/** Whether a component may add fields in a way that its list of edits does not show. */
+/**
+ * Whether a component may add fields in a way that its list of edits does not show: through a
+ * remote base, a plugin, or labels that it also writes into selectors.
+ */
 const hasUnknownEffects = ({ buildBlockers, layers }: Tree): boolean =>
   buildBlockers.length > 0 || layers.some((it) => hasOpaquePlugin(it) || setsSelectors(it));

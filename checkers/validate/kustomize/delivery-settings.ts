@@ -10,16 +10,17 @@ import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kub
 import { membersOf, selectFields, type SourceField } from '../../repository/files/source-files.js';
 
 /**
- * Matches the keys `patches:` and `components:` in a text. Without them, a delivery adds no field
- * to an object, apart from a namespace.
+ * Matches the keys `patches:` and `components:` in a text. With these two settings, a delivery can
+ * add any field to an object. Its other settings add only particular fields, such as labels or a
+ * namespace.
  */
 const patchesOrComponentsKey = /\b(?:patches|components)["']?\s*:/;
 
 /**
- * Whether a template may produce a delivery with patches or components. Those cannot be read before
- * the template is rendered, so only its text is searched. The template is the `templatePatch` of an
- * ApplicationSet, the `resourcesTemplate` of a ResourceSet, or a whole document of a Helm chart,
- * which is recognized by not being valid YAML.
+ * Whether an object has a template that may produce a delivery with patches or components. A
+ * template cannot be parsed before it is rendered, so only its text is searched. It is the
+ * `templatePatch` of an ApplicationSet or the `resourcesTemplate` of a ResourceSet. A document that
+ * is not valid YAML is taken for a Helm template, and is searched as a whole.
  */
 export function hasTemplatedEdits({ document, value }: SourceField): boolean {
   const templates =
@@ -36,7 +37,8 @@ export const listPaths = (object: SourceField): string[] =>
   );
 
 /**
- * The settings with which Flux and Argo CD, in this order, override the namespace of all objects.
+ * The settings that override the namespace of all objects: the first in Flux, and the second in
+ * Argo CD.
  */
 export const namespaceSettings = ['targetNamespace', 'kustomize.namespace'];
 
@@ -47,7 +49,10 @@ export const namespaceOf = (delivery: SourceField): string =>
 /** The search skips these keys, because what is below them applies only to a Helm chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
 
-/** Returns a field, if it is a map, and all the maps at any depth below it. */
+/**
+ * Returns the maps at any depth of a field, including the field itself. The maps in Helm's settings
+ * are left out.
+ */
 export function listMaps(field: SourceField): SourceField[] {
   const { value, path } = field;
   if (typeof value !== 'object' || path.some((key) => helmKeys.has(key))) return [];
@@ -65,8 +70,9 @@ export function findSettings(deliveryOrPatch: SourceField, ...names: string[]): 
 }
 
 /**
- * Whether a JSON patch of a delivery changes a setting, as with `path: /spec/components`.
- * `findSettings` would miss that, because the setting's name is not a key there.
+ * Whether a JSON patch that changes a delivery mentions a setting, as with
+ * `path: /spec/components`. `findSettings` would miss that, because the setting's name is not a key
+ * there.
  */
 export const isOperationOn = ({ document }: SourceField, name: string): boolean =>
   document.text.includes(`/spec/${name}`);

@@ -74,8 +74,9 @@ export const listEdits = (tree: Tree, sources: SourceFiles): ScopedEdit[] =>
   );
 
 /**
- * Returns the edits of one kustomization. `layer.plugins` has the configurations from its
- * `generators`, `transformers` and `validators`, such as a PatchTransformer.
+ * Returns the edits of one kustomization, in the order in which kustomize applies them.
+ * `layer.plugins` has the configurations from its `generators`, `transformers` and `validators`,
+ * such as a PatchTransformer.
  */
 function listEditsOf(layer: Layer, sources: SourceFiles): Edit[] {
   const { content } = layer.kustomization;
@@ -112,7 +113,7 @@ export const hasOpaquePlugin = ({ plugins }: Layer): boolean =>
 
 /**
  * Whether a kustomization adds its labels to selectors or Pod templates, and not only to
- * `metadata`.
+ * `metadata`. `commonLabels` always does, and `labels` does if one of its two options is true.
  */
 export const setsSelectors = ({ kustomization: { content } }: Layer): boolean =>
   ['commonLabels', 'labels.includeSelectors', 'labels.includeTemplates']
@@ -174,15 +175,17 @@ export function readInline(field: SourceField): SourceField[] {
 }
 
 /**
- * Returns the index in `outerLines`, the lines of the field's document, at which the lines of the
- * field's string follow its key. It returns undefined if they do not, as for a quoted string.
+ * Finds where a block scalar starts in its document. It returns the index of the first line after
+ * the field's key at which `outerLines` repeats `stringLines`, apart from indentation. There is no
+ * such line for a quoted string, for example.
  */
 function findBlockStart(
   { document, path }: SourceField,
   stringLines: readonly string[],
   outerLines: readonly string[],
 ): number | undefined {
-  const keyIndex = (findFieldLine(document.text, 1, path) ?? 1) - 1;
+  const keyLineNumber = findFieldLine(document.text, 1, path) ?? 1;
+  const keyIndex = keyLineNumber - 1;
   const startsAt = (index: number): boolean =>
     stringLines.every((line, offset) => outerLines[index + offset]?.trim() === line.trim());
   const start = outerLines.findIndex((_, index) => index > keyIndex && startsAt(index));
@@ -239,6 +242,7 @@ function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: Target
       name: toLiteralPattern(getString(patch.value, 'metadata', 'name')),
       namespace: getString(patch.value, 'metadata', 'namespace'),
     });
+  // A merge patch mirrors the whole object, so no keys lead to its value.
   const match: Edit['match'] = (field) =>
     isSelected(field, target) && !identifiesObject(field.path) ? 0 : undefined;
   return [{ type: 'merge', at: patch, target, match }];
@@ -301,7 +305,8 @@ function createMatcher(target: Json | undefined, keys: readonly string[]): Edit[
 
 /**
  * Whether a field's path starts with the keys of a JSON pointer or of a replacement's field path. A
- * list item is matched by its index, by `-`, by `*` or by a condition such as `name=web`.
+ * list item is matched by its index, by `*` or by a condition such as `name=web`. The key `-`, with
+ * which a JSON patch appends, matches every item, because the index of the new item is unknown.
  */
 function startsWithKeys({ object, path }: EditedField, keys: readonly string[]): boolean {
   const matchesAt = (key: string, depth: number): boolean => {
@@ -314,6 +319,7 @@ function startsWithKeys({ object, path }: EditedField, keys: readonly string[]):
   return keys.length <= path.length && keys.every(matchesAt);
 }
 
+// These two match a prefix and a suffix that are allowed in the name of any kind.
 const validPrefix = /^(?:[a-z][a-z\d-]*)?$/;
 const validSuffix = /^(?:[a-z\d-]*[a-z\d])?$/;
 /** The keys of the maps to which kustomize may add a label. */
@@ -377,7 +383,8 @@ const toReplicasEdit = (entry: SourceField): Edit => ({
 
 /**
  * Returns an edit for the name of each generated object, and for each of its data keys.
- * @param kind `ConfigMap` or `Secret`. `selectFields` ignores case, and so finds `configMapGenerator`.
+ * @param kind `ConfigMap` or `Secret`. The name `ConfigMapGenerator` finds the field
+ *   `configMapGenerator`, because `selectFields` ignores case.
  */
 function listGeneratorEdits(content: SourceField, kind: string): Edit[] {
   return selectFields(content, `${kind}Generator`).flatMap((entry) => {

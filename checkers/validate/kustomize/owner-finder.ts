@@ -2,8 +2,8 @@
 // Such an object is called an owner of the path. For example, a Flux Kustomization with
 // `path: ./apps` is an owner of apps/web/pod.yaml.
 //
-// delivery-edits.ts reads the owners' patches, which may add the fields that a manifest lacks. To
-// miss an owner would cause a false error, so a doubtful object counts as an owner.
+// delivery-edits.ts reads the owners' patches, which may add the fields that a manifest lacks. A
+// missed owner would cause a false error, so an object counts as an owner if that is uncertain.
 import { join, posix } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
@@ -54,6 +54,9 @@ export class OwnerFinder {
     // directories.
     const answers = new Map<string, boolean>();
     return {
+      // An object's directory is relative to the root of its source. That is the repository root,
+      // or a subdirectory that the repository publishes as an OCI artifact. `posix.join` keeps a
+      // `..` from leading above that root.
       isBelow: (directory) =>
         getOrCompute(answers, directory, () =>
           gitOps.sourceRoots.some((root) => isInside(join(root, posix.join('/', directory)), path)),
@@ -82,8 +85,10 @@ export class OwnerFinder {
 
   /**
    * Whether an object's source may be the repository that is being checked. Flux names the source
-   * in `sourceRef`, and Argo CD in `repoURL`.
-   * @param relativePath The directory that the object applies, or `*` if that is unknown.
+   * in `sourceRef`, and Argo CD in `repoURL`. The source's URL is compared with the git remotes.
+   * @param relativePath The directory that the object applies, or `*` if that is unknown. It
+   *   matters only in a checkout without remotes, where any URL is accepted unless the directory is
+   *   the root.
    */
   #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
     const checkout = (this.#checkout ??= new Checkout(this.#survey.repository.root));
@@ -92,9 +97,9 @@ export class OwnerFinder {
     const mayBeLocalReference = ({ value }: SourceField): boolean => {
       const kind = getString(value, 'kind');
       const name = getString(value, 'name');
+      // The content of an artifact or a bucket is assumed to come from elsewhere.
       if (kind === 'OCIRepository' || kind === 'Bucket') return false;
-      // `flux bootstrap` creates the GitRepository `flux-system` for the repository that it sets
-      // up.
+      // `flux-system` is the source that `flux bootstrap` creates for the repository itself.
       if (name === 'flux-system') return true;
       const hasUnknownUrl = kind !== 'GitRepository' || variable.test(name);
       if (hasUnknownUrl) return true;
@@ -110,8 +115,8 @@ export class OwnerFinder {
 
   /** Returns the URL of each GitRepository with this name, in any namespace. */
   #listGitUrls(name: string): string[] {
-    const { sources, deliveries } = this.#survey.gitOps;
-    return [...sources, ...deliveries]
+    const { sources: filesWithSources, deliveries: filesWithDeliveries } = this.#survey.gitOps;
+    return [...filesWithSources, ...filesWithDeliveries]
       .flatMap((file) => this.#sources.objectsOf(file))
       .filter(({ value }) => getString(value, 'kind') === 'GitRepository')
       .filter(({ value }) => getString(value, 'metadata', 'name') === name)

@@ -2,8 +2,8 @@
 // placing it. A `Placement` knows the edits (patches, replacements, labels and so on) of one tree,
 // which is a kustomization with all that it includes. It answers two kinds of question:
 //
-// - After a build, which line must the user correct? If the output has `replicas: two`, `atBuiltField`
-//   reports that in the last patch that sets `replicas`, or else in the Deployment's own file.
+// - After a build, which line must the user correct? If the output has `replicas: two`,
+//   `atBuiltField` reports that in the last patch that sets it, or else in the Deployment's file.
 // - Without a build, as for an unsaved file in an editor, might an edit cure a problem? If the base
 //   has `replicas: two` but a patch replaces the value, `mayBeOverridden` is true.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
@@ -43,9 +43,12 @@ import { listChangedKeys, mayBeSelected, toCandidate } from './target.js';
 import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
 
-/** The edits of a tree, with the results that stay valid for as long as those edits do. */
+/** The cached edits of a tree, with the answers that were computed from them. */
 interface TreeEdits {
-  /** The unsaved text of the files that can hold edits. If it changes, `edits` is outdated. */
+  /**
+   * An editor's unsaved text of the tree's files, except for resources, which hold no edits. If it
+   * changes, `edits` is outdated.
+   */
   readonly unsavedText: string;
   readonly edits: readonly ScopedEdit[];
   /** The results of `mayComplete`. */
@@ -86,8 +89,8 @@ export class Placement {
   /** Finds the resource file or the edit that sets a field of a built object. */
   trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
     const field = { ...toCandidate(object, origin, this.#tree), path };
-    // No edit sets `kind`. This shortcut avoids reading the edits for each `missing-schema`
-    // warning, which is reported at that field.
+    // An edit hardly ever changes `kind`, so that field is traced to the object's own file. This
+    // avoids reading the edits for each `missing-schema` warning, which is reported at `kind`.
     if (path[0] === 'kind') return traceField(field, origin, []);
     // An object from `helmCharts` is in no file of the tree, so any of the tree's edits may apply.
     const edits = this.#tree.roles.has(origin.file)
@@ -108,9 +111,9 @@ export class Placement {
     const { object, document } = builtObject;
     const { path } = problem;
     const { at, depth, isFixable } = this.#findSource(problem, builtObject);
-    // A missing field has keys that the source lacks. They are appended to the source's path,
-    // unless they start with a list index, which may mean another item in the source than in the
-    // output.
+    // If `spec.template` is missing, `at` is only `spec`, so the rest of the problem's path is
+    // appended. That is skipped if the rest starts with a list index, because the index may mean
+    // another item in the source than in the output.
     const pathInSource =
       typeof path[depth] === 'number' ? at.path : [...at.path, ...path.slice(depth)];
     const sourceLocator = this.#locatorOf(at.file, at.document);
@@ -119,6 +122,7 @@ export class Placement {
         ...problem,
         path: pathInSource,
         related: this.#traceRelated(problem, builtObject, at.document),
+        // The locator turns `changes`, such as "rename this key", into fixes of the source's text.
         changes: isFixable ? problem.changes : undefined,
       },
       { object, path: [] },
@@ -130,7 +134,8 @@ export class Placement {
     const offeredFixes = fixes
       .filter(({ title }) => !wouldRevealSecret && workingFixes.some((it) => it.title === title))
       .map((fix) => withLineBreaksOf(readText(at.file), fix));
-    // The usual advice to add quotes does not help for `value: "${PORT}"`, which becomes a number.
+    // The usual advice to add quotes does not help for `value: "${PORT}"`. Kustomize removes the
+    // quotes before Flux substitutes the variable, so the value becomes a number.
     const lacksQuotesInVariable = needsQuotes(problem) && hasPlaceholder(at.value);
     return {
       ...placed,
@@ -152,8 +157,9 @@ export class Placement {
     const deliverySetting = this.#delivery?.findCause(problem, object, trace);
     if (deliverySetting !== undefined)
       return { at: deliverySetting, depth: path.length, isFixable: false };
-    // A fix is computed for the built object. It fits only a resource file or a merge patch file
-    // that has the same value at the same depth, and not, for example, an inline patch.
+    // A fix is computed for the built object, so it fits only a source with the same value at the
+    // same depth. That can be a resource file or the file of a merge patch, but not an inline patch
+    // or a JSON patch.
     const { edit, at, depth } = trace;
     const role = this.#tree.roles.get(at.file);
     const isFixable =
@@ -188,6 +194,7 @@ export class Placement {
     if (code === 'missing-field' && path.at(-1) === 'namespace' && this.#setsNamespace(file))
       return true;
     const field = { ...toCandidate(object, { file, value: object }, this.#tree), path };
+    // A value with `$(NAME)` is not final if the kustomization has NAME in its `vars`.
     const valueText = stringifyJson(memberAt(object, path) ?? null);
     const usesVar = this.#listVarNames().some((name) => valueText.includes(`$(${name})`));
     // The edits in `file` itself are skipped, or else a patch would override its own mistakes.
@@ -205,8 +212,10 @@ export class Placement {
 
   #mayBeTargeted(object: JsonObject, file: string): boolean {
     const candidate = toCandidate(object, { file, value: object }, this.#tree);
+    // A target's `labelSelector`, for example, is not compared if the build may still add labels.
     const changedKeys = listChangedKeys(this.#layersOf(file));
     return (
+      // A plugin other than a patch or a replacement may change any object.
       this.#tree.layers.some(hasOpaquePlugin) ||
       this.#editsFor(file).some(({ target }) => mayBeSelected(candidate, target, changedKeys))
     );

@@ -5,7 +5,7 @@
 // with all that it includes is a tree.
 //
 // A selected file that no kustomization lists is "unlisted", and is checked alone. This module also
-// sorts those files, so that an unused patch, for example, is not checked as a complete object.
+// classifies those files, so that an unused patch is not checked as a complete object.
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -34,6 +34,7 @@ import type { Trace } from './trace-field.js';
  */
 export interface SelectedTree {
   readonly tree: Tree;
+  /** All kustomizations of the tree's repository, with their parsed files. */
   readonly index: KustomizationIndex;
   /** The argument of `-k`, if the user has named the tree with that flag. */
   readonly requestedAs?: string;
@@ -76,7 +77,8 @@ export interface Selection {
   /** The real paths of the unlisted files in a directory that has a kustomization. */
   readonly unlistedFiles: ReadonlySet<string>;
   /**
-   * The real paths of the unlisted files with Flux objects, in a directory that has listed files.
+   * The real paths of the unlisted files that have Flux objects, and share a directory with a
+   * listed file. Their missing fields are only warnings.
    */
   readonly unlistedFluxFiles: ReadonlySet<string>;
   /**
@@ -104,13 +106,13 @@ export function selectTrees(
   const unlistedFluxFiles = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
   for (const survey of repositories) {
-    const { repository, index, selectedFiles, isSearched } = survey;
+    const { repository, index, selectedFiles, isSearched: isWhollySelected } = survey;
     if (index === undefined) continue;
     const files = [...new Set(selectedFiles.map(realPathOf))];
     const unlisted = files.filter((file) => !index.treesByFile.has(file));
     const affected = findAffectedTrees(files, unlisted, index);
     for (const tree of affected) trees.push(toSelectedTree(tree, index, survey, options));
-    if (affected.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
+    if (affected.length > 0 && !isWhollySelected) partlyCheckedRoots.add(repository.root);
     const { patches, besideKustomization, withFluxObjects } = classifyUnlisted(unlisted, index);
     for (const file of patches) unlistedPatches.add(file);
     for (const file of besideKustomization) unlistedFiles.add(file);
@@ -145,8 +147,8 @@ function toSelectedTree(
   const deliveryEdits = isWithoutPrograms
     ? findDeliveryEdits(directory, survey, index.sources)
     : undefined;
-  // The finder only tells whether a delivery may patch an object at all. If all edits are known, it
-  // is not needed, because `deliveryEdits` tells that for each field.
+  // `findCompletingDelivery` tells only whether a delivery may patch an object at all. It is not
+  // needed if `deliveryEdits` has all edits, because those show which fields are patched.
   const areAllEditsKnown = deliveryEdits?.hasUnknownEdits === false;
   return {
     tree,
@@ -170,7 +172,9 @@ function mayFluxBuild({ top, resources }: Tree, { index, gitOps }: SurveyedRepos
   if (top.isComponent || resources.some((it) => gitOps.deliveries.has(it))) return true;
   return (
     index.isBelowFluxPath(top.directory) ||
+    // A FluxInstance of the Flux Operator names its directory in `spec.sync.path`.
     gitOps.bootstrap.syncedDirectories.some((it) => isInside(it, top.directory)) ||
+    // This search of the text also finds a path with a variable, such as `./apps/${ENV}`.
     gitOps.listFilesNaming(top.directory, { includesRoot: false }).length > 0
   );
 }
@@ -209,9 +213,9 @@ function classifyUnlisted(
 }
 
 /**
- * Returns the unlisted files that have Flux objects and share a directory with a listed file. In
- * such a directory, patches often supply required fields such as `interval`. A file that is not in
- * use gets no patches, so its missing fields are only warnings.
+ * Returns the unlisted files that have Flux objects and share a directory with a listed file. Such
+ * a file is probably a disabled app. It may lack required fields such as `interval`, because a
+ * patch would add them once the file is listed again.
  */
 function listUnlistedFluxFiles(unlisted: readonly string[], listed: readonly string[]): string[] {
   const directories = new Set(listed.map((file) => dirname(file)));
@@ -255,7 +259,7 @@ function isEvidentPatch(file: string, index: KustomizationIndex): boolean {
   const documents = sources.documentsOf(file);
   if (documents.some(({ document }) => patchDirective.test(document.text))) return true;
 
-  // A name alone proves nothing: `os-patch.yaml` may be a complete CronJob that patches an
+  // A file name alone proves nothing: `os-patch.yaml` may be a complete CronJob that patches an
   // operating system. The file must also be a JSON patch, or there must be an object that it could
   // patch.
   const trees = index.listTrees();
@@ -263,6 +267,8 @@ function isEvidentPatch(file: string, index: KustomizationIndex): boolean {
   const isJsonPatch = documents.every(({ value }) => Array.isArray(value));
   if (hasPatchName && (isJsonPatch || hasUnknownObjects(directory, trees))) return true;
 
+  // A broken kustomization counts as a sign too, because it may be meant to list the file as a
+  // patch.
   const mayBePatch =
     hasPatchName ||
     patchWordInPath.test(path) ||
@@ -283,7 +289,9 @@ const hasUnknownObjects = (directory: string, trees: readonly Tree[]): boolean =
   trees.some(({ layers, buildBlockers }) =>
     layers
       .filter(({ kustomization }) => kustomization.directory === directory)
-      .some(({ scope }) => buildBlockers.some(({ at }) => scope.has(at.file))),
+      .some(({ scope: includedFiles }) =>
+        buildBlockers.some(({ at }) => includedFiles.has(at.file)),
+      ),
   );
 
 const kindAndNameOf = ({ value }: SourceField): string =>

@@ -47,6 +47,7 @@ export function toCandidate(
   tree?: Tree,
 ): Candidate {
   const setByKustomizations = (tree?.layers ?? [])
+    // A kustomization's `scope` has the files whose objects it can change.
     .filter(({ scope }) => scope.has(origin.file))
     .map(({ kustomization }) => selectString(kustomization.content, 'namespace'))
     .filter((namespace) => namespace !== '');
@@ -82,8 +83,8 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
       ),
     );
   const name = getString(object, 'metadata', 'name');
-  // If `web` is built as `prod-eu-web`, an overlay may also target it as `eu-web`. For this test,
-  // the target's name is read as plain text, without the escapes of a regular expression.
+  // If `web` becomes `eu-web` in a base and `prod-eu-web` in the output, a target may also name it
+  // `eu-web`. To detect that, the target's name is read as plain text, without its backslashes.
   const literalName = getString(target, 'name').replaceAll('\\', '');
   const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
   const { group, version } = parseApiVersion(getString(object, 'apiVersion'));
@@ -102,6 +103,7 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
  * Like `isSelected`, for an object that has not been built. A field of the target is ignored if the
  * build may change what it is compared with. For example, `labelSelector` is ignored if a
  * kustomization has `commonLabels`, because the written object does not have those labels yet.
+ * @param target Undefined for an edit that has no target, such as `namespace`. It selects nothing.
  * @param changedKeys The fields of the target to ignore, from `listChangedKeys`.
  */
 export function mayBeSelected(
@@ -110,11 +112,13 @@ export function mayBeSelected(
   changedKeys: readonly string[] = [],
 ): boolean {
   if (!isJsonObject(target)) return false;
+  // The name is a regular expression. It is plain if it matches only itself, as `my\-db` does.
   const name = getString(target, 'name').replaceAll('\\-', '-');
   const isPlainName = /^[\w-]+$/.test(name);
-  // Two fields are compared even if the build changes them. The candidate lists every namespace
-  // that it may get. And the name `db` cannot match `web`, whatever prefix or suffix the build
-  // adds.
+  // Two fields are compared even if they are in `changedKeys`:
+  // - `namespace`, because the candidate lists every namespace that it may get.
+  // - A plain `name` such as `db`, if no prefix or suffix can turn the written name, `web`, into
+  //   it.
   const isUnrelatedName = isPlainName && !name.includes(candidate.writtenName);
   const ignoredKeys = changedKeys.filter(
     (key) => key !== 'namespace' && !(key === 'name' && isUnrelatedName),

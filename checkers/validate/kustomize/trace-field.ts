@@ -31,6 +31,7 @@ export interface Trace {
  * @param edits The edits that may apply to the object, in the order of the build.
  */
 export function traceField(field: EditedField, origin: SourceField, edits: readonly Edit[]): Trace {
+  // `match` returns the number of keys that lead to an edit's value, which is 0 for a whole object.
   const ownFile: Edit = { type: 'merge', at: origin, match: () => 0 };
   const traces = [
     followPath(ownFile, 0, field),
@@ -42,8 +43,8 @@ export function traceField(field: EditedField, origin: SourceField, edits: reado
 }
 
 /**
- * Returns the last source that sets a field. A source with the value that the built object has is
- * preferred, because it is only an estimate that an edit applies to the object.
+ * Returns the last source that sets a field. A source whose value equals the built value is
+ * preferred, because `traces` may include a patch that kustomize did not apply to this object.
  */
 function findSetter({ object, path }: EditedField, traces: readonly Trace[]): Trace | undefined {
   const builtValue = memberAt(object, path);
@@ -68,6 +69,7 @@ function findCauseOfAbsence(
     (_, end) => memberAt(object, path.slice(0, end + 1)) === undefined,
   );
   const endsAtParent = ({ depth }: Trace): boolean => depth === parentDepth;
+  // A source that goes deeper than the parent either sets the missing field or removes it.
   const lastWithField = traces.findLast(({ depth }) => depth > parentDepth);
   if (lastWithField === undefined) return traces.find(endsAtParent);
   if (isRemoval(lastWithField)) return lastWithField;
@@ -82,6 +84,7 @@ function findCauseOfAbsence(
  * that field then may never reach the cluster.
  */
 export function mayOverride(edit: Edit, field: EditedField): boolean {
+  // An edit other than a merge patch has a path, and overrides everything at or below that path.
   if (edit.type !== 'merge') return edit.match(field) !== undefined;
   const trace = traceEdit(edit, field);
   if (trace === undefined) return false;
@@ -115,7 +118,7 @@ function traceEdit(edit: Edit, field: EditedField): Trace | undefined {
   const addressesItem = typeof path[startDepth - 1] === 'number';
   // After a list item is removed, its index refers to the next item, which the edit did not touch.
   if (edit.type === 'remove' && addressesItem) return undefined;
-  // These edits contain no value to follow, so they are blamed for all that is below their path.
+  // A `copy` or a `remove` contains no value to follow, so it is blamed for all below its path.
   if (edit.type === 'copy' || edit.type === 'remove')
     return { edit, at: edit.at, depth: path.length };
   // A JSON patch appends with the index `-`, which `match` accepts for every item. Only the item's

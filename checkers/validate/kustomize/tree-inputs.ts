@@ -5,12 +5,14 @@
 // 1. If the tree was built, each object of the output is an input. Its problems are reported in the
 //    resource file or the patch that causes them.
 // 2. Each file of the tree is an input. If a build covers the file's objects, only its YAML text is
-//    checked. Otherwise, as when the tree has a remote base, the file gets a "standalone check" of its
-//    objects as they are written. That check leaves out the problems that an edit may cure: a base
-//    may lack an image if a patch adds one.
+//    checked. Otherwise, as when the tree has a remote base, the file gets a "standalone check" of
+//    its objects as they are written. That check leaves out the problems that an edit may cure: a
+//    base may lack an image if a patch adds one.
 // 3. Each finding about the kustomizations themselves, such as a missing file, is an input.
 //
-// A delivery is a Flux or Argo CD object that applies a tree, and may add patches of its own.
+// A delivery is a Flux or Argo CD object that applies a tree, and may add patches of its own. It is
+// called a "completing delivery" of an object if it was not rendered, and its patches may add the
+// fields that the object lacks.
 import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -54,7 +56,9 @@ import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
 import { listBuildProblems, listRestrictions } from './tree-problems.js';
 
 interface CheckedTree extends SelectedTree {
+  /** The tree's built objects, or the reason why it has none. */
   readonly outcome: TreeOutcome;
+  /** Knows the tree's edits, and finds the line at which to report a problem. */
   readonly placement: Placement;
   /** The directory of its top kustomization, as the report names it. */
   readonly name: string;
@@ -80,6 +84,7 @@ export class TreeInputs {
   readonly #givenNames: ReadonlyMap<string, string>;
   readonly #usesByFile = new Map<string, FileUse[]>();
   readonly #inputsByTree = new Map<SelectedTree['tree'], Input[]>();
+  /** The pairs of a check and a kustomization for which `#isFirstVisit` has returned true. */
   readonly #finishedChecks = new Set<string>();
   /**
    * Caches the results of valid built-in objects by their text. Overlays that share a base output
@@ -140,7 +145,10 @@ export class TreeInputs {
     return this.#givenNames.get(file) ?? displayNameOf(file, index.repository);
   }
 
-  /** Adds an input that belongs to these trees. */
+  /**
+   * Adds an input that belongs to these trees. With `deployedAs`, the run later tells whether any
+   * cluster deploys the input.
+   */
   #add(original: Input, trees: readonly CheckedTree[]): void {
     const input = { deployedAs: listTops(trees), ...original };
     this.inputs.push(input);
@@ -166,6 +174,8 @@ export class TreeInputs {
   #addArgumentErrors({ requestedAs, tree, outcome }: CheckedTree): void {
     if (requestedAs === undefined) return;
     if (outcome.type === 'no-program') this.errors.push(describeMissingProgram(requestedAs));
+    // With `-k`, only a blocker on which `kubectl apply -k` fails too, such as `helmCharts`,
+    // counts.
     const blocker = tree.buildBlockers.find(({ failsPlainBuild }) => failsPlainBuild === true);
     if (blocker !== undefined)
       this.errors.push(`cannot build ${requestedAs}, because ${blocker.reason}`);
@@ -187,8 +197,9 @@ export class TreeInputs {
   }
 
   /**
-   * Adds the objects of a build, and the checks for mistakes that leave those objects valid: a
-   * reference that lacks a generator's hash, and a misspelled merge key in a patch.
+   * Adds the objects of a build. It also checks for two mistakes that leave those objects valid: a
+   * reference to a generated ConfigMap or Secret without the hash in its name, and a misspelled
+   * merge key in a patch.
    */
   #addBuild(objects: readonly BuiltObject[], checked: CheckedTree): void {
     const { tree, index, placement, name } = checked;
@@ -270,7 +281,7 @@ export class TreeInputs {
         // If the repository has several copies of a CRD, the catalog uses the copy that is nearest
         // to the checked file. Passing the top kustomization as that file selects this tree's own
         // copy.
-        const top = this.#nameOf(checked.tree.top.file, checked);
+        const top = this.#nameOf(tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
           ...applying,
@@ -278,7 +289,8 @@ export class TreeInputs {
           isListed: true,
           writtenIn: name,
           isLiteral: delivery?.isLiteral === true,
-          // The output has all edits applied, except for a namespace that Flux may add later.
+          // A problem is left out only if Flux will cure it, by adding a namespace to a subject of
+          // a role binding. All other edits are already in the output.
           isOverridden: (problem, object) =>
             isCompletedByFlux(problem, object, checked) &&
             !isUnresolvedSubject(problem, built, checked),
@@ -311,7 +323,8 @@ export class TreeInputs {
         deployedAs: listTops(check.trees),
         completingDelivery: findFirstCompletingDelivery(file, check),
         incompleteReason: explainIncomplete(check.trees[0] ?? first.checked),
-        // While an editor has postponed a build, the names of the file's objects are estimated.
+        // Without a build, an editor estimates the prefixes and the namespaces that the objects
+        // get.
         listBuiltNames: (written) =>
           trees.flatMap((it) =>
             isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
@@ -322,6 +335,7 @@ export class TreeInputs {
       // A data file, such as one in the `files` of a configMapGenerator, may have any content.
       this.#add(skippedInput(name, 'other'), trees);
     } else {
+      // A tree that uses the file as data does not count, because it accepts any content.
       const isInUnbuiltTree = unbuilt.some(({ role }) => role !== 'data');
       this.#add(textInput(name, file, first, { isInUnbuiltTree }), trees);
     }
@@ -345,8 +359,8 @@ function isValidInEveryRoot({ object }: BuiltObject, result: FileResult): boolea
 /** Whether the content of a file has not reached the output of a tree's build. */
 function isUnbuiltUse({ role, checked: { outcome, delivery, tree } }: FileUse): boolean {
   if (outcome.type !== 'built') return true;
-  // For a delivery, a tree is built even if it has remote bases, which are left out. A patch may be
-  // meant for one of those bases, and was then never applied.
+  // A delivery's tree is built even if it has remote bases: the build leaves them out. A patch of
+  // such a tree may be meant for one of those bases, and so may never have been applied.
   return role === 'patch' && delivery !== undefined && tree.buildBlockers.length > 0;
 }
 
@@ -387,6 +401,8 @@ function standaloneOptions(file: string, { completeness, trees }: StandaloneChec
     trees.every((checked) => mayBeCured(problem, object, file, checked));
   const isComplete: FileOptions['isComplete'] = (object) =>
     completeness === 'partial' && trees.some((checked) => isCompleteObject(checked, object, file));
+  // A delivery's own demands, such as Flux's that each object has a namespace, are checked only for
+  // a complete file.
   const applying = completeness === 'complete' && applyingOf(trees);
   return { completeness, isComplete, isListed: true, isOverridden, ...applying };
 }
@@ -411,8 +427,8 @@ function mayBeCured(
 function isCompleteObject(checked: CheckedTree, object: JsonObject, file: string): boolean {
   if (hasCompleteFiles(checked) && findCompletingDeliveryOf(object, file, checked) === undefined)
     return true;
-  // While the user types, an editor still reports the missing fields of objects that no edit
-  // targets.
+  // An editor that has postponed the build looks at each object instead of the whole tree. An
+  // object is complete if no edit targets it.
   return isPostponedWithKnownEdits(checked) && !checked.placement.mayComplete(object, file);
 }
 
@@ -456,20 +472,26 @@ const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolea
 /** Says why missing fields are not reported for a file, as a clause that can follow "because". */
 function explainIncomplete({ outcome: { type }, tree }: CheckedTree): string {
   if (type === 'unused-component') return 'no kustomization includes this component';
+  // A tree that only lists files adds no fields itself, so only a delivery can add any.
   if (type === 'listed') return unrenderedDeliveryReason;
+  // The type `built` occurs here for a patch whose tree was built without its remote bases.
   return `${portableNameOf(tree.top.file)} ${type === 'built' ? 'was built only in part' : 'was not built'}`;
 }
 
 /**
  * Whether an editor has not yet built the tree, or not yet rendered its deliveries. That happens
- * while a file is unsaved, and in a workspace that is not trusted.
+ * while a file is unsaved, and in a workspace that is not trusted. A `listed` tree needs no build,
+ * but it has `deliveryEdits` if an editor has estimated its deliveries instead of rendering them.
  */
 const isPostponed = ({ outcome: { type }, deliveryEdits }: CheckedTree): boolean =>
   type === 'postponed' ||
   type === 'untrusted' ||
   (type === 'listed' && deliveryEdits !== undefined);
 
-/** Whether an editor has postponed a tree, and all edits of its objects can be read from files. */
+/**
+ * Whether an editor has postponed a tree, and all edits of its objects can be read from files. That
+ * is not so for a Component, because the kustomization that will include it is unknown.
+ */
 const isPostponedWithKnownEdits = (checked: CheckedTree): boolean =>
   isPostponed(checked) &&
   !checked.tree.top.isComponent &&
@@ -505,7 +527,7 @@ function isCompletedByFlux(
  * Whether a binding's subject has kept its name although the top kustomization has a prefix or a
  * suffix. With `namePrefix: prod-`, kustomize renames the subject `web` to `prod-web` if it refers
  * to a ServiceAccount of the build. A subject that is still `web` was not linked to one, so it will
- * not get a namespace either.
+ * not get a namespace either. The subject `default` gets a namespace without such a link.
  */
 function isUnresolvedSubject(
   { path }: Problem,
@@ -531,8 +553,8 @@ function textInput(
   { role, checked }: FileUse,
   { isInUnbuiltTree }: { isInUnbuiltTree: boolean },
 ): Input {
-  // The hint for a repeated key says which value is kept. That is usually the last one, but
-  // kustomize keeps the first in a strategic merge patch.
+  // The hint for a repeated key reads "only the last value counts". In a strategic merge patch,
+  // kustomize keeps the first value, so the hint for a patch reads "only one value counts".
   const keptValue = role === 'patch' ? 'one' : 'the last';
   return {
     name,

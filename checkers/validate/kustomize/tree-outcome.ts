@@ -2,8 +2,8 @@
 // and returns the outcome of each: its objects, its error, or the reason why it was not built.
 //
 // Kustomize does not run if the build cannot work or is not safe, as with a missing file or a
-// remote base. It also does not run for a tree that only lists files, such as `resources: [a.yaml,
-// b.yaml]`, because checking those files directly is faster and gives the same result.
+// remote base. It also does not run for a tree that only lists files, as in `resources: [a.yaml]`,
+// and perhaps sets a `namespace`. Checking those files directly is faster, with the same result.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -92,7 +92,8 @@ async function buildRoot(tree: Tree, context: BuildContext): Promise<TreeOutcome
 }
 
 /**
- * Returns the outcome of a tree for which kustomize need not or must not run, or else undefined.
+ * Returns the outcome of a tree for which kustomize need not or must not run. It returns undefined
+ * if the tree must be built.
  */
 function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefined {
   const { tree, index, requestedAs } = selected;
@@ -106,6 +107,7 @@ function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefine
     const kubectlCanBuild = tree.buildBlockers.every((it) => it.failsPlainBuild !== true);
     return isArgumentOfK && kubectlCanBuild ? undefined : { type: 'unbuildable' };
   }
+  // The fields that need no build are `apiVersion`, `kind`, `resources`, `bases` and `namespace`.
   const onlyListsFiles = tree.layers.every(({ kustomization }) =>
     hasOnlyFields(kustomization, 'needsNoBuild'),
   );
@@ -152,15 +154,17 @@ function canSkipBuild({ layers, resources }: Tree, sources: SourceFiles): boolea
   const objects = resources.flatMap((file) => sources.objectsOf(file));
   const ids = objects.map((object) => builtIdOf(object, { setsNamespace }));
   const hasDuplicateObjects = new Set(ids).size < ids.length;
-  const needsBuild =
+  const buildMayFail =
     kustomizations.some((content) => listsNothing(content) || hasRepeatedKey(content)) ||
-    namespaces.some((namespace) => !validNamespace.test(namespace)) ||
     hasDuplicateObjects ||
     objects.some(({ value }) => getString(value, 'metadata', 'name') === '') ||
+    objects.some((object) => findNonStringKeys(object).length > 0);
+  if (buildMayFail) return false;
+  const buildMayChangeValidity =
+    namespaces.some((namespace) => !validNamespace.test(namespace)) ||
     (setsNamespace && objects.some(lacksNamespaceInReference)) ||
-    objects.some((object) => findNonStringKeys(object).length > 0) ||
     objects.some(({ document }) => ambiguousScalar.test(document.text));
-  return !needsBuild;
+  return !buildMayChangeValidity;
 }
 
 const listsNothing = (kustomization: SourceField): boolean =>

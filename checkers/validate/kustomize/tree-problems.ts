@@ -15,7 +15,8 @@ export function listBuildProblems(
   { tree, index, delivery }: SelectedTree,
   outcome: TreeOutcome,
 ): KustomizeProblem[] {
-  // If the tree was built for a Flux or Argo CD object, deployed/delivery-checks.ts reports these.
+  // If the tree was built for a Flux or Argo CD object, deployed/delivery-checks.ts reports the
+  // problems of that build.
   if (delivery !== undefined) return [];
   if (outcome.type === 'no-program')
     return [toNotBuiltWarning({ at: tree.top.content, reason: noProgramReason })];
@@ -32,25 +33,27 @@ export function listBuildProblems(
 }
 
 function toNotBuiltWarning(blocker: BuildBlocker): KustomizeProblem {
-  const { at, reason, downloadReason, intended } = blocker;
+  const { at, reason, downloadReason, intended: intendedPath } = blocker;
   return {
     at,
     isAtKey: true,
     severity: 'warning',
     code: 'not-built',
+    // For `helmCharts`, `reason` says that Helm is needed. `validate` can run Helm, so
+    // `downloadReason`, which says that a chart must be downloaded, is more accurate.
     message: `not built, because ${downloadReason ?? reason}`,
     hint:
-      intended === undefined
+      intendedPath === undefined
         ? 'its files are checked alone, so a mistake may go unnoticed'
-        : `did you mean ${quote(intended)}?`,
+        : `did you mean ${quote(intendedPath)}?`,
   };
 }
 
 /**
  * Reports each file that a kustomization lists from outside its own directory, such as
  * `../shared/pod.yaml`. Kustomize refuses such a file by default. That is only a warning, because
- * the user may build with --load-restrictor. With `validate -k`, which stands for `kubectl apply
- * -k`, it is an error.
+ * the user may build with --load-restrictor. It is an error with `validate -k`, which stands for
+ * `kubectl apply -k`.
  */
 export function listRestrictions({
   tree,
@@ -61,9 +64,10 @@ export function listRestrictions({
   if (tree.restricted.length === 0) return [];
   // The user does not run `kubectl apply -k` on a tree that Flux or Argo CD builds.
   if (delivery !== undefined || mayBeBuiltByFlux?.() === true) return [];
+  const isArgumentOfK = requestedAs !== undefined;
   return tree.restricted.map(({ at, name }) => ({
     at,
-    ...(requestedAs === undefined && { severity: 'warning' }),
+    ...(!isArgumentOfK && { severity: 'warning' }),
     code: 'load-restriction',
     message: `${quote(name)} is outside the kustomization's directory, so kubectl apply -k fails`,
     hint: 'include it through a kustomization of its own, or build with --load-restrictor LoadRestrictionsNone',
