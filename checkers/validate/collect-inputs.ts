@@ -53,6 +53,7 @@ import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from '
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 
 export interface Inputs {
+  /** All inputs, in the order in which they are checked. */
   readonly all: readonly Input[];
   /** The same inputs, in the order of the report's `files`, which is the same in each run. */
   readonly inFileOrder: readonly Input[];
@@ -67,8 +68,11 @@ export interface Inputs {
   readonly selectedNames: readonly string[];
   /** The number of roots that were built, or that only list files and so needed no build. */
   readonly rootCount: number;
-  /** The top directory of each repository of which the run builds or renders only a part. */
-  readonly partlyCheckedRoots: ReadonlySet<string>;
+  /**
+   * The top directory of each repository of which the run builds or renders only a part. The run
+   * still loads the CRDs in the other parts.
+   */
+  readonly partlyCheckedRepositories: ReadonlySet<string>;
   /** The inputs of the files beside a kustomization that no kustomization or delivery uses. */
   readonly unlisted: readonly Input[];
   /** The values files in a rendered chart with which that chart was never rendered. */
@@ -78,12 +82,17 @@ export interface Inputs {
   readonly warnings: readonly string[];
   readonly isExcluded: (file: string) => boolean;
   readonly repositories: readonly SurveyedRepository[];
-  /** Tells an editor and the baseline which kustomizations were not built. */
+  /**
+   * Tells which kustomizations were not built. An editor shows that to the user, and the baseline
+   * keeps the entries that the run could not check.
+   */
   readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree' | 'lacksProgram'>;
   readonly host: Host;
-  /** The charts and deliveries of each repository that has any. */
+  /**
+   * The rendered charts and deliveries (step 2), with one entry for each repository that has any.
+   */
   readonly deployed: readonly Deployed[];
-  /** The secret values that the renderings have seen, which the report must hide. */
+  /** The values of the Secrets that the run has rendered, which the report must hide. */
   readonly secrets: KnownSecrets;
   /** Removes the temporary files. */
   readonly close: () => void;
@@ -108,8 +117,8 @@ export interface InputOptions {
   /** The result of `searchPaths`, if the caller already has it. */
   readonly searches?: readonly PathSearch[] | undefined;
   /**
-   * The paths that the user has typed. A chart that one of them names gets a warning for each part
-   * that could not be checked. Default: `paths`.
+   * The paths that count as named by the user. Default: `paths`. If one is a chart or a file in it,
+   * that chart gets a warning for each part that could not be checked.
    */
   readonly namedPaths?: readonly string[];
 }
@@ -131,7 +140,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     onProgress: run.onProgress,
   };
   const deployed: Deployed[] = [];
-  const renderedInputs: Input[][] = [];
+  const sortedRenderedInputs: Input[][] = [];
   const close = (): void => {
     for (const each of deployed) each.close();
   };
@@ -141,9 +150,14 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
       const { renderDeployed } = await import('./deployed/render-deployed.js');
       const rendered = await renderDeployed(repository, context);
       deployed.push(rendered);
-      renderedInputs.push(sortRenderedInputs(rendered, repository));
+      sortedRenderedInputs.push(sortRenderedInputs(rendered, repository));
     }
-    const found = { searches, repositories, deployed, renderedInputs: renderedInputs.flat() };
+    const found = {
+      searches,
+      repositories,
+      deployed,
+      sortedRenderedInputs: sortedRenderedInputs.flat(),
+    };
     return { ...(await buildInputs(found, context)), host, deployed, secrets, isExcluded, close };
   } catch (error) {
     close();
@@ -165,7 +179,7 @@ interface Found {
   readonly repositories: readonly SurveyedRepository[];
   readonly deployed: readonly Deployed[];
   /** The inputs of `deployed`, in the order of the report's `files`. */
-  readonly renderedInputs: readonly Input[];
+  readonly sortedRenderedInputs: readonly Input[];
 }
 
 /** Performs steps 3 and 4, and puts the inputs of all steps together. */
@@ -173,27 +187,22 @@ async function buildInputs(
   found: Found,
   context: CollectContext,
 ): Promise<Omit<Inputs, 'host' | 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
-  const { searches, repositories, deployed, renderedInputs } = found;
-  const { paths, kustomize, host, isWithoutPrograms = false } = context;
+  const { searches, repositories, deployed, sortedRenderedInputs } = found;
+  const { paths, host, isWithoutPrograms = false } = context;
   const files = listSelectedFiles(searches);
 
-  // A tree is a kustomization with all that it includes. A root that a delivery has built is not
-  // built again, because it may be valid only with that delivery's patches.
+  // Step 3. A tree is a kustomization with all that it includes.
   const selection = selectTrees(repositories, { isWithoutPrograms, deployed });
-  const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
-  const kustomizeArguments = kustomize.map(selectRequestedTree);
-  const requestedTrees = kustomizeArguments.filter((it) => 'tree' in it);
-  const argumentErrors = kustomizeArguments.flatMap((it) => ('error' in it ? it.error : []));
-  const trees = [...roots, ...requestedTrees];
-
-  // A file's key is its real path, by which builds know it. If nothing is built, the absolute path
-  // is enough, and saves resolving the links of thousands of files.
+  const { trees, requestedTrees, argumentErrors } = planBuilds(selection, deployed, context);
+  // Builds know a file by its real path, so that path is the key by which the file is looked up.
+  // If there is nothing to look up, the absolute path saves resolving thousands of paths.
   const needsRealPaths = trees.length + deployed.length + selection.unlistedPatches.size > 0;
   const keyOf = needsRealPaths ? realPathOf : resolve;
   // The list is reversed so that the first name wins if several links lead to one file.
   const namesByKey = new Map(files.toReversed().map((file) => [keyOf(file), file]));
   const treeInputs = await buildTrees(trees, deployed, namesByKey, context);
 
+  // Step 4. A file that no tree includes is "standalone".
   const standaloneInputs = new Map<string, Input>();
   for (const file of files) {
     const key = keyOf(file);
@@ -204,20 +213,11 @@ async function buildInputs(
   const stdinInputs = paths.includes('-') ? [await stdinInput()] : [];
 
   const sources = { standaloneInputs, treeInputs, stdinInputs, requestedTrees, keyOf };
-  const unlisted = [...standaloneInputs].filter(([file]) => {
-    const key = keyOf(file);
-    return selection.unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
-  });
+  const renderedInputs = deployed.flatMap((it) => it.inputs);
   const { errors, warnings } = listRunProblems(found);
-  const unsortedRendered = deployed.flatMap((it) => it.inputs);
   return {
-    all: [...standaloneInputs.values(), ...treeInputs.inputs, ...unsortedRendered, ...stdinInputs],
-    inFileOrder: [
-      ...standaloneInputs.values(),
-      ...treeInputs.inputs,
-      ...renderedInputs,
-      ...stdinInputs,
-    ],
+    all: joinInputs(sources, renderedInputs),
+    inFileOrder: joinInputs(sources, sortedRenderedInputs),
     groups: groupInputs(found, sources),
     repositories,
     trees: treeInputs,
@@ -226,17 +226,40 @@ async function buildInputs(
       treeInputs.listFilesOfSelectedRoots(),
     ),
     rootCount: treeInputs.rootCount,
-    partlyCheckedRoots: new Set([
-      ...selection.partlyCheckedRoots,
-      ...deployed.flatMap((it) => it.partlyCheckedRoot ?? []),
+    partlyCheckedRepositories: new Set([
+      ...selection.partlyCheckedRepositories,
+      ...deployed.flatMap((it) => it.partlyCheckedRepository ?? []),
     ]),
-    unlisted: unlisted.map(([, input]) => input),
+    unlisted: listUnlistedInputs(sources, selection, deployed),
     unusedValuesFiles: files.filter(
       (file) => isUnusedValuesFile(file, deployed, host.roles) && !treeInputs.has(keyOf(file)),
     ),
     errors: [...errors, ...argumentErrors, ...treeInputs.errors],
     warnings,
   };
+}
+
+interface BuildPlan {
+  /** All trees to build: the roots that use a selected file, and `requestedTrees`. */
+  readonly trees: readonly SelectedTree[];
+  /** The trees that `-k` names. */
+  readonly requestedTrees: readonly SelectedTree[];
+  /** A message for each argument of `-k` that cannot be read as a kustomization. */
+  readonly argumentErrors: readonly string[];
+}
+
+function planBuilds(
+  selection: Selection,
+  deployed: readonly Deployed[],
+  { kustomize }: InputOptions,
+): BuildPlan {
+  // A root that a delivery has built in step 2 is not built again on its own, because it may be
+  // valid only with that delivery's patches.
+  const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
+  const kustomizeArguments = kustomize.map(selectRequestedTree);
+  const requestedTrees = kustomizeArguments.filter((it) => 'tree' in it);
+  const argumentErrors = kustomizeArguments.flatMap((it) => ('error' in it ? it.error : []));
+  return { trees: [...roots, ...requestedTrees], requestedTrees, argumentErrors };
 }
 
 interface InputSources {
@@ -249,6 +272,27 @@ interface InputSources {
   readonly keyOf: (file: string) => string;
 }
 
+const joinInputs = (
+  { standaloneInputs, treeInputs, stdinInputs }: InputSources,
+  renderedInputs: readonly Input[],
+): Input[] => [
+  ...standaloneInputs.values(),
+  ...treeInputs.inputs,
+  ...renderedInputs,
+  ...stdinInputs,
+];
+
+/** Returns the inputs of the files that lie beside a kustomization, but that nothing uses. */
+function listUnlistedInputs(
+  { standaloneInputs, keyOf }: InputSources,
+  { unlistedFiles }: Selection,
+  deployed: readonly Deployed[],
+): Input[] {
+  const isUnused = (key: string): boolean =>
+    unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
+  return [...standaloneInputs].filter(([file]) => isUnused(keyOf(file))).map(([, input]) => input);
+}
+
 /** Returns the inputs of each named directory, each argument of `-k`, and standard input. */
 function groupInputs(
   { searches, deployed }: Found,
@@ -256,6 +300,7 @@ function groupInputs(
 ): Inputs['groups'] {
   const groups = new Map<string, readonly Input[]>();
   for (const { path, files, roots: searchedDirectories } of searches) {
+    // A path that names only files gets no group, so such a file may have no objects.
     if (searchedDirectories.length === 0) continue;
     const keys = files.map((file) => keyOf(file));
     groups.set(path, [
@@ -354,6 +399,7 @@ function createStandaloneInput(
     case 'other':
       return skippedInput(file, 'other');
     case 'chart-crd':
+      // Helm writes no last-applied annotation, so this fact lifts kubectl's limit on the size.
       return { ...completeInput(), facts: ['installed-by-helm'] };
     case 'chart-data':
       return patchInput('a template of its chart reads this file');
@@ -365,6 +411,7 @@ function createStandaloneInput(
   if (unlistedPatches.has(key))
     return { ...patchInput('no kustomization uses this patch'), facts: ['unused-patch'] };
   // An editor cannot render the file's deliveries now, so it estimates what their patches change.
+  // An unlisted Flux file needs no estimate, because its missing fields are only warnings.
   if (isWithoutPrograms && !unlistedFluxFiles.has(key)) {
     const [edits] = found.repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
     if (edits !== undefined)
@@ -373,6 +420,8 @@ function createStandaloneInput(
         listBuiltNames: (written) => listDeliveredNames(written, edits),
       };
   }
+  // The fact `unlisted-flux-file` turns missing fields into warnings. A file that a delivery has
+  // rendered is in use, and does not get it.
   if (isRendered()) return completeInput();
   if (unlistedFluxFiles.has(key)) return { ...completeInput(), facts: ['unlisted-flux-file'] };
   return createInputIfPatchedByDelivery(file, key, found, sources) ?? completeInput();

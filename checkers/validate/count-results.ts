@@ -20,25 +20,26 @@ export const hasObjects = (result: FileResult | undefined): boolean =>
 
 /**
  * Updates each input's result after the filters have run, so that it has only the reported
- * findings. A file that --exclude matches is removed, unless it still has a reported or an accepted
- * finding.
+ * findings. A file that --exclude matches, but that a build has read, is removed from the results,
+ * unless it still has a reported or an accepted finding.
  */
 export function applyDecisions(
   results: Results,
   { reported, endedBy }: Decisions,
   { isExcluded }: Inputs,
-  facts: RunFacts,
+  runFacts: RunFacts,
 ): Results {
   const reportedByInput = groupBy(reported, ({ input }) => input);
+  // `endedBy` returns the findings that the named filters have taken out of the report.
   const inputsWithAccepted = new Set(endedBy('ignore', 'baseline').map(({ input }) => input));
-  const inputsWithTemplates = new Set(endedBy('preprocessed-template').map(({ input }) => input));
+  const templatedInputs = new Set(endedBy('preprocessed-template').map(({ input }) => input));
   const decided = new Map<Input, FileResult>();
   for (const [input, result] of results) {
     const diagnostics = (reportedByInput.get(input) ?? []).map(({ diagnostic }) => diagnostic);
     const hasFindings = diagnostics.length > 0 || inputsWithAccepted.has(input);
     if (!hasFindings && isExcluded(input.name)) continue;
-    const templateCount = inputsWithTemplates.has(input)
-      ? facts.listTemplates(input.name).length
+    const templateCount = templatedInputs.has(input)
+      ? runFacts.listTemplatedDocuments(input.name).length
       : 0;
     decided.set(input, recount(input, result, diagnostics, templateCount));
   }
@@ -47,9 +48,9 @@ export function applyDecisions(
 
 /**
  * Returns a result whose counts agree with the diagnostics that the filters have left.
- * @param templateCount The number of documents that do not parse because of template syntax, such
- *   as `{{ if .A }}`, in a file that --preprocessed matches. They count as skipped instead of as
- *   checked.
+ * @param templateCount The number of documents that do not parse because of syntax such as `{{ if
+ *   .A }}`, in a file that --preprocessed says another tool fills in. They count as skipped instead
+ *   of as checked.
  */
 function recount(
   input: Input,
@@ -62,9 +63,9 @@ function recount(
   const skippedObjects = result.skippedObjects + templateCount;
   const updated = { ...result, diagnostics, invalidObjects, skippedObjects };
 
-  // An error such as a failed build has no object. `resultOf` in input.ts counts one anyway, so
-  // that no report says "1 error in 0 objects". If a filter has removed the error, that object goes
-  // too.
+  // A `findings-only` input, such as a failed build, has no real object. Its error is counted as
+  // one anyway, so that no report says "1 error in 0 objects". If a filter has removed the error,
+  // that object goes too.
   const hasLostFindings = diagnostics.length < result.diagnostics.length;
   if (input.role === 'findings-only' && hasLostFindings)
     return { ...updated, objects: invalidObjects };
@@ -86,6 +87,7 @@ function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): 
   for (const [input, result] of inputs) {
     const { objectId } = input;
     const count = Number(counter(result, input));
+    // Only the input for a whole file has no `objectId`.
     if (objectId === undefined) wholeFileCount = Math.max(wholeFileCount, count);
     else byObject.set(objectId, Math.max(byObject.get(objectId) ?? 0, count));
   }
@@ -93,7 +95,10 @@ function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): 
   return Math.max(wholeFileCount, builtObjectsCount);
 }
 
-/** Whether an input is a file that has nothing to do with Kubernetes, such as a CI workflow. */
+/**
+ * Whether an input is a whole file that has nothing to do with Kubernetes, such as a CI workflow. A
+ * chart's template and a failed build have no objects either, but are counted elsewhere.
+ */
 const isOtherFile: Counter = (result, { role, objectId }) =>
   objectId === undefined &&
   role !== 'chart-template' &&

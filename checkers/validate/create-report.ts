@@ -41,12 +41,17 @@ export interface RunResult {
   /** The findings behind the report's diagnostics. */
   readonly findings: readonly Finding[];
   /**
-   * The matches of baseline entries that need evidence from git or other files, as after a move.
+   * The findings whose match with a baseline entry is uncertain. For example, an entry names
+   * `a.yaml`, but its finding is now in `b.yaml`. The entry applies if the file was renamed, but
+   * not if it was copied.
    */
   readonly tentativeMatches: readonly TentativeMatch[];
 }
 
-/** @param evidence Given in a second call, to decide the `tentativeMatches` of the first. */
+/**
+ * @param evidence What git and the files outside the run say about the `tentativeMatches` of an
+ *   earlier call, such as whether `b.yaml` is a copy. The first call omits it.
+ */
 export function createReport(
   checked: Checked,
   inputs: Inputs,
@@ -65,47 +70,78 @@ export function createReport(
   const acceptsAll = options.writeBaseline === true && errors.length === 0;
   const baseline =
     run.baseline && new BaselineRun(run.baseline, { run, inputs, results, evidence, acceptsAll });
-  const facts = new RunFacts(run, inputs, results, baseline);
-  const decisions = applyFilters(listFindings(results), facts);
-  if (baseline !== undefined) matchUnrequestedWarnings(decisions, facts);
+  const runFacts = new RunFacts(run, inputs, results, baseline);
+  const decisions = applyFilters(listFindings(results), runFacts);
+  if (baseline !== undefined) matchUnrequestedWarnings(decisions, runFacts);
 
-  const addHints = (finding: Finding): Finding =>
-    advisePreprocessed(baseline?.withAcceptedCount(finding) ?? finding, facts);
-  const diagnostics = toDiagnostics(decisions.reported.map(addHints), inputs);
+  const filtered = { results, errors, notRendered, decisions, runFacts, baseline, acceptsAll };
+  const report = assembleReport(filtered, checked, inputs, run);
+  return {
+    report: hideSecrets(report, inputs.secrets),
+    baselineUpdate: baseline?.planUpdate(),
+    findings: decisions.reported,
+    tentativeMatches: baseline?.listTentativeMatches() ?? [],
+  };
+}
+
+/** The outcome of steps 1 and 2. */
+interface FilteredRun {
+  /** The result of each input, still with all its findings. */
+  readonly results: Results;
+  readonly errors: readonly string[];
+  readonly notRendered: readonly NotRenderedSource[];
+  /** What became of each finding. `endedBy(name)` lists those that the named filter took out. */
+  readonly decisions: Decisions;
+  /** Answers questions about the run, such as which patterns of --ignore are unused. */
+  readonly runFacts: RunFacts;
+  readonly baseline: BaselineRun | undefined;
+  /** Whether --write-baseline adds all new findings to the baseline. */
+  readonly acceptsAll: boolean;
+}
+
+/** Performs step 3. */
+function assembleReport(
+  { results, errors, notRendered, decisions, runFacts, baseline, acceptsAll }: FilteredRun,
+  schemaProblems: LoadProblems,
+  inputs: Inputs,
+  run: Run,
+): ValidateReport {
+  // If a baseline entry accepts fewer findings than the run has, a hint says how many it accepts.
+  const withHints = decisions.reported
+    .map((it) => baseline?.withAcceptedCount(it) ?? it)
+    .map((it) => advisePreprocessed(it, runFacts));
+  const diagnostics = toDiagnostics(withHints, inputs);
   const accepted = listAccepted(decisions.endedBy('baseline'), inputs);
   const newlyAccepted = acceptsAll ? listAccepted(baseline?.listNew() ?? [], inputs) : [];
   const ignored = decisions.endedBy('ignore');
+
   const warnings = [
     ...run.warnings,
     ...inputs.warnings,
-    ...checked.warnings,
-    ...describeUnusedSettings(facts.listUnusedPatterns(ignored), inputs, run),
+    ...schemaProblems.warnings,
+    ...describeUnusedSettings(runFacts.listUnusedPatterns(ignored), inputs, run),
+    // An incomplete check misses findings, whose baseline entries would then seem outdated.
     ...(errors.length === 0 ? describeOutdatedBaseline(baseline, run) : []),
   ];
-  const filtered = applyDecisions(results, decisions, inputs, facts);
-  const hasFailingDiagnostic = diagnostics.some(({ severity }) => causesFailure(severity, options));
-  const report = {
-    ok: errors.length === 0 && !hasFailingDiagnostic,
+
+  const finalResults = applyDecisions(results, decisions, inputs, runFacts);
+  const hasFailure = diagnostics.some(({ severity }) => causesFailure(severity, run.options));
+  return {
+    ok: errors.length === 0 && !hasFailure,
     kubernetesVersion: run.catalog.release.name,
     diagnostics,
     ...(accepted.length > 0 && { accepted }),
     ...(newlyAccepted.length > 0 && { newlyAccepted }),
     errors,
     ...(warnings.length > 0 && { warnings }),
-    files: listFiles(filtered, [...diagnostics, ...accepted], inputs),
+    files: listFiles(finalResults, [...diagnostics, ...accepted], inputs),
     counts: {
-      ...countResults(filtered, inputs),
+      ...countResults(finalResults, inputs),
       ignoredDiagnostics: listDiagnostics(ignored, []).length,
       ...(accepted.length > 0 && { acceptedDiagnostics: accepted.length }),
     },
     ...(notRendered.length > 0 && { notRendered }),
-    ...listPartlyCheckedFiles(filtered, inputs, decisions),
-  };
-  return {
-    report: hideSecrets(report, inputs.secrets),
-    baselineUpdate: baseline?.planUpdate(),
-    findings: decisions.reported,
-    tentativeMatches: baseline?.listTentativeMatches() ?? [],
+    ...listPartlyCheckedFiles(finalResults, inputs, decisions),
   };
 }
 
@@ -127,18 +163,18 @@ function listRunErrors(
 }
 
 /**
- * Lets the baseline see the warnings that the filter `unrequested-chart` has hidden. For example,
- * `validate .` hides `missing-schema` in a chart that it merely found, but a pre-commit hook names
- * the chart's files and so reports it. A baseline written by `validate .` must make that hook pass
- * too. The hidden warnings therefore pass the filters again, as if each chart had been named. The
- * result is discarded: the purpose is that the filter `baseline` records them.
+ * Lets the baseline record the warnings that are hidden for a chart which the user has not named.
+ * `validate .` hides `missing-schema` in such a chart, but a pre-commit hook names the chart's
+ * files and so reports it. A baseline written by `validate .` must make that hook pass too.
+ * The hidden warnings therefore go through the filters again, as if each chart had been named. Only
+ * the side effect matters: the filter `baseline` records each finding that reaches it.
  */
-function matchUnrequestedWarnings({ endedBy }: Decisions, facts: RunFacts): void {
+function matchUnrequestedWarnings({ endedBy }: Decisions, runFacts: RunFacts): void {
   const asRequested = endedBy('unrequested-chart').map((finding) => ({
     ...finding,
     facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
   }));
-  applyFilters(asRequested, facts);
+  applyFilters(asRequested, runFacts);
 }
 
 /** Lists each mistake once, and each kind without a schema once. */
@@ -161,10 +197,10 @@ const listAccepted = (findings: readonly Finding[], inputs: Inputs): Diagnostic[
  * Suggests the setting `preprocessed` for a finding that comes from text such as `$HOST` or
  * `{{ if }}`.
  */
-function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
+function advisePreprocessed(finding: Finding, runFacts: RunFacts): Finding {
   const wouldSettingApply =
     finding.facts.includes('from-placeholder') ||
-    (finding.diagnostic.code === 'syntax' && run.isInTemplate(finding));
+    (finding.diagnostic.code === 'syntax' && runFacts.isInTemplatedDocument(finding));
   const advice = 'if another tool fills in this file, add it to the setting "preprocessed"';
   return wouldSettingApply ? withAdvice(finding, advice) : finding;
 }
@@ -174,7 +210,8 @@ function advisePreprocessed(finding: Finding, run: RunFacts): Finding {
  */
 function describeOutdatedBaseline(baseline: BaselineRun | undefined, run: Run): string[] {
   const { writeBaseline = false, pruneBaseline = false } = run.options;
-  // An editor shows no such warning, because a finding comes and goes while the user types.
+  // An editor shows no such warning, because a finding comes and goes while the user types. The
+  // command and the library always set `searchedDirectories`, so only an editor's run lacks it.
   const isEditor = run.searchedDirectories === undefined;
   return writeBaseline || pruneBaseline || isEditor ? [] : (baseline?.describeOutdated() ?? []);
 }
@@ -193,14 +230,16 @@ function describeUnusedSettings(
   const ignoreWarnings = unusedIgnores.map(
     ({ text }) => `the ignore pattern ${text} matches nothing`,
   );
-  // A pattern from the settings file may be meant for files that this run has not selected. So the
-  // warnings need a run on the whole directory to which the patterns are relative.
+  // A pattern may be meant for files that this run has not selected. So the warnings need a run
+  // that covers the directory to which the `ignore` patterns are relative: that of the settings
+  // file, or for the flag the working directory.
   const isWholeRun = settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
   if (isWholeRun) return [...valuesWarnings, ...ignoreWarnings];
-  // The flag --each-values was meant for this very run. Only a value from the settings has
-  // `bounds`.
-  const hasValuesFlag = bounds?.eachValues === undefined;
-  return hasValuesFlag ? valuesWarnings : [];
+  // A glob of the flag --each-values is meant for the paths on the same command line, so it must
+  // match even in a run on a few files. `bounds.eachValues` limits globs from the settings file to
+  // the repository, and is unset if they come from the flag.
+  const areGlobsFromFlag = bounds?.eachValues === undefined;
+  return areGlobsFromFlag ? valuesWarnings : [];
 }
 
 /** Returns the files that have objects or diagnostics. */
@@ -209,7 +248,8 @@ function listFiles(
   diagnostics: readonly Diagnostic[],
   { inFileOrder }: Inputs,
 ): string[] {
-  // With --fail-on-unchecked, the results have further inputs, which come last.
+  // --fail-on-unchecked adds inputs for its `not-built` findings. Only `results` has those, so
+  // their files come last.
   const withObjects = [...inFileOrder, ...results.keys()]
     .filter((input) => (results.get(input)?.objects ?? 0) > 0)
     .map(({ name }) => name);

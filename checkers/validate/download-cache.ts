@@ -1,6 +1,6 @@
-// Keeps the CRDs and schemas that --crds and --schema-location download on disk, so that a check is
-// fast and works without a network. An entry is a file that is named after the hash of its URL. An
-// empty entry records a 404.
+// A disk cache for the downloads of --crds and --schema-location, which makes a check fast and lets
+// it work without a network. An entry is a file that is named after the hash of its URL. An empty
+// entry records a 404.
 //
 // A download is cached for a day, and a 404 for an hour. If an entry has expired and the server is
 // down, the expired entry is used with a warning. Retries are left to the `Download` function.
@@ -20,8 +20,8 @@ const maxNotFoundAgeMs = 3600_000;
 export class WrongContentError extends Error {}
 
 /**
- * An editor downloads in the background. Until a file has arrived, its `Download` rejects with
- * this.
+ * An editor downloads in the background. Its `Download` function rejects with this error until the
+ * file has arrived.
  */
 export class DownloadPendingError extends Error {}
 
@@ -71,6 +71,7 @@ export class DownloadCache {
     try {
       return await this.#refresh(url, parse);
     } catch (error) {
+      // An expired copy replaces a failed download, unless the server says that the file is gone.
       if (entry?.value === undefined || isNotFound(error)) throw error;
       this.#warnOfExpiry(url, error);
       return entry.value;
@@ -91,8 +92,9 @@ export class DownloadCache {
         return undefined;
       }
       if (error instanceof WrongContentError && entry?.value === undefined) {
-        // The response may be the login page of a captive portal. The entry is written as already
-        // expired, so that the next run tries again.
+        // With no older copy to fall back on, the response counts as a 404. But it may be the login
+        // page of a captive portal, so the entry is written as already expired, and the next run
+        // tries again.
         await writeEntry(url, '', { isExpired: true });
         this.#deps.onWarning(`ignoring a response of ${new URL(url).origin}: ${error.message}`);
         return undefined;

@@ -16,12 +16,13 @@ export type FileRole =
   | 'patch'
   /** A file in a chart's `templates/`, or a file with `{{` that a template reads. */
   | 'chart-template'
+  /** A chart's values, such as `values.yaml` or `ci/test-values.yaml`. */
   | 'chart-values'
   /** A file that a template reads with `.Files`. */
   | 'chart-data'
   /** CRDs that Helm installs as they are: from `crds/`, or through a template that reads them. */
   | 'chart-crd'
-  /** A file without Kubernetes objects. */
+  /** A `.tpl` file that belongs to no chart. It is not checked. */
   | 'other';
 
 export const hasWholeObjects = (role: FileRole): boolean =>
@@ -46,8 +47,8 @@ export function listChartsAround(directory: string): string[] {
 }
 
 /**
- * Matches a template outside a chart. The pre-commit hook passes every `.tpl` file, because it
- * cannot tell Helm's from those of other tools.
+ * Matches a file such as `templates/mail.tpl`. Outside a chart, it belongs to another tool than
+ * Helm. It gets here because the pre-commit hook passes every `.tpl` file.
  */
 const templateOutsideChart = /\btemplates[\\/].*\.tpl$/;
 
@@ -92,6 +93,7 @@ export class FileRoles {
     const directory = dirname(path);
     if (!this.#charts.has(directory)) this.#charts.set(directory, listChartsAround(directory)[0]);
     const chart = this.#charts.get(directory);
+    // A Chart.yaml keeps the default role even if a template mentions it, because it is not data.
     if (chart === undefined || basename(path) === 'Chart.yaml') return 'manifest';
     if (isInside(join(chart, 'crds'), path)) return 'chart-crd';
     const templates = getOrCompute(this.#templateTexts, chart, () =>
@@ -99,9 +101,11 @@ export class FileRoles {
     );
     // A template may compute the name that it passes to `.Files`, so any use of `.Files` counts as
     // reading everything in `files/`.
+    const isInFilesDirectory = isInside(join(chart, 'files'), path);
+    // `mentionsFile` needs a file's text only if that file is itself in `templates/`.
+    const chartFile = { path, chart, text: '' };
     const readsFile = (template: string): boolean =>
-      mentionsFile(template, { path, chart, text: '' }) ||
-      (template.includes('.Files') && isInside(join(chart, 'files'), path));
+      mentionsFile(template, chartFile) || (template.includes('.Files') && isInFilesDirectory);
     if (!templates.some(readsFile)) return 'manifest';
     const text = readText(path);
     // A template may render the file, as in `tpl (.Files.Get "files/app.yaml") .`.

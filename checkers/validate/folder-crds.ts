@@ -38,13 +38,15 @@ export class FolderCrds {
       if (!groups.some((group) => definedGroups.has(group))) continue;
       this.#unloadedFiles.delete(file);
       // `checkFile` is called only for its side effect: it adds each valid CRD to the catalog.
+      // `skipsKind` saves checking the file's other objects.
       checkFile(pathNameOf(file), this.#read(file), catalog, { skipsKind: () => true });
     }
   }
 
   async #findFiles(): Promise<Map<string, ReadonlySet<string>>> {
     const found = new Map<string, ReadonlySet<string>>();
-    // The search starts at a relative path, so that --exclude cannot match a parent directory.
+    // The search starts at a relative path, so that a pattern of --exclude such as `vendor` cannot
+    // match a parent directory, as in `/home/vendor/repo`.
     const start = pathNameOf(this.#directory) || '.';
     const { files } = await findFiles(start, this.#matchesExclude, this.#host.mayRunGit);
     const roles = new FileRoles();

@@ -27,8 +27,8 @@ export interface Host {
   /** A cache of the surveys, which survey.ts fills. */
   readonly surveys: Map<string, Survey>;
   /**
-   * Whether git may run, which an editor forbids in an untrusted workspace. A search skips what
-   * `.gitignore` matches, and needs git to find the files that are tracked in spite of that.
+   * Whether git may run, which an editor forbids in an untrusted workspace. A search skips the
+   * files that `.gitignore` matches, unless git says that they are tracked.
    */
   readonly mayRunGit: boolean;
 }

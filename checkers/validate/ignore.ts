@@ -38,7 +38,10 @@ export interface IgnorePattern {
   matches(finding: Finding, context: IgnoreContext): boolean;
 }
 
-/** After one of these codes, the text behind the colon is always a path, and never an object. */
+/**
+ * These codes are about files and builds. In a pattern that starts with one, such as
+ * `not-built:deploy/web`, the text after the colon is a path, even if it looks like an object.
+ */
 const codesWithPath: ReadonlySet<string> = new Set([
   'not-built',
   'build-failed',
@@ -52,16 +55,17 @@ const codesWithPath: ReadonlySet<string> = new Set([
 type FindingTest = (finding: Finding) => boolean;
 
 /**
- * Narrows a code to the mistake that a rule of `try` means. For example, the code `no-effect`
- * covers any useless edit, but the rule `image-not-matched` covers only an entry of `images`.
+ * For each rule name of `try`, tells which findings of the corresponding code it means. For
+ * example, the code `no-effect` covers any useless edit, but the rule `image-not-matched` covers
+ * only an entry of `images`. `() => true` says that the rule and the code mean the same.
  */
 const isSharedMistake: Readonly<Record<SharedRuleName, FindingTest>> = {
   'image-not-matched': ({ diagnostic: { file, field = '' } }) =>
     isKustomizationFile(file) && /^images\[/i.test(field),
   'too-large-for-apply': () => true,
   'kubernetes-version': () => true,
-  // The rule is about the warning for a Flux or Argo CD object whose CRD is unknown. With the CRD,
-  // an unknown field is an error, which this name does not accept in `try` either.
+  // The rule means the warning about a typo in a Flux or Argo CD object whose CRD is unknown. If
+  // the CRD is known, the typo is an error, which `misspelled-field` accepts in neither command.
   'misspelled-field': ({ diagnostic: { object, severity } }) =>
     severity === 'warning' && object !== undefined && isDeliveryKind(object),
   'variable-not-expanded': () => true,
@@ -83,6 +87,8 @@ export function parseIgnorePattern(text: string): IgnorePattern {
   if (path === undefined) return { text, matches: matchesName };
   if (path === '')
     throw new Error('expected CODE, CODE:PATH, CODE:KIND/NAME or CODE:KIND/NAMESPACE/NAME');
+  // `CODE:.` covers the whole directory. It needs a case of its own, because `listTargets` yields
+  // `apps` and `apps/web.yaml`, but never `.`.
   if (path === '.' || path === './')
     return {
       text,
@@ -109,7 +115,9 @@ function listTargets(
   context: IgnoreContext,
 ): string[] {
   const filePaths = withDirectories(portablePath(context.directory, file));
-  // In `try`, a pattern names an object. So a pattern with a name from `try` may do that here too.
+  // The pattern's name has already matched, so if it is not the code, it is a rule name of `try`.
+  // In `try`, the text after the colon names an object. So it may do that here too, even for one of
+  // `codesWithPath`.
   const hasNameFromTry = pattern.name !== code;
   const mayNameObject = hasNameFromTry && object !== undefined;
   if (codesWithPath.has(code) && !mayNameObject) return filePaths;
@@ -129,8 +137,9 @@ function parseName(name: string): FindingTest {
 }
 
 /**
- * Whether the text behind the colon starts with a kind. `deploy/*` means all Deployments, and must
- * not also accept a directory named `deploy`. The user writes `./deploy/*` for that directory.
+ * Whether the text after the colon can only mean objects, because its first part is a kind or has a
+ * wildcard. `deploy/*` means all Deployments, and must not also accept a directory named `deploy`.
+ * The user writes `./deploy/*` for that directory.
  */
 function namesObject(path: string, { isKind }: IgnoreContext): boolean {
   const [kind = ''] = path.split('/');

@@ -18,7 +18,7 @@ import { emptyResult, type FileResult } from '../../client/diagnostics/file-resu
 import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
 import { isError } from '../../client/diagnostics/problem.js';
 import { maxFileBytes } from '../repository/files/source-files.js';
-import type { FoundDiagnostic, WithFacts } from './findings/facts.js';
+import type { Fact, FoundDiagnostic, WithFacts } from './findings/facts.js';
 
 export const stdinName = '<stdin>';
 
@@ -45,13 +45,14 @@ export interface Input extends WithFacts {
    */
   readonly role: 'complete' | 'incomplete' | 'findings-only' | 'chart-template' | 'other';
   /**
-   * Checks the input. It is called again if the schema of one of its kinds is loaded later.
+   * Checks the input against the schemas in `catalog`. It is called again if the schema of one of
+   * its kinds is loaded later.
    * @throws Error if the file cannot be read.
    */
   readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
   /**
-   * The real paths of the input's roots, or of its own file. The input is deployed if Flux or Argo
-   * CD applies any of them to a cluster.
+   * The real paths through which Flux or Argo CD could apply the input: the roots that build it, or
+   * else its own file. The input counts as deployed if a cluster applies any of them.
    */
   readonly deployedAs?: readonly string[];
 
@@ -97,7 +98,9 @@ export interface Input extends WithFacts {
    * all required fields were checked after all.
    */
   readonly hasOnlyCompleteObjects?: () => boolean;
-  /** Whether `check` has left out an error because a patch may replace the faulty value. */
+  /**
+   * Whether `check` has left out an error about a value, because a patch may replace that value.
+   */
   readonly hasOverriddenErrors?: () => boolean;
   /**
    * Returns the names that an object gets in the builds, with their prefixes and namespaces. They
@@ -128,7 +131,7 @@ export const skippedInput = (name: string, role: 'chart-template' | 'other'): In
  */
 export function fileInput(name: string, own: FileOptions, unsavedText: string | undefined): Input {
   // The content of a pipe is kept for a second check, because it cannot be read twice. A regular
-  // file is read again, which bounds the memory.
+  // file is read again, so that the run does not hold all files in memory.
   let pipedContent: Content | undefined;
   const readContent = (): Content => {
     if (unsavedText !== undefined) return toContent(unsavedText);
@@ -137,8 +140,9 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
     if (isPipe) pipedContent = content;
     return content;
   };
-  // `isComplete` and `isOverridden` are wrapped to record their answers, so that an editor can tell
-  // the user which checks were skipped.
+  // The check asks `isComplete` whether an object must have all required fields, and `isOverridden`
+  // whether to leave out a problem that a patch may fix. Both are wrapped to record their answers,
+  // so that an editor can tell the user which checks were skipped.
   let hasOnlyCompleteObjects = true;
   const isComplete: FileOptions['isComplete'] = (object) => {
     const isWhole = own.isComplete?.(object) === true;
@@ -148,7 +152,9 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
   let hasOverriddenErrors = false;
   const isOverridden: FileOptions['isOverridden'] = (problem, object) => {
     const isLeftOut = own.isOverridden?.(problem, object) === true;
-    hasOverriddenErrors ||= isLeftOut && isError(problem) && problem.code !== 'missing-field';
+    // Missing fields do not count, because an editor has a separate message for skipping them.
+    const isWrongValue = isError(problem) && problem.code !== 'missing-field';
+    hasOverriddenErrors ||= isLeftOut && isWrongValue;
     return isLeftOut;
   };
   return {
@@ -171,29 +177,40 @@ export async function stdinInput(): Promise<Input> {
 }
 
 /**
- * Whether a diagnostic is an error that findings/filters.ts will not turn into a warning because of
- * a fact such as `may-be-supplied`. The two facts named here never change the severity.
+ * A fact is a tag on a diagnostic. Many facts, such as `may-be-supplied`, make findings/filters.ts
+ * turn an error into a warning. The facts in this list never do.
  */
-const isPlainError = (diagnostic: FoundDiagnostic): boolean =>
-  isError(diagnostic) &&
-  (diagnostic.facts ?? []).every((it) => it === 'from-placeholder' || it === 'refers-to-key');
+const factsThatKeepSeverity: readonly Fact[] = ['from-placeholder', 'refers-to-key'];
+
+/** Whether a diagnostic is an error, and has no fact that could turn it into a warning. */
+const isCertainError = (diagnostic: FoundDiagnostic): boolean =>
+  isError(diagnostic) && (diagnostic.facts ?? []).every((it) => factsThatKeepSeverity.includes(it));
 
 /**
- * Wraps diagnostics that belong to no checked object, such as a failed build. If they include an
- * error, they count as one invalid object, so that no report says "1 error in 0 objects".
+ * Wraps diagnostics that belong to no checked object, such as a failed build. If one is a certain
+ * error, they count as one invalid object, so that no report says "1 error in 0 objects". An error
+ * that may still become a warning adds no object.
  */
 export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
-  const count = Number(diagnostics.some(isPlainError));
+  const count = Number(diagnostics.some(isCertainError));
   return { ...emptyResult(), diagnostics, objects: count, invalidObjects: count };
 }
 
-/** Returns an input for a mistake that has been found already, such as a file that a root lacks. */
+/**
+ * The `objectId` of every `findingInput`. The summary counts each ID once per file, so three
+ * errors in one kustomization.yaml or Chart.yaml count as one invalid object. Any text would do.
+ */
+const sharedFindingId = 'kustomization';
+
+/**
+ * Returns an input for a mistake that has been found already, such as a file that a root lacks.
+ * @param root The directory of the kustomization whose build has the mistake, if any.
+ */
 export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
   name: diagnostic.file,
   role: 'findings-only',
   ...(root !== undefined && { root }),
-  // All such inputs of a file share this ID, so together they count as at most one object.
-  objectId: 'kustomization',
+  objectId: sharedFindingId,
   check: () => resultOf([diagnostic]),
 });
 

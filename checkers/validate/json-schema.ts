@@ -41,8 +41,9 @@ export function toStructuralSchema(root: Json): JsonObject {
     return convert(resolveReference(root, reference), [...openReferences, reference]);
   };
   const schema: JsonObject = { ...convert(root, []), type: 'object' };
-  // Catalogs allow unknown fields at the top level, where the API server rejects them. For a schema
-  // that describes `spec`, a typo such as `sepc` is therefore an error, unless the CRD allows it.
+  // Catalogs allow unknown fields at the top level, but the API server rejects them. So they are
+  // forbidden again, and a typo such as `sepc` is an error. There are two exceptions: the schema
+  // has `x-kubernetes-preserve-unknown-fields`, or it lacks `spec` and so may not list all fields.
   if (valueAt(schema, ['properties', 'spec']) !== undefined)
     schema[preserveUnknownFields] = root[preserveUnknownFields] ?? false;
   return schema;
@@ -80,8 +81,8 @@ function convertNode(
       fields.map(([name, child]) => [name, convertChild(child)]),
     );
   }
-  // A CRD cannot have both `properties` and a schema for further keys, so such keys are not
-  // checked.
+  // A CRD cannot have both `properties` and a schema in `additionalProperties`. If a JSON Schema
+  // has both, the keys that `properties` does not list may have any value.
   const isMap = isJsonObject(additionalProperties) && properties === undefined;
   const isObject = types.includes('object') || properties !== undefined;
   if (isMap) node['additionalProperties'] = convertChild(additionalProperties);

@@ -45,11 +45,18 @@ import type { CombinedOptions } from './settings.js';
 export interface SchemaSources {
   readonly crds: readonly string[];
   readonly schemaLocation: readonly string[];
-  /** The directories that paths from the settings file must not leave. */
+  /**
+   * For each option that comes from .frontdesk.yaml, the repository root that its files must stay
+   * inside.
+   */
   readonly bounds?: CombinedOptions['bounds'];
-  /** The release as the user wrote it, which may have a patch version. */
+  /**
+   * The value of --kubernetes-version, such as `1.32.4`. The catalog knows only `1.32`, but the
+   * path of a schema may have the patch version.
+   */
   readonly kubernetesVersion: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Whether the search of a --crds directory may run git. Default: true. */
   readonly mayRunGit?: boolean;
   /** Replaces the default, which waits for the server. An editor downloads in the background. */
   readonly download?: Download;
@@ -85,9 +92,10 @@ export async function loadSchemas(
     wanted.filter(({ apiVersion, kind }) => catalog.find(apiVersion, kind) === undefined);
   for (const source of crds) {
     try {
-      for (const crd of await readCrds(source, cache, { mayRunGit, root: bounds.crds }))
-        if (listMissing().some((name) => definesKindOrSimilar(crd, name))) addCrd(catalog, crd);
+      for (const crd of await readCrds(source, cache, { mayRunGit, repositoryRoot: bounds.crds }))
+        if (listMissing().some((name) => definesKindDespiteTypo(crd, name))) addCrd(catalog, crd);
     } catch (error) {
+      // An editor is still downloading this source, and checks again when it has arrived.
       if (error instanceof DownloadPendingError) continue;
       errors.push(`cannot read the CRDs of ${source}: ${errorMessage(error)}`);
     }
@@ -126,6 +134,7 @@ async function loadFromLocations(
         catalog.addSchema(name, schema);
         return;
       } catch (error) {
+        // An editor is still downloading this location, which takes precedence over the later ones.
         if (error instanceof DownloadPendingError) return;
         const reason = errorMessage(error);
         const isRepeatedServerError = isHttpUrl(location) && reportedReasons.has(reason);
@@ -149,13 +158,18 @@ const findMissingLocations = (templates: readonly string[]): string[] =>
 
 /** Returns the directory before the first variable: `schemas` for `schemas/{{.Group}}/a.json`. */
 function fixedDirectoryOf(template: string): string {
+  // `literal` is the leading part that exists on the disk, in which `{{` is not a variable.
   const { literal, pattern } = splitPathPattern(template);
-  // A dummy file name replaces all from the first variable on, so that `dirname` removes only that.
+  // `schemas/{{.Group}}/a.json` first becomes `schemas/name`. Without the dummy name, `dirname`
+  // would remove `schemas` too.
   return dirname(literal + pattern.replace(/\{\{.*/s, 'name'));
 }
 
-/** A similar kind counts too, so that the typo `Certifcate` gets the hint "Certificate". */
-const definesKindOrSimilar = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
+/**
+ * Whether a CRD defines the kind, or the kind that it is a typo of. `isTypoOf` is also true for
+ * equal names. The typo `Certifcate` thus loads the CRD of Certificate, and gets that as a hint.
+ */
+const definesKindDespiteTypo = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
   isTypoOf(kind, getString(crd, 'spec', 'names', 'kind')) &&
   getString(crd, 'spec', 'group') === parseApiVersion(apiVersion).group;
 
@@ -173,7 +187,7 @@ function mayHaveSchema({ apiVersion, kind }: KindName, { resources }: KindCatalo
 async function readCrds(
   source: string,
   cache: DownloadCache,
-  { mayRunGit, root }: { mayRunGit: boolean; root: string | undefined },
+  { mayRunGit, repositoryRoot }: { mayRunGit: boolean; repositoryRoot: string | undefined },
 ): Promise<KubeObject[]> {
   const requireSome = (crds: KubeObject[]): KubeObject[] => {
     if (crds.length === 0) throw new Error('it has none');
@@ -181,15 +195,16 @@ async function readCrds(
   };
   if (isHttpUrl(source)) return cache.get(source, (text) => requireSome(parseCrds(text, source)));
   const files = await findManifests(source, mayRunGit);
-  return requireSome(files.flatMap((file) => parseCrds(readInside(root, file), file)));
+  return requireSome(files.flatMap((file) => parseCrds(readInside(repositoryRoot, file), file)));
 }
 
 /**
- * Reads a file, which must be inside `root` if that is given. A path from the settings is
- * untrusted, and a glob or a symbolic link could lead it out of the repository.
+ * Reads a file, which must be inside `repositoryRoot` if that is given. A path from the settings
+ * file is untrusted, and a glob or a symbolic link could lead it out of the repository.
  */
-function readInside(root: string | undefined, file: string): string {
-  if (root !== undefined && leadsOut(root, file)) throw new Error('it leaves the repository');
+function readInside(repositoryRoot: string | undefined, file: string): string {
+  if (repositoryRoot !== undefined && leadsOut(repositoryRoot, file))
+    throw new Error('it leaves the repository');
   return decodeText(readFileSync(file));
 }
 
@@ -231,11 +246,11 @@ function addCrd(catalog: KindCatalog, written: KubeObject): void {
 async function readSchema(
   location: string,
   cache: DownloadCache,
-  root: string | undefined,
+  repositoryRoot: string | undefined,
 ): Promise<JsonObject | undefined> {
   if (isHttpUrl(location)) return cache.find(location, parseResponse);
   if (!existsSync(location) || statSync(location).isDirectory()) return undefined;
-  return toStructuralSchema(parseJson(readInside(root, location)));
+  return toStructuralSchema(parseJson(readInside(repositoryRoot, location)));
 }
 
 function parseResponse(text: string): JsonObject {

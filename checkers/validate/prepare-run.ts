@@ -1,5 +1,5 @@
 // Turns the options of `validate` into a `Run`, which all later steps share. It has the parsed
-// options, the catalog of the kinds that the chosen Kubernetes release serves, and the compiled
+// options, the catalog of the kinds that the chosen Kubernetes version serves, and the compiled
 // patterns of --exclude and --preprocessed.
 import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
 import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
@@ -27,7 +27,10 @@ export interface Run extends CombinedOptions {
   readonly matchesPreprocessed: ExcludeMatcher;
   /** The accepted findings of `.frontdesk-baseline.yaml`, if the run uses that file. */
   readonly baseline?: Baseline | undefined;
-  /** The real paths of the directories that a command has searched. An editor has no such list. */
+  /**
+   * The real paths of the directories that the run has searched for files. `runValidate` always
+   * sets it, if only to an empty list. An editor's run leaves it undefined.
+   */
   readonly searchedDirectories?: readonly string[];
   /** Returns an editor's cache of the checked documents of an open file. */
   readonly cacheOf?: (name: string) => DocumentCache | undefined;
@@ -54,6 +57,7 @@ export function prepareRun(
       : parsed.exclude;
   const settings = { ...parsed, exclude };
   requireSourceDirectories(settings.source, nameOf);
+  // If several files define one kind, the catalog prefers a CRD that --crds names.
   const isNamedCrdFile = (file: string): boolean =>
     settings.crds.some((source) => isInside(source, file));
   return {
@@ -73,7 +77,8 @@ export function prepareRun(
 const validSkipEntry = /^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/;
 
 /**
- * Warns about a malformed `skip` entry such as `v1/Pod/web`. An error would break existing scripts.
+ * Warns about a malformed `skip` entry such as `v1/Pod/web`. It is not an error, because scripts
+ * that pass such an entry must keep working.
  */
 const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>
   skip

@@ -64,7 +64,10 @@ export interface RunObserver extends Pick<Run, 'onProgress'> {
   readonly onInputsFound?: (count: number) => Promise<void>;
 }
 
-/** @throws UsageError if an option, a setting or the baseline is invalid. */
+/**
+ * @param nameOf Spells an option for a message, as `--each-values` or as `eachValues`.
+ * @throws UsageError if an option, a setting or the baseline is invalid.
+ */
 export async function runValidate(
   given: ValidateOptions,
   nameOf: OptionNamer,
@@ -84,6 +87,7 @@ export async function runValidate(
   let excludedFiles = await countExcludedFiles(paths, run);
   const plan = planBySettings(searches, { paths, kustomize });
   if (plan.type === 'whole') {
+    // All files have the same settings, so the run is not split.
     const result = await checkPaths(withBaseline(run, searches), observer, { searches });
     return saveBaselines(withExcluded(result.report, excludedFiles), [result], given);
   }
@@ -93,9 +97,10 @@ export async function runValidate(
     const partOptions = { ...given, paths: part.paths, kustomize: part.kustomize };
     const combined = await applySettingsOf(part.settingsFile, partOptions);
     const partRun = prepareRun(combined, nameOf, namedPaths);
+    // The part's own settings may exclude further files.
     excludedFiles += await countExcludedFiles(part.paths, partRun);
     results.push(
-      await checkPaths(withBaseline(partRun, searches), observer, { crdRoots: part.roots }),
+      await checkPaths(withBaseline(partRun, searches), observer, { extraCrdPaths: part.crdPaths }),
     );
   }
   const reports = results.map(({ report }) => report);
@@ -107,9 +112,10 @@ const withExcluded = (report: ValidateReport, excludedFiles: number): ValidateRe
   excludedFiles === 0 ? report : { ...report, counts: { ...report.counts, excludedFiles } };
 
 /**
- * Reads the run's baseline. --write-baseline uses the file beside the settings or at the repository
- * root, and starts an empty one if necessary. Any other run uses the nearest file from there
- * upward.
+ * Adds the baseline to a run, with the searched directories, which tell which of its entries the
+ * run has checked. The baseline belongs beside the settings file, or else at the repository root.
+ * --write-baseline uses that place, and starts an empty baseline if necessary. Any other run uses
+ * the nearest baseline at or above that place.
  * @throws UsageError if the baseline is damaged.
  */
 function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
@@ -160,15 +166,15 @@ function saveBaselines(
 }
 
 interface PathOptions extends Pick<InputOptions, 'searches'> {
-  /** Further directories whose CRDs apply to the files. */
-  readonly crdRoots?: readonly string[];
+  /** Further files and directories whose CRDs apply, such as those of a split run's other parts. */
+  readonly extraCrdPaths?: readonly string[];
 }
 
 /** Performs steps 2 to 5 for files that share their settings. */
 async function checkPaths(
   prepared: Run,
   { onInputsFound, onProgress }: RunObserver,
-  { searches, crdRoots = [] }: PathOptions,
+  { searches, extraCrdPaths = [] }: PathOptions,
 ): Promise<RunResult> {
   const run: Run = { ...prepared, onProgress };
   const { paths, kustomize } = run.settings;
@@ -177,13 +183,15 @@ async function checkPaths(
   await onInputsFound?.(inputs.all.length);
   const loadSchemas: SchemaLoader = async (unknown) => {
     const groups = unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group);
-    for (const directory of new Set([...listUnsearchedCrdDirectories(inputs, run), ...crdRoots])) {
-      const crds = new FolderCrds(directory, run.matchesExclude, createDiskHost());
+    const crdPaths = new Set([...listUnsearchedCrdDirectories(inputs, run), ...extraCrdPaths]);
+    for (const path of crdPaths) {
+      const crds = new FolderCrds(path, run.matchesExclude, createDiskHost());
       await crds.load(groups, run.catalog);
     }
     return loadNamedSchemas(unknown, run, { signal });
   };
-  // To tell a moved file from a copy, the baseline may need the findings of files outside the run.
+  // If a baseline entry names `a.yaml` but its finding is in `b.yaml`, the file may be renamed or
+  // copied. To tell which, the baseline may need the findings of files outside the run.
   const checkOtherFiles: FileChecker = async (files) => {
     const runWithoutBaseline = { ...run, baseline: undefined };
     const selection = { paths: files, namedPaths: [], kustomize: [] };
@@ -199,19 +207,22 @@ async function checkPaths(
  * repository. With the flag --crds, the user has said where the CRDs are, so none are searched for.
  */
 function listUnsearchedCrdDirectories(inputs: Inputs, run: Run): string[] {
-  // `bounds.crds` is set if the option comes from the settings file, and not from the flag.
+  // `bounds.crds` limits paths from the settings file to the repository. It is unset if `crds`
+  // comes from the flag.
   const hasCrdsFlag = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
-  return hasCrdsFlag ? [] : [...inputs.partlyCheckedRoots, ...findUnsearchedBaselineRoot(run)];
+  return hasCrdsFlag
+    ? []
+    : [...inputs.partlyCheckedRepositories, ...findUnsearchedBaselineDirectory(run)];
 }
 
 /**
  * Returns the baseline's directory, unless the run has searched all of it. The baseline was written
  * with the CRDs in that directory, so a run without them would have new `missing-schema` warnings.
  */
-function findUnsearchedBaselineRoot({ baseline, searchedDirectories = [] }: Run): string[] {
+function findUnsearchedBaselineDirectory({ baseline, searchedDirectories = [] }: Run): string[] {
   if (baseline === undefined) return [];
-  const root = resolveLinks(dirname(baseline.file));
-  return searchedDirectories.some((it) => isInside(it, root)) ? [] : [root];
+  const directory = resolveLinks(dirname(baseline.file));
+  return searchedDirectories.some((it) => isInside(it, directory)) ? [] : [directory];
 }
 
 /** Loads schemas from the sources that the options `crds` and `schemaLocation` name. */
@@ -251,8 +262,9 @@ export async function reportOn(
   const result = createReport(checked, inputs, run);
   if (run.baseline === undefined || checkFiles === undefined) return result;
   if (result.tentativeMatches.length === 0) return result;
-  // Some baseline entries match only tentatively, as when a finding is now in another file. The
-  // report is created again with the evidence from git and from the related files.
+  // Some matches with the baseline are uncertain, as when a finding is now in another file than its
+  // entry names. git and the related files tell whether those entries apply, and the report is
+  // created again with that evidence.
   const evidence = await gatherEvidence(result.tentativeMatches, run.baseline, inputs, checkFiles);
   return createReport(checked, inputs, run, evidence);
 }
@@ -265,7 +277,9 @@ async function checkInputs(
   signal: AbortSignal | undefined,
 ): Promise<Checked> {
   const runOptions: RunOptions = {
+    // A Flux or Argo CD object is checked for typos even if its CRD is unknown.
     checkWithoutSchema: findMisspellings,
+    // The next two tag each diagnostic that a placeholder such as `$HOST` causes.
     mayBeFilledIn,
     locate: withPlaceholderFact,
     skipsKind: (name) =>
@@ -341,8 +355,9 @@ function findOutdated(results: Results, catalog: KindCatalog): Input[] {
   const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
   const mayBeKnown = ({ apiVersion }: KindName): boolean =>
     customGroups.has(apiVersion.split('/')[0] ?? '');
-  // If several files define one kind, the first check may have used a copy of the CRD that is not
-  // the nearest one, because the nearest had not been read yet.
+  // If several files define one kind, the catalog picks the best CRD for each object, such as the
+  // one in the nearest directory. The first check may have used another, because the best had not
+  // been read yet.
   const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
     unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
   return [...results].filter(([, result]) => isOutdated(result)).map(([input]) => input);

@@ -11,12 +11,14 @@ import { splitPathPattern } from '../repository/files/path-pattern.js';
 
 const variable = /\{\{\s*\.(\w+)\s*\}\}/g;
 
-const variables: Readonly<Record<string, (name: GroupVersionKind, release: string) => string>> = {
+type VariableValue = (name: GroupVersionKind, kubernetesVersion: string) => string;
+
+const variables: Readonly<Record<string, VariableValue>> = {
   Group: ({ group }) => group,
   ResourceKind: ({ kind }) => kind.toLowerCase(),
   ResourceAPIVersion: ({ version }) => version,
   KindSuffix: ({ group, version }) => `-${group.split('.')[0] ?? ''}-${version}`,
-  NormalizedKubernetesVersion: (_, release) => release,
+  NormalizedKubernetesVersion: (_, kubernetesVersion) => kubernetesVersion,
   StrictSuffix: () => '-strict',
 };
 
@@ -27,8 +29,9 @@ const kubeconformLayout =
   '{{.NormalizedKubernetesVersion}}-standalone{{.StrictSuffix}}/{{.ResourceKind}}{{.KindSuffix}}.json';
 
 /**
- * The keyword for the catalog of https://github.com/controlplaneio-fluxcd/schema-catalog, as in the
- * tool flux-schema.
+ * `--schema-location ecosystem` names the public catalog of
+ * https://github.com/controlplaneio-fluxcd/schema-catalog. The tool flux-schema has the same
+ * keyword.
  */
 const ecosystem = 'ecosystem';
 const ecosystemUrl = 'https://schemas.fluxoperator.dev/catalog';
@@ -53,7 +56,8 @@ export function parseSchemaLocation(text: string): string[] {
   // directory.
   if (text === ecosystem && !isLocalCatalog(text))
     return [below(process.env['FRONTDESK_ECOSYSTEM_URL'] || ecosystemUrl, catalogLayout)];
-  // The part of the path that exists is literal, even if a directory has `{{` in its name.
+  // `pattern` is what follows the part of the path that exists on the disk. Only there is `{{` a
+  // variable, because an existing directory may have it in its name.
   const { pattern } = splitPathPattern(text);
   const withoutKnownVariables = pattern.replaceAll(variable, (match, name: string) =>
     Object.hasOwn(variables, name) ? '' : match,
@@ -63,17 +67,19 @@ export function parseSchemaLocation(text: string): string[] {
     throw new Error(`expected a path or URL with any of ${known.join(', ')}`);
   }
   const hasVariables = withoutKnownVariables !== pattern;
+  // A layout cannot be appended to a URL such as `https://host/schema?kind={{.ResourceKind}}`.
   const isUrlWithQuery = hasVariables && pattern.includes('?');
   if (text.endsWith('.json') || isUrlWithQuery) return [text];
-  // kubeconform reads any other location as a directory. A location with variables may also name a
-  // file without an extension. That is likely if it has the kind, so it is then tried first.
+  // kubeconform reads any other location as a directory. But a location with variables may also
+  // name a file without an extension, so it is tried as it is too. It comes first if it has the
+  // kind, as `schemas/{{.ResourceKind}}` does, because it is then probably a file.
   const inDirectory = [below(text, catalogLayout), below(text, kubeconformLayout)];
   if (!hasVariables) return inDirectory;
   return pattern.includes('.ResourceKind') ? [text, ...inDirectory] : [...inDirectory, text];
 }
 
 /**
- * Returns the paths or URLs to try for a kind. For the release 1.32.4, the variable
+ * Returns the paths or URLs to try for a kind. For Kubernetes 1.32.4, the variable
  * `NormalizedKubernetesVersion` is first `v1.32.4`, then `v1.32.0`, and then `master`, which is
  * kubeconform's default.
  */
@@ -86,9 +92,9 @@ export function expandSchemaLocation(
   const expand = (version: string): string =>
     literal +
     pattern.replaceAll(variable, (_, key: string) => variables[key]?.(name, version) ?? '');
-  // The version becomes part of a path, and a pull request can set it in .frontdesk.yaml. So the
-  // pattern takes no slash from it.
+  // The version becomes part of a path, and a pull request can set it in .frontdesk.yaml. So this
+  // regular expression captures no slash, which would allow `../`.
   const [, minor, patch = '0'] = /^v?(1\.\d+)(?:\.([\w.+-]+)$)?/.exec(kubernetesVersion) ?? [];
-  const releases = [patch, '0'].map((it) => `v${minor}.${it}`);
-  return [...new Set([...releases, 'master'].map(expand))];
+  const versions = [patch, '0'].map((it) => `v${minor}.${it}`);
+  return [...new Set([...versions, 'master'].map(expand))];
 }

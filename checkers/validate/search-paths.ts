@@ -31,6 +31,7 @@ export async function searchPath(
 ): Promise<PathSearch> {
   // A file that is unsaved in an editor may not exist on the disk yet, so it is not searched for.
   if (host.sources.unsavedTexts.has(resolve(path))) {
+    // The second argument is the named path under which the file was found, here the file itself.
     const files = matchesExclude(path, path) ? [] : [path];
     return { path, directory: undefined, files, errors: [], roots: [], outsideLinks: [] };
   }

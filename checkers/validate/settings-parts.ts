@@ -1,7 +1,7 @@
-// Splits a run whose files have different settings, and merges the reports of the parts. If the
-// working directory has no .frontdesk.yaml, each file uses the nearest one above it. For example,
-// `validate shop/a.yaml wiki/b.yaml` may become two parts. A file's verdict then does not depend on
-// which other files are named with it.
+// Splits a run whose files have different settings, and merges the reports of the parts. If no
+// .frontdesk.yaml is at or above the working directory, each file uses the nearest one above
+// itself. For example, `validate shop/a.yaml wiki/b.yaml` may become two parts. A file's verdict
+// then does not depend on which other files are named with it.
 import { basename, dirname, resolve } from 'node:path';
 import { getOrCompute, uniqueBy } from '../../runtime/collections.js';
 import { isKustomizationFile } from '../repository/kustomize/program.js';
@@ -18,8 +18,11 @@ export interface SettingsPart {
   readonly settingsFile: string | undefined;
   readonly paths: readonly string[];
   readonly kustomize: readonly string[];
-  /** The real paths of all that the user has named. The CRDs there apply to every part. */
-  readonly roots: readonly string[];
+  /**
+   * The real paths of the files and directories that the user has named, including those of the
+   * other parts. The CRDs in them apply to this part too.
+   */
+  readonly crdPaths: readonly string[];
 }
 
 /** A run is `whole` if all its files have the settings of its first path. */
@@ -41,19 +44,20 @@ export function planBySettings(
   const stdin = paths.filter((path) => path === '-');
   if (stdin.length + kustomize.length > 0)
     getOrCompute(filesBySettings, firstSettings, () => []).push(...stdin);
-  const roots = searches.flatMap(({ directory, files }) => directory ?? files).map(realPathOf);
+  const crdPaths = searches.flatMap(({ directory, files }) => directory ?? files).map(realPathOf);
   const parts = [...filesBySettings].map(([settingsFile, files]) => ({
     settingsFile,
     paths: files,
     kustomize: settingsFile === firstSettings ? kustomize : [],
-    roots,
+    crdPaths,
   }));
   return { type: 'split', parts };
 }
 
 /**
- * A quick test that spares most runs the search from each directory. All files have the same
- * settings if the working directory has a settings file, or if the only named path contains none.
+ * A quick test, so that most runs need not look for a settings file from each directory. All files
+ * have the same settings if a settings file is at or above the working directory, or if the user
+ * has named a single path and no settings file is below it.
  */
 const mayHaveDifferentSettings = (searches: readonly PathSearch[]): boolean =>
   findNearestFile(resolve()) === undefined &&
@@ -94,7 +98,8 @@ export function mergeReports(
   const uncheckedFiles = reports.flatMap((it) => it.uncheckedFiles ?? []);
   const files = new Set(reports.flatMap((it) => it.files));
   // A named directory is an error if it has no content. A kustomization counts as content, because
-  // all its objects may be in a base elsewhere.
+  // all its objects may be in a base elsewhere. So does a file that could not be checked, as when
+  // another tool must fill it in first.
   const hasContent = (file: string): boolean =>
     files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
   const notRendered = reports.flatMap((it) => it.notRendered ?? []);
@@ -125,6 +130,7 @@ export function mergeReports(
     files: [...files],
     counts: {
       ...reports.map(({ counts }) => counts).reduce(addCounts),
+      // This replaces the sum, which counts a diagnostic twice if two parts have it.
       ...(accepted.length > 0 && { acceptedDiagnostics: accepted.length }),
     },
     ...(notRendered.length > 0 && { notRendered }),

@@ -112,9 +112,9 @@ export async function applySettingsOf(
 }
 
 /**
- * Returns the settings file of the working directory, or else the one nearest to the first path.
- * That order gives a run on a few files the same settings as `validate .`. A path in another
- * repository always uses the settings of that repository.
+ * Returns the nearest settings file at or above the working directory, so that a run on a few files
+ * has the same settings as `validate .`. If there is none, or if the first path is in another
+ * repository, returns the nearest one at or above the first path.
  */
 export function findSettingsFile(paths: readonly string[]): string | undefined {
   const firstDirectory = findFirstDirectory(paths);
@@ -163,6 +163,8 @@ function findMisplacedSettings(file: string | undefined, text: string): string[]
   return topLevelKeys.flatMap((key) => {
     if (findMisspelled(key, ['validate']) !== undefined)
       return `${file} has "${key}"; did you mean "validate"?`;
+    // The key would work under `validate`, and has no meaning at the top level. The options for
+    // downloads and the baseline work only as flags.
     const isSetting =
       Object.hasOwn(validateOptionTable, key) &&
       !Object.hasOwn(downloadOptionTable, key) &&
@@ -183,6 +185,8 @@ async function readSettings(file: SettingsFile): Promise<Settings> {
     await file.parseEach(['validate', name], texts, (text) => (parseEach ?? parse)?.(text));
   }
   const toPath = (pattern: string): string => {
+    // `requirePath` rejects a URL and a path such as `../../etc`. The test below also follows
+    // symbolic links.
     file.requirePath(pattern);
     const path = file.resolvePath(pattern);
     if (existsSync(path) && leadsOut(file.repositoryRoot, path))

@@ -57,15 +57,17 @@ export async function surveyRepositories(
   const surveyed: SurveyedRepository[] = [];
   for (const group of groupByRepository(searches)) {
     const survey = await findSurvey(group, isExcluded, host);
-    surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isSearched });
+    surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isWhollySelected });
   }
   return surveyed;
 }
 
 interface RepositoryFiles {
   readonly repository: Repository;
+  /** The selected files. */
   readonly files: string[];
-  readonly isSearched: boolean;
+  /** Whether the user has named the repository root. */
+  readonly isWhollySelected: boolean;
 }
 
 function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
@@ -80,7 +82,7 @@ function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
     const group = groups.get(root) ?? {
       repository,
       files: [],
-      isSearched: namedDirectories.has(root),
+      isWhollySelected: namedDirectories.has(root),
     };
     for (const file of files) group.files.push(file);
     groups.set(root, group);
@@ -108,12 +110,13 @@ export function findGitRoot(directory: string): string | undefined {
 }
 
 /**
- * Returns the repository of a directory. A kustomization may read only files inside its root.
- * - With git, the root is that of the Git repository.
- * - Without git, the root is the working directory, or the directory itself if it lies elsewhere.
- *   If kustomizations or charts enclose that place, the outermost one becomes the root.
- * - For a directory outside both git and the working directory, the root is only a guess. A base
- *   such as `../base` may then be anywhere, which `trustsBases` says.
+ * Returns the repository of a directory. Its `root` is the top directory, outside which a
+ * kustomization may not read files.
+ * - With git, that is the top of the Git repository.
+ * - Without git, it is the working directory, or `directory` itself if that lies elsewhere. If
+ *   kustomizations or charts enclose that place, it is the outermost of them.
+ * - For a directory outside both git and the working directory, the top is only a guess. So
+ *   `trustsBases` is set, which allows a base such as `../base` to be anywhere.
  */
 function findRepository(directory: string): Repository {
   const gitRoot = findGitRoot(directory);
@@ -138,11 +141,11 @@ async function findSurvey(
   isExcluded: (path: string) => boolean,
   host: Host,
 ): Promise<Survey> {
-  const { repository, files: selected, isSearched } = group;
+  const { repository, files: selected, isWhollySelected } = group;
   const { root } = repository;
   const plan = planSearch(group);
-  // The key has all that the survey depends on. A search of the repository finds the same files for
-  // any selection, so an editor can reuse its result for most files.
+  // The key has all that the survey depends on. If the whole repository is searched, most selected
+  // files make no difference, so an editor can reuse the survey from one file to the next.
   const cacheKey = [
     root,
     plan.needsSearch,
@@ -152,12 +155,15 @@ async function findSurvey(
   if (cached !== undefined) return cached;
 
   let files = selected;
-  // The search starts at a relative path, so that --exclude cannot match a parent directory.
-  if (plan.needsSearch)
+  if (plan.needsSearch) {
+    // The search starts at a relative path, so that a pattern of --exclude such as `vendor` cannot
+    // match a parent directory, as in `/home/vendor/repo`.
     files = await listYamlFiles(pathNameOf(root) || '.', isExcluded, host.mayRunGit);
-  // A pipe, as in `validate <(helm template .)`, can be read only once, and its check needs the
-  // text.
-  else if (!isSearched) files = selected.filter((file) => !isPipe(file));
+  } else if (!isWhollySelected) {
+    // The user may have named a pipe, as in `validate <(helm template .)`. It can be read only
+    // once, so the survey leaves it to the check.
+    files = selected.filter((file) => !isPipe(file));
+  }
   const survey = createSurvey(repository, files, plan, host);
   host.surveys.set(cacheKey, survey);
   return survey;
@@ -171,17 +177,21 @@ interface SearchPlan {
   readonly enclosingCharts: readonly string[];
 }
 
-function planSearch({ repository: { root }, files, isSearched }: RepositoryFiles): SearchPlan {
+function planSearch({
+  repository: { root },
+  files,
+  isWhollySelected,
+}: RepositoryFiles): SearchPlan {
   const selectedKustomizations = files.filter(
     (file) => isKustomizationFile(file) && existsSync(file),
   );
-  if (isSearched) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
+  if (isWhollySelected) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
   const directories = [...new Set(files.map((file) => dirname(resolve(file))))];
   const enclosingCharts = directories
     .flatMap(listChartsAround)
     .filter((chart) => isInside(root, realPathOf(chart)));
-  // Without git, the root may be a huge home directory. It is then searched only if a kustomization
-  // or a chart is near a selected file.
+  // Without git, the repository root may be a huge home directory. It is then searched only if a
+  // selected file is a kustomization, or has a kustomization or a chart at or above its directory.
   const needsSearch =
     selectedKustomizations.length + enclosingCharts.length > 0 ||
     existsSync(join(root, '.git')) ||

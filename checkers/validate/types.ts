@@ -34,7 +34,8 @@ export interface ValidateOptions {
    */
   readonly allTemplates?: boolean | undefined;
   /**
-   * A release such as `1.32`. Default: the release that frontdesk's API server serves by default.
+   * A Kubernetes version such as `1.32`. Default: the one that frontdesk's API server serves by
+   * default.
    */
   readonly kubernetesVersion?: string | undefined;
   /** Items such as `ImageVolume=true`. */
@@ -52,7 +53,10 @@ export interface ValidateOptions {
   readonly skip?: Strings;
   /** Files that are not read, as patterns in the syntax of `.gitignore`. */
   readonly exclude?: Strings;
-  /** Whether to disable each pattern of `exclude` that matches a given path. Default: false. */
+  /**
+   * Whether to disable each pattern of `exclude` that matches one of `paths` or `kustomize`, so
+   * that a named path is always checked. Default: false.
+   */
   readonly checkNamedPaths?: boolean;
   /**
    * Diagnostics to accept, each as `CODE`, `CODE:PATH`, `CODE:KIND/NAME` or
@@ -69,8 +73,8 @@ export interface ValidateOptions {
    */
   readonly writeBaseline?: boolean | undefined;
   /**
-   * Whether to drop the baseline's outdated entries and record moves. It accepts nothing new.
-   * Default: false.
+   * Whether to drop the baseline's outdated entries, and update those whose finding has moved to
+   * another file. It accepts nothing new. Default: false.
    */
   readonly pruneBaseline?: boolean | undefined;
   /**
@@ -84,7 +88,10 @@ export interface ValidateOptions {
   readonly downloadFrom?: Strings;
   /** The directory of pulled charts. Default: `frontdesk/charts` in the user's cache directory. */
   readonly chartCache?: string | undefined;
-  /** Local directories for GitRepositories and OCIRepositories, each as `NAMESPACE/NAME=DIR`. */
+  /**
+   * Local directories to use for Flux's GitRepositories and OCIRepositories, each as
+   * `NAMESPACE/NAME=DIR`.
+   */
   readonly source?: Strings;
   /** Whether a warning fails the check. Default: false. */
   readonly failOnWarning?: boolean | undefined;
@@ -117,13 +124,13 @@ export interface ValidateReport {
   /** The charts and deliveries whose objects were not checked, or only in part. Absent if none. */
   readonly notRendered?: readonly NotRenderedSource[];
   /**
-   * The templates and packed subcharts of the rendered charts that yielded no object. Absent if
-   * none.
+   * The templates and the `.tgz` subcharts that yielded no object, although their chart was
+   * rendered. Absent if none.
    */
   readonly unrenderedTemplates?: readonly string[];
   /**
-   * The files that may lack fields, each with the unrendered delivery that may add them. Absent if
-   * none.
+   * The files whose missing fields are not reported, each with the delivery that may patch them in
+   * but was not rendered. Absent if none.
    */
   readonly excusedFiles?: readonly { readonly file: string; readonly delivery: string }[];
   /**
@@ -173,7 +180,10 @@ export interface ValidateCounts {
   readonly incompleteObjects: number;
   /** The number of objects for which only the metadata was checked. */
   readonly objectsWithoutSchema: number;
-  /** Objects of the kinds in `skip`, and documents with a kind that are not meant to be applied. */
+  /**
+   * The objects of the kinds in `skip`, and the documents that have a `kind` but are not meant for
+   * a cluster, such as those with the annotation `config.kubernetes.io/local-config`.
+   */
   readonly skippedObjects: number;
   /**
    * The values that could not be checked, because they have `${NAME}` or SOPS has encrypted them.

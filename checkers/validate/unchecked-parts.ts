@@ -2,7 +2,8 @@
 // needs values, a kustomization with a remote base, or a Flux object with a remote source. There
 // are three ways:
 // - `listPartlyCheckedFiles` lists the affected files in the report.
-// - `withNotBuiltFindings` creates the findings that --fail-on-unchecked turns into errors.
+// - `withNotBuiltFindings` prepares the `not-built` warnings that --fail-on-unchecked turns into
+//   errors. It moves each existing one to a result of its own, and creates those that are missing.
 // - `findEmptyPaths` and `describeEmpty` yield an error for a path in which nothing was checked.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -53,30 +54,38 @@ export function listPartlyCheckedFiles(
  * Returns the files whose check was cut short by a finding that is not reported. For example, a
  * file with a syntax error passes if the baseline accepts that error, but its objects remain
  * unchecked.
+ * @param endedBy Returns the findings that the named filters of findings/filters.ts have taken out
+ *   of the report.
  */
 function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
   const pathOf = ({ diagnostic, input }: Finding): string => {
-    // A failed build leaves its whole kustomization unchecked, wherever the mistake is.
+    // Only the input of a failed build has `explainedBy`. Such a build leaves its whole
+    // kustomization unchecked, wherever the mistake is, so its directory is listed.
     const isFailedBuild = input.explainedBy !== undefined;
     return isFailedBuild ? (input.root ?? diagnostic.file) : diagnostic.file;
   };
   const list = (cause: UncheckedFile['cause'], findings: readonly Finding[]): UncheckedFile[] =>
     [...new Set(findings.map(pathOf))].sort().map((file) => ({ file, cause }));
   return [
+    // The setting `preprocessed` names the files that another tool, such as envsubst, fills in. In
+    // those, neither template syntax nor a value such as `$HOST` is reported.
     ...list('template', endedBy('preprocessed-template', 'preprocessed-build')),
     ...list('placeholder', endedBy('preprocessed-value')),
     ...list('accepted', endedBy('baseline').filter(stopsCheck)),
   ];
 }
 
-/** The filters hide `not-built` for a chart that a search has found but the user has not named. */
+/**
+ * Whether a diagnostic is a `not-built` that the user will see. The filters hide it for an
+ * unrequested chart, which is one that `validate .` has found but the user has not named.
+ */
 const isReportedAsNotBuilt = (diagnostic: Diagnostic): boolean =>
   diagnostic.code === 'not-built' && !hasFact(diagnostic, 'unrequested-chart');
 
 /**
- * For --fail-on-unchecked, gives a `not-built` finding to each chart, kustomization and Flux or
- * Argo CD object that was not rendered. Each finding gets a result of its own, so that the summary
- * counts it as one invalid object.
+ * For --fail-on-unchecked, makes sure that each chart, kustomization and Flux or Argo CD object
+ * that was not rendered has a `not-built` warning. A filter later turns these into errors. So each
+ * warning gets a result of its own with one invalid object, which makes the summary count its file.
  */
 export function withNotBuiltFindings(
   results: Results,
@@ -91,18 +100,21 @@ export function withNotBuiltFindings(
       invalidObjects: 1,
     });
   };
-  // The existing `not-built` findings move out of their results.
-  const remainingResults = new Map<Input, FileResult>();
+  // The existing warnings are copied to new results, in the order of the report's files.
   for (const input of inFileOrder)
     for (const it of results.get(input)?.diagnostics ?? [])
       if (isReportedAsNotBuilt(it)) addNotBuilt(it, input.root);
+
+  // They are removed from their old results, so that none is there twice.
+  const remainingResults = new Map<Input, FileResult>();
   for (const [input, result] of results) {
     remainingResults.set(input, {
       ...result,
       diagnostics: result.diagnostics.filter((it) => !isReportedAsNotBuilt(it)),
     });
   }
-  // An unrendered source gets a new finding, unless its file already has one.
+
+  // Each unrendered chart or Flux or Argo CD object gets a new warning, unless its file has one.
   const reportedFiles = new Set([...notBuiltResults.keys()].map(({ name }) => name));
   for (const source of notRendered)
     if (!reportedFiles.has(source.file)) addNotBuilt(toNotBuilt(source));
@@ -134,9 +146,11 @@ export function findEmptyPaths({ groups }: Inputs, results: Results): string[] {
  * Returns the error for a path without objects, with the reason if a chart there was not rendered.
  */
 export function describeEmpty(path: string, notRendered: readonly NotRenderedSource[]): string {
-  // A glob is compared by the part before its first wildcard.
+  // A glob such as `charts/web/*.yaml` is compared by its leading part that exists, `charts/web`.
+  // That part is empty for `*.yaml`, which then matches no chart.
   const literal = existsSync(path) ? path : splitPathPattern(path).literal;
-  // The path may contain the chart, or lie inside it, as `web/templates` does.
+  // `file` is a Chart.yaml or the file of a Flux or Argo CD object. The path may contain that file,
+  // or lie in its directory, as `web/templates` does for `web/Chart.yaml`.
   const source = notRendered.find(
     ({ file }) => literal !== '' && (isInside(literal, file) || isInside(dirname(file), literal)),
   );

@@ -63,7 +63,7 @@ export class DeployedResults implements Deployed {
   }
 
   /** The repository root, if only some of its files are selected and anything was rendered. */
-  get partlyCheckedRoot(): string | undefined {
+  get partlyCheckedRepository(): string | undefined {
     const hasRendered = this.inputs.length + this.outcomes.size > 0;
     return hasRendered && !this.#selected.hasAll ? this.#root : undefined;
   }

@@ -38,7 +38,7 @@ export interface Deployed {
    * run then also loads the CRDs in the other files, to give the same verdict as a run on the whole
    * repository.
    */
-  readonly partlyCheckedRoot: string | undefined;
+  readonly partlyCheckedRepository: string | undefined;
   /**
    * Whether a build in `outcomes` has already covered this root kustomization, as when a Flux
    * Kustomization points to it. The root then needs no build of its own.

@@ -5,7 +5,7 @@
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 
 export type Fact =
-  /** Helm installs the object. */
+  /** Helm installs the object, so the size limit of `kubectl apply` does not hold for it. */
   | 'installed-by-helm'
   /**
    * `validate .` or a similar search has found the chart. The user has not asked for it by name.
@@ -16,9 +16,15 @@ export type Fact =
    * it.
    */
   | 'in-pulled-chart'
-  /** The finding is a warning about a template's output, and is shown at a value or in a helper. */
+  /**
+   * The finding is a warning about a template's output, but is shown in a values file or in a
+   * helper such as those of `_helpers.tpl`.
+   */
   | 'placed-outside-template'
-  /** The made-up name `release-name` causes the mistake, as by making an object's name too long. */
+  /**
+   * The run renders a chart as the Helm release `release-name`, and that made-up name causes the
+   * mistake, as by making an object's name too long.
+   */
   | 'from-release-name'
   /** The mistake comes from a chart value that is empty, or is a dummy such as `CHANGE_ME`. */
   | 'from-missing-value'
@@ -27,24 +33,32 @@ export type Fact =
    */
   | 'from-generated-values'
   /**
-   * A mistake in `values-prod.yaml` disappears on top of a base file, such as `values-common.yaml`.
+   * A mistake with `values-prod.yaml` disappears if Helm is also given a base file, such as
+   * `values-common.yaml`.
    */
   | 'fixed-by-base-values'
-  /** A mistake in `values-prod.yaml` disappears on top of a sibling, such as `values-dev.yaml`. */
+  /**
+   * A mistake with `values-prod.yaml` disappears if Helm is also given the values of another
+   * environment, such as `values-dev.yaml`.
+   */
   | 'fixed-by-other-values'
   /** The mistake depends on a value such as `$HOST` or `__HOST__`. */
   | 'from-placeholder'
   /** The file is a patch that no kustomization lists. */
   | 'unused-patch'
-  /** No kustomization lists the file, although it lies among listed ones and has Flux objects. */
+  /**
+   * The file has Flux objects. No kustomization lists it, but one lists another file in its
+   * directory.
+   */
   | 'unlisted-flux-file'
   /** The finding is in a delivery (a Flux or Argo CD object) that no cluster applies. */
   | 'undeployed-delivery'
   /** A delivery lacks something, such as a Secret, that an unrendered source may supply. */
   | 'may-be-supplied'
   /**
-   * These three say what a `missing-reference` refers to. --ignore needs them for the narrower
-   * names that it shares with the command `try`, such as `missing-secret`.
+   * The last three facts say what a `missing-reference` refers to. --ignore needs them for a
+   * pattern such as `missing-secret`, which is the name that the command `try` has for that
+   * mistake.
    */
   | 'refers-to-configmap'
   | 'refers-to-secret'

@@ -71,8 +71,9 @@ export const filters = [
     applies: ({ diagnostic, facts }) => facts.includes('in-pulled-chart') && !isError(diagnostic),
   },
   {
-    // Earlier releases did not render charts in `validate .`, and a run that passed then must still
-    // pass with --fail-on-warning.
+    // The user has not named the chart, but `validate .` has found it. Earlier versions of
+    // frontdesk did not render such charts, and a run that passed then must still pass with
+    // --fail-on-warning.
     name: 'unrequested-chart',
     outcome: 'not checked',
     applies: ({ diagnostic: { code }, facts }) =>
@@ -107,8 +108,8 @@ export const filters = [
     explain: () => 'no cluster deploys this',
   },
   {
-    // A build also reads files that --exclude matches, such as a vendored base. An error there is
-    // kept only if the user's overlay causes it, or if it concerns the whole build.
+    // A build also reads files that --exclude matches, such as a vendored base. A finding there is
+    // kept only if it concerns the whole build, or is an error that the user's overlay causes.
     name: 'excluded',
     outcome: 'dropped',
     applies: (finding, run) =>
@@ -117,7 +118,7 @@ export const filters = [
   {
     // A build also reads files outside the paths that the user has named, and their warnings are
     // not shown. A warning from --all-templates is kept, because it may be in `_helpers.tpl`, which
-    // is never selected: a search finds only YAML and JSON files.
+    // the search of a directory does not select: it finds only YAML and JSON files.
     name: 'unselected',
     outcome: 'dropped',
     applies: (finding, run) =>
@@ -127,8 +128,8 @@ export const filters = [
       !finding.facts.includes('from-generated-values'),
   },
   {
-    // A file that Flux or Argo CD applies to no cluster, as in `archive/`, may lack parts that an
-    // overlay once added. A wrong value stays an error, because people also apply files by hand.
+    // If no cluster deploys a file, as in `archive/`, it may lack parts that an overlay once added.
+    // A wrong value stays an error, because people also apply files by hand.
     name: 'undeployed',
     outcome: 'warning',
     applies: (finding, run) => run.isMissingPart(finding) && run.isUndeployed(finding),
@@ -141,17 +142,19 @@ export const filters = [
     outcome: 'not checked',
     applies: (finding, run) =>
       run.isPreprocessed(finding.diagnostic.file) &&
-      run.isInTemplate(finding) &&
+      run.isInTemplatedDocument(finding) &&
       !isFailedBuild(finding),
   },
   {
-    // A build has failed, and one of its files (`explainedBy`) is preprocessed and has such syntax.
+    // A build has failed, and one of the files that it reads (`explainedBy`) is preprocessed and
+    // has template syntax. --fail-on-unchecked keeps the failure, because the build's objects were
+    // not checked.
     name: 'preprocessed-build',
     outcome: 'not checked',
     applies: ({ input: { explainedBy = [] } }, run) =>
       run.options.failOnUnchecked !== true &&
       [...explainedBy].some(
-        (file) => run.isPreprocessed(file) && run.listTemplates(file).length > 0,
+        (file) => run.isPreprocessed(file) && run.listTemplatedDocuments(file).length > 0,
       ),
   },
   {
@@ -173,7 +176,8 @@ export const filters = [
     applies: (finding, run) => run.isIgnored(finding),
   },
   {
-    // A warning with a hint is kept: the kind is probably misspelled, or its schema failed to load.
+    // A `missing-schema` with a hint is kept, because the hint says that the kind is probably
+    // misspelled, or why its schema could not be loaded.
     name: 'ignore-missing-schemas',
     outcome: 'not checked',
     applies: ({ diagnostic: { code, hint } }, { options }) =>
@@ -186,18 +190,21 @@ export const filters = [
   },
   {
     // A failed build is redundant if its cause, such as broken YAML, is reported. This filter comes
-    // after `ignore` and `baseline`, so that an accepted error cannot hide a build that newly
-    // fails.
+    // after `ignore` and `baseline`, so the failed build is reported if they have accepted its
+    // cause. An accepted error thus cannot hide a build that newly fails.
     name: 'explained-build',
     outcome: 'dropped',
     applies: (finding, _, open) => isExplained(finding, open),
   },
 ] as const satisfies readonly Filter[];
 
+/** Only the input of a failed build has `explainedBy`, the files that the build reads. */
 const isFailedBuild = ({ input }: Finding): boolean => input.explainedBy !== undefined;
 
 /**
  * Whether a finding is about a whole build, so that it matters whichever of its files is selected.
+ * That is so if the build was skipped, or if the finding belongs to a kustomization (`root`) and to
+ * no object (`findings-only`), as a missing file does.
  */
 const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
   diagnostic.code === 'not-built' || (input.role === 'findings-only' && input.root !== undefined);
@@ -209,6 +216,8 @@ const buildStoppers = ['syntax', 'encoding', 'repeated-key', 'not-an-object', 'w
 export function isExplained(failure: Finding, others: readonly Finding[]): boolean {
   const filesOfBuild = failure.input.explainedBy;
   if (filesOfBuild === undefined) return false;
+  // The cause is any error in the file at which the failure is reported, or an error that stops
+  // kustomize in any file that the build reads.
   const isCause = ({ diagnostic: { file, code } }: Finding): boolean =>
     file === failure.diagnostic.file || (buildStoppers.includes(code) && filesOfBuild.has(file));
   return others.filter((it) => isError(it.diagnostic) && !isFailedBuild(it)).some(isCause);
@@ -219,7 +228,10 @@ type FilterName = (typeof filters)[number]['name'];
 export interface Decisions {
   /** The errors and warnings that remain after all filters. */
   readonly reported: readonly Finding[];
-  /** Returns the findings to which these filters have given their final outcome. */
+  /**
+   * Returns the findings that the named filters have taken out of the report, by giving them a
+   * final outcome.
+   */
   readonly endedBy: (...names: FilterName[]) => Finding[];
 }
 

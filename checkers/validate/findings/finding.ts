@@ -59,10 +59,11 @@ const stoppingCodes: readonly DiagnosticCode[] = [
 /** Whether the mistake keeps a document, an object or a build from being checked. */
 export function stopsCheck({ diagnostic, input }: Finding): boolean {
   if (stoppingCodes.includes(diagnostic.code)) return true;
-  // In a chart's output, a syntax error may have become a warning, but the document is still
-  // unread.
+  // A `syntax` warning usually leaves the document readable. In a chart's output, it may be an
+  // error that a filter has turned into a warning, and the document was then not read.
   if (diagnostic.code === 'syntax') return isError(diagnostic) || input.isChartOutput === true;
-  // Any error in a kustomization itself, such as an unknown field, stops its build.
+  // An error that belongs to no object is in a kustomization itself, such as an unknown field, and
+  // stops its build.
   return isError(diagnostic) && input.role === 'findings-only' && diagnostic.object === undefined;
 }
 
@@ -97,7 +98,8 @@ function deduplicationKeyOf({ file, range, severity, code, field, message }: Dia
   // is reported once, and not for each kustomization.
   if (code === 'not-built' && !field) return message;
   if (range === undefined) return [file, code, field, message].join('\n');
-  // All missing fields of a map are reported at that map, so their names must tell them apart.
+  // All missing fields of a map have the position of that map, so the last part of the field's
+  // path, such as `image`, tells them apart.
   const missingKey = code === 'missing-field' ? field?.replace(/.*\./, '') : '';
   return [file, range.line, range.column, severity, code, missingKey].join('\n');
 }

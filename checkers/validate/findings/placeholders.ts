@@ -22,8 +22,9 @@ export const dummyValue =
 export const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w+:)\S*$/;
 
 /**
- * Matches an action of Go templates, Jinja or ERB: `{{ }}`, `{% %}`, `{# #}` or `<% %>`, on any
- * lines.
+ * Matches an action of Go templates, Jinja or ERB: `{{ }}`, `{% %}`, `{# #}` or `<% %>`. It may
+ * span lines. The limit on its length keeps a file with many unclosed `{{` from taking quadratic
+ * time.
  */
 const templateAction =
   /\{\{[^]{0,2000}?\}\}|\{%[^]{0,2000}?%\}|\{#[^]{0,2000}?#\}|<%[^]{0,2000}?%>/g;
@@ -37,7 +38,8 @@ const wholeValue =
 
 /**
  * Whether a value has a placeholder. With `mustBeWhole`, `$HOST` counts, but `www.$HOST` does not.
- * That option is for a field that needs a list or a map, which text around a placeholder rules out.
+ * That option is for a field that needs a list or a map: `$HOST` could become one, but `www.$HOST`
+ * always stays a string.
  */
 export const mayBeFilledIn = (text: string, { mustBeWhole = false } = {}): boolean =>
   (!mustBeWhole || wholeValue.test(text)) &&
@@ -59,8 +61,9 @@ export function isBrokenByTemplate(document: ParsedDocument): boolean {
   if (error === undefined) return false;
   const marked = blankPlaceholderLines(blankActionLines(markActions(text)));
   if (marked === text) return false;
-  // An action may print a value or nothing, so the document is parsed in both ways. If the error
-  // moves to another line, the template has caused the original one.
+  // An action may print a value or nothing, so the document is parsed once with `0` for each
+  // action, and once with nothing. If the error disappears or moves to another line, the template
+  // has caused it.
   return ['0', ''].some((output) => {
     const filled = parseDocument({ ...document, text: marked.replaceAll(actionMarker, output) });
     return filled.error?.line !== error.line;

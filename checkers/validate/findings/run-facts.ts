@@ -1,7 +1,7 @@
 // Answers the questions of filters.ts that a finding alone cannot answer, because they depend on
 // the options or on the other files of the run. For example: does --exclude match the finding's
 // file, does Flux or Argo CD deploy that file, and does the baseline (the file of accepted
-// findings) have it?
+// findings) have it? These answers are unrelated to the tags of facts.ts, which a finding carries.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { getOrCompute } from '../../../runtime/collections.js';
@@ -24,11 +24,11 @@ export class RunFacts {
   readonly #selectedNames: ReadonlySet<string>;
   readonly #ignoreContext: IgnoreContext;
   readonly #baseline: BaselineRun | undefined;
-  /** The findings that the baseline accepts, for each list that `isInBaseline` was called with. */
+  /** A cache for `isInBaseline`: for each list of findings, those that the baseline accepts. */
   readonly #accepted = new Map<readonly Finding[], ReadonlySet<Finding>>();
   readonly #filesWithSyntaxErrors: ReadonlySet<string>;
-  /** The results of `listTemplates`, by file. */
-  readonly #templates = new Map<string, readonly ParsedDocument[]>();
+  /** The results of `listTemplatedDocuments`, by file. */
+  readonly #templatedDocuments = new Map<string, readonly ParsedDocument[]>();
 
   constructor(run: Run, inputs: Inputs, results: Results, baseline: BaselineRun | undefined) {
     this.#baseline = baseline;
@@ -44,7 +44,10 @@ export class RunFacts {
     this.#ignoreContext = createIgnoreContext(run);
   }
 
-  /** Whether the finding's file is at or below a named path, or in a kustomization that is. */
+  /**
+   * Whether the finding's file is at or below a named path, or is included by a kustomization at or
+   * below one.
+   */
   isSelected(finding: Finding): boolean {
     return matchesHereOrInTemplate(finding, ({ diagnostic }) =>
       this.#selectedNames.has(diagnostic.file),
@@ -60,6 +63,8 @@ export class RunFacts {
   /** Whether a built object has an error that it does not have in its own file. */
   isErrorOfOverlay({ diagnostic, input: { checkOrigin } }: Finding): boolean {
     if (!isError(diagnostic) || checkOrigin === undefined) return false;
+    // `checkOrigin` checks the object as its own file has it. Only a built object has that
+    // function.
     const withoutPatches = checkOrigin(this.#run.catalog, {});
     return !withoutPatches.diagnostics.some(
       ({ code, range }) => code === diagnostic.code && range?.line === diagnostic.range?.line,
@@ -92,20 +97,22 @@ export class RunFacts {
 
   /** Whether the setting `preprocessed` says that another tool fills in the file. */
   isPreprocessed(file: string): boolean {
+    // A pattern of the flag may be relative to the working directory or to any searched directory.
     const { matchesPreprocessed, searchedDirectories = [] } = this.#run;
     return ['.', ...searchedDirectories].some((it) => matchesPreprocessed(file, it));
   }
 
   /**
    * Returns the YAML documents of a file that do not parse because of syntax such as `{{ if .A }}`.
-   * A chart's template has none, because its syntax errors are in Helm's output, and so are real.
+   * For a chart's template, it returns none: the run checks Helm's output, in which a syntax error
+   * is a real mistake.
    */
-  listTemplates(file: string): readonly ParsedDocument[] {
+  listTemplatedDocuments(file: string): readonly ParsedDocument[] {
     // Only a file with a `syntax` finding counts. A build also reads files that need not be YAML at
     // all, such as those of a `configMapGenerator`.
     if (!this.#filesWithSyntaxErrors.has(file)) return [];
     const { roles, sources } = this.#inputs.host;
-    return getOrCompute(this.#templates, file, () => {
+    return getOrCompute(this.#templatedDocuments, file, () => {
       if (roles.of(file) === 'chart-template') return [];
       return sources
         .documentsOf(realPathOf(file))
@@ -115,9 +122,9 @@ export class RunFacts {
   }
 
   /** Whether the finding is in a document that template syntax makes unparsable. */
-  isInTemplate({ diagnostic: { file, range } }: Finding): boolean {
+  isInTemplatedDocument({ diagnostic: { file, range } }: Finding): boolean {
     const line = range?.line ?? 0;
-    return this.listTemplates(file).some(
+    return this.listTemplatedDocuments(file).some(
       ({ firstLine, text }) =>
         line >= firstLine && line <= firstLine + text.trimEnd().split('\n').length,
     );
@@ -144,7 +151,8 @@ export class RunFacts {
     if (matchesHereOrInTemplate(finding, (it) => isMatched(it.diagnostic))) return true;
     // A pattern names an object as kustomize outputs it, such as `prod-web`. While an editor has
     // postponed the build, the finding has the written name `web`, so the estimated built names are
-    // tried too.
+    // tried too. All of them must match, or the build of another overlay would still report the
+    // finding.
     const names = (diagnostic.object && input.listBuiltNames?.(diagnostic.object)) ?? [];
     return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
   }

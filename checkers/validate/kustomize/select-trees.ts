@@ -85,7 +85,7 @@ export interface Selection {
    * The top directories of the repositories that have a selected tree, but of which the user has
    * selected only a part. The run still loads the CRDs in the other parts.
    */
-  readonly partlyCheckedRoots: ReadonlySet<string>;
+  readonly partlyCheckedRepositories: ReadonlySet<string>;
 }
 
 interface SelectOptions {
@@ -104,7 +104,7 @@ export function selectTrees(
   const unlistedPatches = new Set<string>();
   const unlistedFiles = new Set<string>();
   const unlistedFluxFiles = new Set<string>();
-  const partlyCheckedRoots = new Set<string>();
+  const partlyCheckedRepositories = new Set<string>();
   for (const survey of repositories) {
     const { repository, index, selectedFiles, isSearched: isWhollySelected } = survey;
     if (index === undefined) continue;
@@ -112,13 +112,13 @@ export function selectTrees(
     const unlisted = files.filter((file) => !index.treesByFile.has(file));
     const affected = findAffectedTrees(files, unlisted, index);
     for (const tree of affected) trees.push(toSelectedTree(tree, index, survey, options));
-    if (affected.length > 0 && !isWhollySelected) partlyCheckedRoots.add(repository.root);
+    if (affected.length > 0 && !isWhollySelected) partlyCheckedRepositories.add(repository.root);
     const { patches, besideKustomization, withFluxObjects } = classifyUnlisted(unlisted, index);
     for (const file of patches) unlistedPatches.add(file);
     for (const file of besideKustomization) unlistedFiles.add(file);
     for (const file of withFluxObjects) unlistedFluxFiles.add(file);
   }
-  return { trees, unlistedPatches, unlistedFiles, unlistedFluxFiles, partlyCheckedRoots };
+  return { trees, unlistedPatches, unlistedFiles, unlistedFluxFiles, partlyCheckedRepositories };
 }
 
 /** Returns the trees that include one of the files, or that probably should include one. */
