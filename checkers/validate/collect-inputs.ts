@@ -48,15 +48,12 @@ import { toCandidate } from './kustomize/target.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
 import { usesRemoteCharts, type Run } from './prepare-run.js';
-import { sortRenderedInputs, sortRenderedOutcomes } from './rendering-order.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 
 export interface Inputs {
   /** All inputs, in the order in which they are checked. */
   readonly all: readonly Input[];
-  /** The same inputs, in the order of the report's `files`, which is the same in each run. */
-  readonly inFileOrder: readonly Input[];
   /**
    * The inputs of each named directory, each argument of `-k`, and standard input. A group without
    * any object is an error, because its path is probably wrong.
@@ -140,7 +137,6 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     onProgress: run.onProgress,
   };
   const deployed: Deployed[] = [];
-  const sortedRenderedInputs: Input[][] = [];
   const close = (): void => {
     for (const each of deployed) each.close();
   };
@@ -148,16 +144,9 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
     const toRender = isWithoutPrograms ? [] : repositories.filter((it) => needsRendering(it, run));
     for (const repository of toRender) {
       const { renderDeployed } = await import('./deployed/render-deployed.js');
-      const rendered = await renderDeployed(repository, context);
-      deployed.push(rendered);
-      sortedRenderedInputs.push(sortRenderedInputs(rendered, repository));
+      deployed.push(await renderDeployed(repository, context));
     }
-    const found = {
-      searches,
-      repositories,
-      deployed,
-      sortedRenderedInputs: sortedRenderedInputs.flat(),
-    };
+    const found = { searches, repositories, deployed };
     return { ...(await buildInputs(found, context)), host, deployed, secrets, isExcluded, close };
   } catch (error) {
     close();
@@ -178,8 +167,6 @@ interface Found {
   readonly searches: readonly PathSearch[];
   readonly repositories: readonly SurveyedRepository[];
   readonly deployed: readonly Deployed[];
-  /** The inputs of `deployed`, in the order of the report's `files`. */
-  readonly sortedRenderedInputs: readonly Input[];
 }
 
 /** Performs steps 3 and 4, and puts the inputs of all steps together. */
@@ -187,7 +174,7 @@ async function buildInputs(
   found: Found,
   context: CollectContext,
 ): Promise<Omit<Inputs, 'host' | 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
-  const { searches, repositories, deployed, sortedRenderedInputs } = found;
+  const { searches, repositories, deployed } = found;
   const { paths, host, isWithoutPrograms = false } = context;
   const files = listSelectedFiles(searches);
 
@@ -216,8 +203,7 @@ async function buildInputs(
   const renderedInputs = deployed.flatMap((it) => it.inputs);
   const { errors, warnings } = listRunProblems(found);
   return {
-    all: joinInputs(sources, renderedInputs),
-    inFileOrder: joinInputs(sources, sortedRenderedInputs),
+    all: [...standaloneInputs.values(), ...treeInputs.inputs, ...renderedInputs, ...stdinInputs],
     groups: groupInputs(found, sources),
     repositories,
     trees: treeInputs,
@@ -271,16 +257,6 @@ interface InputSources {
   readonly requestedTrees: readonly SelectedTree[];
   readonly keyOf: (file: string) => string;
 }
-
-const joinInputs = (
-  { standaloneInputs, treeInputs, stdinInputs }: InputSources,
-  renderedInputs: readonly Input[],
-): Input[] => [
-  ...standaloneInputs.values(),
-  ...treeInputs.inputs,
-  ...renderedInputs,
-  ...stdinInputs,
-];
 
 /** Returns the inputs of the files that lie beside a kustomization, but that nothing uses. */
 function listUnlistedInputs(
@@ -343,7 +319,7 @@ async function buildTrees(
 ): Promise<TreeInputs> {
   const { run, isWithoutPrograms = false } = context;
   const built = await findOutcomes(trees, context);
-  const outcomes = new Map([...built, ...deployed.flatMap(sortRenderedOutcomes)]);
+  const outcomes = new Map([...built, ...deployed.flatMap((it) => [...it.outcomes])]);
   const inputs = new TreeInputs(outcomes, names);
   if (isWithoutPrograms) return inputs;
   const scope = {

@@ -63,7 +63,7 @@ export function createReport(
   const errors = listRunErrors(checked, inputs, run, notRendered);
   const results =
     options.failOnUnchecked === true
-      ? withNotBuiltFindings(checked.results, notRendered, inputs)
+      ? withNotBuiltFindings(checked.results, notRendered)
       : checked.results;
 
   // --write-baseline accepts every finding, but only if the check is complete.
@@ -134,7 +134,7 @@ function assembleReport(
     ...(newlyAccepted.length > 0 && { newlyAccepted }),
     errors,
     ...(warnings.length > 0 && { warnings }),
-    files: listFiles(finalResults, [...diagnostics, ...accepted], inputs),
+    files: listFiles(finalResults, [...diagnostics, ...accepted]),
     counts: {
       ...countResults(finalResults, inputs),
       ignoredDiagnostics: listDiagnostics(ignored, []).length,
@@ -243,15 +243,9 @@ function describeUnusedSettings(
 }
 
 /** Returns the files that have objects or diagnostics. */
-function listFiles(
-  results: Results,
-  diagnostics: readonly Diagnostic[],
-  { inFileOrder }: Inputs,
-): string[] {
-  // --fail-on-unchecked adds inputs for its `not-built` findings. Only `results` has those, so
-  // their files come last.
-  const withObjects = [...inFileOrder, ...results.keys()]
-    .filter((input) => (results.get(input)?.objects ?? 0) > 0)
-    .map(({ name }) => name);
+function listFiles(results: Results, diagnostics: readonly Diagnostic[]): string[] {
+  const withObjects = [...results]
+    .filter(([, { objects }]) => objects > 0)
+    .map(([{ name }]) => name);
   return [...new Set([...withObjects, ...diagnostics.map(({ file }) => file)])];
 }

@@ -118,7 +118,10 @@ export interface ValidateReport {
    * Problems of the run that never fail it, such as the use of an expired download. Absent if none.
    */
   readonly warnings?: readonly string[];
-  /** The files that have objects or diagnostics. */
+  /**
+   * The files that have objects or diagnostics. Charts are rendered in parallel, so the order of
+   * their templates can vary.
+   */
   readonly files: readonly string[];
   readonly counts: ValidateCounts;
   /** The charts and deliveries whose objects were not checked, or only in part. Absent if none. */

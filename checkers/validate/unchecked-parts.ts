@@ -90,7 +90,6 @@ const isReportedAsNotBuilt = (diagnostic: Diagnostic): boolean =>
 export function withNotBuiltFindings(
   results: Results,
   notRendered: readonly NotRenderedSource[],
-  { inFileOrder }: Inputs,
 ): Results {
   const notBuiltResults = new Map<Input, FileResult>();
   const addNotBuilt = (diagnostic: Diagnostic, root?: string): void => {
@@ -100,14 +99,10 @@ export function withNotBuiltFindings(
       invalidObjects: 1,
     });
   };
-  // The existing warnings are copied to new results, in the order of the report's files.
-  for (const input of inFileOrder)
-    for (const it of results.get(input)?.diagnostics ?? [])
-      if (isReportedAsNotBuilt(it)) addNotBuilt(it, input.root);
-
-  // They are removed from their old results, so that none is there twice.
+  // Each existing warning moves from its old result to a new one.
   const remainingResults = new Map<Input, FileResult>();
   for (const [input, result] of results) {
+    for (const it of result.diagnostics.filter(isReportedAsNotBuilt)) addNotBuilt(it, input.root);
     remainingResults.set(input, {
       ...result,
       diagnostics: result.diagnostics.filter((it) => !isReportedAsNotBuilt(it)),
