@@ -128,7 +128,12 @@ export function raftMembersAt(
     const acknowledged = log
       .filter(({ first }) => first <= member.saved)
       .map((run) => ({ ...run, last: Math.min(run.last, member.saved) }));
-    return { member, reported, raft: { ...raft, term, commit, log: acknowledged } };
+    return {
+      // Its first report comes some time after its promotion.
+      member: { ...member, role: member.role ?? 'follower' },
+      reported,
+      raft: { ...raft, term, commit, log: acknowledged },
+    };
   });
   // The most up-to-date log, in the order of Raft §5.4.1.
   const [newest = []] = known
