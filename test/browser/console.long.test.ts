@@ -3,6 +3,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { request } from 'node:http';
 import type { Page } from 'playwright-core';
 import { lessons } from '../../console/lessons/lessons.js';
+import { onTestFinished } from '../support/cleanup.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
 import type { LearnProcess } from '../support/servers/learn-process.js';
@@ -27,15 +28,11 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByRole('list', { name: 'Legend' }).waitFor();
     await ui.row(/member-\d\s+leader/).waitFor();
     expect(await page.getByRole('button', { name: /^hold before|^kill/ }).count()).toBe(0);
-    await page.getByRole('button', { name: 'Close' }).click();
-    await ui.inSettings(() => page.getByLabel('Show all controls').check());
-    await page
-      .getByRole('button', { name: /^hold before/ })
-      .first()
-      .waitFor();
   });
 
   it('holds a write at a breakpoint until the viewer releases it', async () => {
+    await page.getByRole('button', { name: 'Close' }).click();
+    await ui.inSettings(() => page.getByLabel('Show all controls').check());
     await page.getByRole('button', { name: 'hold before the transaction' }).click();
     await page.getByText('holds the next write').waitFor();
     // Another browser gets its own link, and sees the breakpoint too.
@@ -87,11 +84,30 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByRole('button', { name: 'Live' }).click();
   });
 
+  /** Waits for an arrow of the Raft view. A failure reports what the view shows instead. */
+  async function expectArrow(title: string): Promise<void> {
+    const pattern = new RegExp(`^${title}$`, 'm');
+    await page
+      .getByTitle(pattern)
+      .last()
+      .waitFor()
+      .catch(() => undefined);
+    const rows = await page
+      .locator('.history :is(.message [title], .note, .fold)')
+      .evaluateAll((all: HTMLElement[]) => all.map((each) => each.title || each.textContent));
+    expect(rows.join('\n')).toMatch(pattern);
+  }
+
   // Only etcdctl can choose the leader.
   const hasEtcdctl = !missingEtcdPrograms().includes('etcdctl');
   (hasEtcdctl || process.env['CI'] ? it : test.skip)(
     'draws a write into the leader and its entry to the followers, whichever member leads',
     async () => {
+      // After a failure, a write that is still held would block those of the later tests.
+      onTestFinished(async () => {
+        await learn.run('frontdesk learn release');
+        await ui.openTab('Timeline');
+      });
       const list = await learn.run('etcdctl member list');
       const members = [...list.matchAll(/^(\w+), started, (member-\d)/gm)];
       expect(members).toHaveLength(3);
@@ -101,11 +117,10 @@ describeWithBrowser('the console', (executablePath) => {
         await page.locator(`.member.leader[data-member=${leader}]`).waitFor();
         await learn.run('frontdesk learn hold followers');
         const created = create(`led-by-${leader}`);
-        const arrow = (label: string) => page.getByTitle(new RegExp(`^${label}$`)).last();
-        await arrow(`create led-by-${leader} from client to member-\\d: delivered`).waitFor();
+        await expectArrow(`create led-by-${leader} from client to member-\\d: delivered`);
         for (const [, , follower] of members.filter(([, , name]) => name !== leader)) {
-          await arrow(`ack \\d+ from ${follower} to ${leader}: held`).waitFor();
-          await arrow(`append .* from ${leader} to ${follower}: delivered`).waitFor();
+          await expectArrow(`ack \\d+ from ${follower} to ${leader}: held`);
+          await expectArrow(`append .* from ${leader} to ${follower}: delivered`);
         }
         await ui.openTab('Request flow');
         const pathEnd = /V([\d.]+)/.exec(await page.locator('.to-leader').getAttribute('d'))[1];
@@ -114,7 +129,6 @@ describeWithBrowser('the console', (executablePath) => {
         await learn.run('frontdesk learn release');
         await created;
       }
-      await ui.openTab('Timeline');
     },
   );
 
