@@ -57,7 +57,10 @@ export function locateBaseline(settingsFile: string | undefined, checkedDirector
   return pathNameOf(resolve(directory, baselineFileName));
 }
 
-/** Without git, the root is the nearest directory with a baseline, or else where the user works. */
+/**
+ * Outside a git repository, the root is the nearest directory with a baseline. If there is none, it
+ * is the working directory, or `checkedDirectory` if that lies outside the working directory.
+ */
 const findRootWithoutGit = (checkedDirectory: string): string =>
   withParents(checkedDirectory).find((it) => existsSync(join(it, baselineFileName))) ??
   (isInside(workingDirectory(), checkedDirectory) ? workingDirectory() : checkedDirectory);
@@ -161,6 +164,7 @@ function toEntry(item: Json, index: number, source: SettingsFile): Entry {
   for (const [name, { expected, isValid }] of entryFields)
     if (!isValid(item[name]))
       throw source.errorAt([...path, name], `"${name}" must be ${expected}`);
+  // A `missing-schema` entry accepts a kind in all files, so it names only that kind, in `object`.
   const required = item['code'] === 'missing-schema' ? 'object' : 'file';
   if (item[required] === undefined) throw source.errorAt(path, `the entry has no "${required}"`);
   // Safe because each field has been checked.

@@ -3,13 +3,14 @@
 //
 // 1. The entry with the group's own name.
 // 2. An entry that names another file, from which the object has moved (see move-finder.ts).
-// 3. The same two again, under the name that earlier releases gave the findings.
+// 3. Steps 1 and 2 again, under the "legacy" name that earlier versions of frontdesk would write.
 //
 // An entry accepts its findings unless they exceed its counts. For example, an entry with `count: 1`
 // accepts `imag` in one container of a Pod, and nothing once a second container has that typo too.
 //
 // A run may select only some files, as a pre-commit hook does. To reach the same verdict as a run on
-// the whole repository, it also counts certain findings that it does not report.
+// the whole repository, it also counts the findings in unselected files that use up the same
+// entries.
 import { getOrCompute } from '../../../runtime/collections.js';
 import type { Inputs } from '../collect-inputs.js';
 import { asInTemplate, listFindings, type Finding } from '../findings/finding.js';
@@ -47,7 +48,7 @@ export interface Comparison {
   readonly matches: ReadonlyMap<Entry, Match>;
 }
 
-/** How one release of frontdesk turns findings into the name and the counts of an entry. */
+/** How one version of frontdesk turns findings into the name and the counts of an entry. */
 interface EntryFormat {
   readonly nameOf: (finding: Finding) => EntryName;
   readonly count: typeof countFindings;
@@ -56,7 +57,10 @@ interface EntryFormat {
 export interface MatcherContext {
   readonly inputs: Inputs;
   readonly results: Results;
-  /** It is undefined in a run's first comparison, whose result shows whether any is needed. */
+  /**
+   * The findings of related unselected files, and the files that git listed at the baseline's last
+   * commit. A run first matches without them, and gathers them only if a match is uncertain.
+   */
   readonly evidence: Evidence | undefined;
 }
 
@@ -66,8 +70,8 @@ export class BaselineMatcher {
   readonly #namer: EntryNamer;
   readonly #currentFormat: EntryFormat;
   /**
-   * Earlier releases recorded a chart's warning at its template, even if a line of a values file
-   * caused it. The current format names the values file.
+   * Earlier versions recorded a chart's warning at its template, even if a line of a values file
+   * caused it. The current format names the values file, and `asInTemplate` undoes that.
    */
   readonly #legacyFormat: EntryFormat;
 
@@ -108,9 +112,11 @@ export class BaselineMatcher {
   }
 
   /**
-   * Returns the same errors as the reported ones, from builds that this run has not selected. An
-   * entry limits how many overlays the error in a base may break. A run on a new overlay builds only
-   * that overlay, so without the others it would always stay within the limit.
+   * Returns the same errors as the reported ones, from builds that this run has not selected.
+   *
+   * Suppose that an entry with `builds: 2` accepts an error in a base of two overlays. A run on
+   * only a new, third overlay would count one build and pass, unless it counts the other two as
+   * well.
    */
   #listErrorsOfOtherBuilds(reported: readonly Finding[]): Finding[] {
     const unselected = this.#context.evidence?.unselectedFindings ?? [];
@@ -130,6 +136,7 @@ export class BaselineMatcher {
    */
   #listUnselectedTemplateWarnings(reported: readonly Finding[]): Finding[] {
     const { inputs, results } = this.#context;
+    // These are the entries of templates that a reported warning would claim by its legacy name.
     const contestedKeys = new Set(
       reported
         .filter(isOutsideTemplate)
@@ -137,6 +144,7 @@ export class BaselineMatcher {
         .filter((key) => this.#baseline.entries.has(key)),
     );
     if (contestedKeys.size === 0) return [];
+    // The warnings of these files are in `reported` already, and must not count twice.
     const filesWithReportedWarnings = new Set([
       ...inputs.selectedNames,
       ...reported.filter(({ diagnostic }) => diagnostic.severity === 'warning').map(fileOf),
@@ -175,8 +183,9 @@ export class BaselineMatcher {
 
     const { inputs, evidence } = this.#context;
     const moves = findMoves(
-      // The first group wins a tie. A hook selects the changed files, so the unselected file is
-      // probably the moved original, and the selected one its new copy.
+      // The groups of unselected files come first, so that they win a tie. A pre-commit hook
+      // selects the changed files, so an unselected file is probably the original, and a selected
+      // one a copy.
       [...this.#listCompetingGroups(groups, format), ...withoutEntry],
       [...this.#baseline.entries.values()].filter((it) => !matches.has(it)),
       {
@@ -190,9 +199,13 @@ export class BaselineMatcher {
     return withoutEntry.filter((it) => !moves.has(it)).flatMap((it) => it.findings);
   }
 
-  /** Returns the findings in unselected files that have no entry, and so may claim a moved one. */
+  /**
+   * Returns the findings in unselected files that have no entry. Such a file may be the one to
+   * which an entry's object has really moved.
+   */
   #listCompetingGroups(ownGroups: readonly FindingGroup[], format: EntryFormat): FindingGroup[] {
-    // The evidence may repeat a finding of this run, which must not compete with itself.
+    // A check of unselected files may repeat a finding of this run, which must not compete with
+    // itself.
     const ownKeys = new Set(ownGroups.map(({ key }) => key));
     return groupByName(this.#context.evidence?.unselectedFindings ?? [], format).filter(
       (group) => !ownKeys.has(group.key) && this.#findOwnEntry(group) === undefined,
@@ -203,6 +216,7 @@ export class BaselineMatcher {
     const { entries } = this.#baseline;
     const exact = entries.get(key);
     if (exact !== undefined) return exact;
+    // An entry has `<hidden>` where the finding's name has the value of a Secret.
     const redacted = this.#namer.redact(name);
     // An error becomes a warning when no cluster deploys its file any more. That is no new mistake,
     // so the entry of an error also accepts the warning.
@@ -217,13 +231,15 @@ const isOutsideTemplate = ({ facts }: Finding): boolean =>
   facts.includes('placed-outside-template');
 
 /**
- * Counts findings as earlier releases did, which had no line for a chart's warning, and counted its
- * different messages. Two values files may send `0.2Gi` and `0.3Gi` through one line of a template.
- * A count by line would see one mistake there, and let the entry of the first value accept the second.
+ * Counts a chart's warnings by their messages and not by their lines, as earlier versions did.
+ *
+ * For example, one template line prints `0.2Gi` from one values file and `0.3Gi` from another. By
+ * line, that would be one mistake, and the entry for `0.2Gi` would accept `0.3Gi` too.
  */
 function countLegacyFindings(name: EntryName, findings: readonly Finding[]): Counts {
   const counts = countFindings(name, findings);
   if (counts.count === 1 || !findings.some(isOutsideTemplate)) return counts;
+  // Findings without a position are told apart by their messages.
   const withoutLines = findings.map(asInTemplate).map((finding) => {
     const { range: _, ...diagnostic } = finding.diagnostic;
     return { ...finding, diagnostic };

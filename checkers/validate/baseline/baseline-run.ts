@@ -1,7 +1,7 @@
 // Applies the baseline, the file of accepted findings, to one run of `validate`. The report first
 // passes the run's findings to `accept`, which compares them with the entries (baseline-matcher.ts).
-// Each entry then has an `EntryState`, from which follow the warning about outdated entries, and the
-// change that --write-baseline or --prune-baseline makes to the file.
+// Each entry then has an `EntryState`. The states decide whether the run warns about outdated
+// entries, and how --write-baseline or --prune-baseline changes the file.
 import { resolve } from 'node:path';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { pluralize } from '../../../runtime/pluralize.js';
@@ -49,7 +49,8 @@ export class BaselineRun {
   readonly #comparisons: Comparison[] = [];
   /** Explains for each finding of an exceeded entry why it is reported again. */
   readonly #advice = new Map<Finding, string>();
-  // These three are computed at their first use, because most runs have no missing finding.
+  // These three are computed at their first use, because only an entry with fewer findings than its
+  // count needs them.
   #scope: CheckedScope | undefined;
   #newErrors: readonly Finding[] | undefined;
   #hasStoppedCheck: boolean | undefined;
@@ -61,8 +62,9 @@ export class BaselineRun {
   }
 
   /**
-   * Returns the findings that are accepted. Calls are independent: findings of one call do not use
-   * up an entry's count for the next.
+   * Returns the findings that are accepted. A run may call this again for the warnings that it
+   * hides, so that the baseline records those too. One call does not use up an entry's count for
+   * the next.
    */
   accept(findings: readonly Finding[]): ReadonlySet<Finding> {
     const comparison = this.#matcher.compare(findings);
@@ -80,7 +82,13 @@ export class BaselineRun {
     );
   }
 
-  /** Returns the matches that other files or git could still disprove. See evidence.ts. */
+  /**
+   * Returns the matches that a look at unselected files or at git's history could still disprove:
+   *
+   * - `moved`: the finding is in another file than its entry names, and that file may be a copy.
+   * - `shared`: the error is in an unselected file, such as the base of a selected overlay. Other
+   *   overlays may already use up the entry's `builds`.
+   */
   listTentativeMatches(): TentativeMatch[] {
     const { repositories } = this.#context.inputs;
     const selected = new Set(repositories.flatMap(({ selectedFiles }) => selectedFiles));
@@ -125,7 +133,7 @@ export class BaselineRun {
     return pruneBaseline ? this.#planPrune() : undefined;
   }
 
-  /** Returns the update that accepts each finding of the run. Only `unchecked` entries are kept. */
+  /** Returns the update that replaces all but the `unchecked` entries with the run's findings. */
   #planWrite(): BaselineUpdate {
     return {
       baseline: this.#baseline,
@@ -165,11 +173,15 @@ export class BaselineRun {
     return isFixed ? 'outdated' : 'unchecked';
   }
 
-  /** Whether an entry's finding may come back once this run's new errors are fixed. */
+  /**
+   * Whether an entry's finding may come back once this run's new errors are fixed. Errors that
+   * --write-baseline accepts are expected to stay, so they do not count.
+   */
   #mayBeHiddenByNewError(entry: Entry): boolean {
     if (this.#context.acceptsAll || entry.file === undefined) return false;
     this.#newErrors ??= this.listNew().filter(({ diagnostic }) => isError(diagnostic));
-    // The API server gives no warnings for an object that it rejects.
+    // A `server-warning` is one that the API server would send. It sends none for a rejected
+    // object.
     const isAboutSameKind = ({ diagnostic }: Finding): boolean =>
       diagnostic.object?.kind === kindOf(entry);
     if (entry.code === 'server-warning' && this.#newErrors.some(isAboutSameKind)) return true;

@@ -50,17 +50,19 @@ export class CheckedScope {
   /** Whether the run would have reported the entry's mistake, if that still existed. */
   wouldFind(entry: Entry): boolean {
     if (entry.file === undefined) return this.#wouldFindMissingSchema(entry);
-    // The next run may get other objects on its standard input.
+    // Standard input differs from run to run, so a mistake that this run lacks may be in the next.
     if (entry.file === stdinName) return false;
     if (this.#isDisabledByOptions(entry)) return false;
     const file = resolve(this.#baselineDirectory, entry.file);
+    // A deleted file cannot be selected, so a search of a directory above it counts as its check.
     if (isGone(file)) return this.#isInSearchedDirectory(file);
     return this.#isSelected(file) && this.#isCheckedFor(entry, file);
   }
 
   /**
    * A `missing-schema` entry has no file, and its object is a kind such as `example.com/v1/Widget`.
-   * It is outdated if the kind now has a schema, or if a complete run finds no object of that kind.
+   * Any file may have that kind, so the run must have searched the baseline's whole directory. The
+   * entry is then outdated if the kind now has a schema, or if no object of the kind can remain.
    */
   #wouldFindMissingSchema({ object: qualifiedKind = '' }: Entry): boolean {
     if (!this.#isInSearchedDirectory(this.#baselineDirectory)) return false;
@@ -74,7 +76,8 @@ export class CheckedScope {
     const { settings, directories } = this.#run;
     const { uncheckedPaths, hasUnrenderedSource } = this.#incomplete;
     // The `exclude` of a settings file applies to every run, but --exclude hides files that the next
-    // run may check. Only patterns from a settings file have a directory.
+    // run may check. `directories.exclude` is the settings file's directory, and unset for the
+    // flag.
     const hasExcludeFlag = settings.exclude.length > 0 && directories.exclude === undefined;
     return (
       hasExcludeFlag || settings.skip.length > 0 || uncheckedPaths.size > 0 || hasUnrenderedSource
@@ -83,6 +86,7 @@ export class CheckedScope {
 
   #isDisabledByOptions(entry: Entry): boolean {
     const { options, settings } = this.#run;
+    // Such a mistake is in a part of a template that only --all-templates renders.
     if (entry.allTemplates === true && options.allTemplates !== true) return true;
     // An item of `skip` is in lower case, such as `deployment` or `apps/v1/deployment`.
     return settings.skip.some((it) => basename(it) === kindOf(entry).toLowerCase());
@@ -96,6 +100,7 @@ export class CheckedScope {
 
   #isInSearchedDirectory(path: string): boolean {
     const { searchedDirectories = [] } = this.#run;
+    // `exclude` applies to the files of entries, and not to the baseline's own directory.
     const isExcluded =
       path !== this.#baselineDirectory && this.#inputs.isExcluded(pathNameOf(path));
     return !isExcluded && searchedDirectories.some((it) => isInside(it, path));
@@ -120,7 +125,7 @@ export class CheckedScope {
   #areValuesRendered(file: string): boolean {
     const { unrenderedFiles, hasUnrenderedSource } = this.#incomplete;
     const charts = listChartsAround(dirname(file));
-    // A file outside any chart, such as a HelmRelease, may have the values of any of them.
+    // A file outside every chart, such as a HelmRelease, may have the values of any chart.
     if (charts.length === 0) return !hasUnrenderedSource;
     return !charts.some((it) => unrenderedFiles.has(join(it, 'Chart.yaml')));
   }
@@ -131,6 +136,7 @@ function findIncompleteChecks(
   { deployed, unusedValuesFiles }: Inputs,
   results: Results,
 ): IncompleteChecks {
+  // `deployed` has the rendered charts and deliveries of each repository.
   const templatesWithoutOutput = deployed.flatMap((it) => it.listUnrenderedTemplates());
   const uncheckedPaths = new Set([...templatesWithoutOutput, ...unusedValuesFiles].map(realPathOf));
   const unrenderedFiles = new Set<string>();
@@ -138,7 +144,8 @@ function findIncompleteChecks(
 
   const notRendered = deployed.flatMap((it) => it.listNotRendered());
   for (const { file, cause } of notRendered) {
-    // If a chart only lacks a dependency, its own templates are still rendered.
+    // `file` is a Chart.yaml, or the file of a Flux or Argo CD object. If a chart only lacks a
+    // dependency, its own templates are still rendered.
     const isWholeChart = basename(file) === 'Chart.yaml' && cause !== 'missing-dependency';
     if (isWholeChart) uncheckedPaths.add(dirname(realPathOf(file)));
     else unrenderedFiles.add(realPathOf(file));
@@ -146,14 +153,15 @@ function findIncompleteChecks(
   for (const [{ name, role, completingDelivery }, { unknownKinds }] of results) {
     // A template is an input of its own only if Helm has not rendered it.
     if (role === 'chart-template') uncheckedPaths.add(realPathOf(name));
-    // A Flux or Argo CD object patches this file, but could not be rendered.
+    // `completingDelivery` is a Flux or Argo CD object that patches this file, but was not
+    // rendered.
     if (completingDelivery !== undefined) unrenderedFiles.add(realPathOf(name));
     for (const { kind } of unknownKinds) kindsWithoutSchema.add(kind);
   }
   for (const { diagnostic } of listFindings(results).filter(stopsCheck)) {
     // After a finding with one of these codes, the rest of the file is still checked.
     if (diagnostic.code === 'unknown-kind' || diagnostic.code === 'not-built') continue;
-    // One broken file keeps Helm from rendering any part of the outermost chart.
+    // In a chart, one broken file keeps Helm from rendering anything, even a parent chart.
     const file = realPathOf(diagnostic.file);
     uncheckedPaths.add(listChartsAround(dirname(file)).at(-1) ?? file);
   }

@@ -49,11 +49,15 @@ export class EntryNamer {
       severity,
       object: this.#objectOf(finding),
       field: field?.replaceAll(/\[\d+\]/g, '[]'),
+      // Only --all-templates generates values, to render what the chart's own values disable.
       allTemplates: finding.facts.includes('from-generated-values') || undefined,
     };
   }
 
-  /** Returns the name that earlier releases wrote, in which a syntax error or a repeated key has no object. */
+  /**
+   * Returns the name that earlier versions of frontdesk wrote. They recorded no object for a syntax
+   * error or a repeated key, whose diagnostics name none.
+   */
   legacyNameOf(finding: Finding): EntryName {
     const name = this.nameOf(finding);
     return finding.diagnostic.object === undefined ? { ...name, object: undefined } : name;
@@ -64,8 +68,9 @@ export class EntryNamer {
    * an object's name or in a key, from where it would get into the entry's `object` or `field`.
    */
   redact(name: EntryName): EntryName {
-    // A run on a few files may not have read the Secret, and so cannot recognize its value. If an
-    // entry equals the name apart from its `<hidden>` parts, that entry's redacted texts are used.
+    // A run on a few files may not have read the Secret, and so cannot recognize its value. An
+    // existing entry then shows what to hide: `Pod/web-<hidden>` fits `Pod/web-s3cret`, and
+    // replaces it.
     const redactedEntry = this.#redactedEntries.find(
       (it) => it.file === name.file && matchesParts(keyOf(name), keyOf(it).split(hiddenValue)),
     );
@@ -76,7 +81,8 @@ export class EntryNamer {
 
   /**
    * Returns `KIND/NAME` with the name that the object has in its file, because a rendered name may
-   * have a hash, a version or a random part. A chart has no such name, so only `KIND` is returned.
+   * have a hash, a version or a random part. In a chart, the name is usually a template expression,
+   * so only `KIND` is returned.
    */
   #objectOf({ diagnostic, input }: Finding): string | undefined {
     const { object, code } = diagnostic;

@@ -7,18 +7,21 @@ import { realPathOf } from '../survey.js';
 import type { Diagnostic, DiagnosticCode } from '../types.js';
 
 export interface Entry {
-  /** The path from the baseline, with forward slashes. A `missing-schema` entry has no file. */
+  /**
+   * The path from the baseline's directory, with forward slashes. A `missing-schema` entry has no
+   * file, because it accepts a kind without a schema in all files.
+   */
   readonly file?: string | undefined;
   readonly code: DiagnosticCode;
-  /** A warning that turns into an error, as when its file gets deployed, is a new finding. */
+  /** A warning may become an error once a cluster deploys its file, and is then a new finding. */
   readonly severity: Diagnostic['severity'];
   /** `KIND/NAME`, or `KIND` in a chart, or `APIVERSION/KIND` for a kind without a schema. */
   readonly object?: string | undefined;
-  /**
-   * The field without list indexes, as in `spec.containers[].image`, so that items may be inserted.
-   */
+  /** The field without list indexes, as in `spec.containers[].image`, because those may shift. */
   readonly field?: string | undefined;
-  /** Whether only --all-templates finds the mistake, because the chart's own values disable it. */
+  /**
+   * Whether only --all-templates finds the mistake, because the chart's values disable its lines.
+   */
   readonly allTemplates?: boolean | undefined;
   /** The number of mistakes with this name, such as 2 for the same typo in two containers. */
   readonly count: number;
@@ -54,7 +57,10 @@ export const kindOf = ({ object = '' }: EntryName): string => object.replace(/\/
 export const hasObjectName = ({ object = '' }: Pick<Entry, 'object'>): boolean =>
   object.includes('/');
 
-/** Whether an entry's file was deleted or moved. A symbolic link may have been left in its place. */
+/**
+ * Whether an entry's file was deleted or moved. Entries record real paths, so a path that now leads
+ * through a symbolic link counts as moved.
+ */
 export const isGone = (path: string): boolean => !existsSync(path) || realPathOf(path) !== path;
 
 const toCounts = (count: number, builds: number): Counts => ({
@@ -68,7 +74,10 @@ const toCounts = (count: number, builds: number): Counts => ({
 export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 
-/** Indexes entries by `keyOf`. If two have the same name, as after a merge, the higher counts apply. */
+/**
+ * Indexes entries by `keyOf`. If two have the same name, as after a git merge, the higher counts
+ * apply.
+ */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {
   const byKey = new Map<string, Entry>();
   for (const entry of entries) {
@@ -84,8 +93,11 @@ const maxCounts = (a: Counts, b: Counts): Counts =>
 
 /** Counts the findings of one entry. A kind without a schema counts once, however many objects have it. */
 export function countFindings({ file, severity }: EntryName, findings: readonly Finding[]): Counts {
-  if (file === undefined || findings.length === 1) return toCounts(1, 1);
-  // Only errors count their builds: each further overlay with an error is one more failed deployment.
+  const isMissingSchema = file === undefined;
+  if (isMissingSchema || findings.length === 1) return toCounts(1, 1);
   const builds = new Set(findings.map(({ input }) => input.root ?? input.chartCase));
+  // Three overlays that find the same typo in their base are one mistake in three builds. Builds
+  // count only for an error, because each further build with an error is one more failed
+  // deployment.
   return toCounts(groupByMistake(findings).length, severity === 'error' ? builds.size : 1);
 }

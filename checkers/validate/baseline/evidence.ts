@@ -3,8 +3,9 @@
 //
 // For example, one commit moves a faulty `a.yaml` to `b.yaml`, and the next copies it to `c.yaml`.
 // The hook checks only `c.yaml`, which looks like the new place of the entry of `a.yaml`. Such a match
-// is "tentative". This file finds `b.yaml` and checks it too, and the run then matches its findings
-// again, with this evidence. A run without a tentative match does none of this work.
+// is "tentative". `gatherEvidence` finds `b.yaml` and checks it too. The run then matches again:
+// `b.yaml` gets the entry, and `c.yaml` fails. A run without a tentative match does none of this
+// work.
 import { basename } from 'node:path';
 import { listYamlFiles } from '../../repository/files/find-files.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -45,32 +46,37 @@ export async function gatherEvidence(
   checkFiles: FileChecker,
 ): Promise<Evidence> {
   const moves = matches.filter(({ reason }) => reason === 'moved');
-  // move-finder.ts asks for the earlier files only if an entry has no object name.
+  // An object's name identifies it in any file. Only an entry without one, such as that of a failed
+  // build, needs git's history to tell a moved file from an unrelated one.
   const needsHistory = inputs.host.mayRunGit && moves.some(({ entry }) => !hasObjectName(entry));
   const { listFilesAtLastChange } = await import('../../repository/programs/git.js');
   const earlierFiles = new Set(
     needsHistory ? await listFilesAtLastChange(baseline.directory, basename(baseline.file)) : [],
   );
+  // `repositories` has those that a named path is in. The directory of -k (--kustomize) adds none.
   const hasOnlyKustomizeFlag = inputs.repositories.length === 0;
   const unselectedFindings = hasOnlyKustomizeFlag
-    ? await checkOutsideBuilds(moves, baseline, inputs, checkFiles)
+    ? await checkUnbuiltFiles(moves, baseline, inputs, checkFiles)
     : await checkRelatedFiles(matches, listUnselectedFiles(inputs), inputs, checkFiles);
   return { earlierFiles, unselectedFindings };
 }
 
 const listUnselectedFiles = ({ repositories }: Inputs): string[] =>
   repositories.flatMap(({ files, selectedFiles, isSearched }) => {
+    // `isSearched` means that the user has named the repository root, which selects all files.
     if (isSearched) return [];
     const selected = new Set(selectedFiles.map(realPathOf));
     return files.filter((it) => !selected.has(realPathOf(it)));
   });
 
 /**
- * Finds the evidence for a run with -k, which has not searched the repository. It looks for copies of
- * moved objects, but not for other builds of its own files. `-k base` builds a directory that a run on
- * the repository builds only through its overlays, so adding those would exceed the entry's `builds`.
+ * Looks for copies of moved objects in the files that a run with -k has not built.
+ *
+ * Findings in the built files are left out. Suppose that a base has two overlays, so that its entry
+ * has `builds: 2`. `-k base` builds the base itself. With the overlays, it would count three builds
+ * and fail.
  */
-async function checkOutsideBuilds(
+async function checkUnbuiltFiles(
   moves: readonly TentativeMatch[],
   baseline: Baseline,
   inputs: Inputs,
@@ -98,7 +104,7 @@ async function checkRelatedFiles(
     .filter(({ reason }) => reason === 'moved')
     .map((it) => createSimilarityTest(it, inputs));
   const related = unselected.filter((file) => {
-    // Checking a base also builds all its other overlays.
+    // The file of a `shared` match is in a base. Checking it builds all overlays of that base.
     if (filesOfMatches.has(realPathOf(file))) return true;
     if (similarityTests.length === 0) return false;
     const text = readText(file);
@@ -109,14 +115,15 @@ async function checkRelatedFiles(
 
 /**
  * Returns a cheap test of whether a file may be another copy of a moved one. If the entry names an
- * object, the file must have that object. Otherwise it must have the old or the new file's name, and
- * contain the faulty line.
+ * object, the file must have that object. Otherwise it must have the same base name as the entry's
+ * file or the finding's, and contain the finding's line.
  */
 function createSimilarityTest(
   { entry, finding: { diagnostic } }: TentativeMatch,
   { host: { sources } }: Inputs,
 ): (file: string, text: string) => boolean {
   if (hasObjectName(entry)) {
+    // `basename` takes `web` from `Service/web`.
     const objectName = basename(entry.object ?? '');
     return (file, text) =>
       text.includes(objectName) &&

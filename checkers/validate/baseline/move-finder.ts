@@ -53,7 +53,8 @@ interface MoveType {
 
 /** The types of moves, in the order in which they are tried. */
 const moveTypes: readonly MoveType[] = [
-  // A directory has moved, which keeps the end of each path. A longer common end is a better fit.
+  // A directory has moved, which keeps the last segments of each path, such as `dev/web.yaml`. The
+  // more segments are equal, the better the fit.
   ...[6, 5, 4, 3, 2, 1].map((segmentCount): MoveType => ({
     keptPart: ({ file = '' }) => file.split('/').slice(-segmentCount).join('/'),
     allowsNamelessEntry: true,
@@ -103,12 +104,15 @@ function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
   if (isGone(path)) return true;
   const { host, repositories } = context.inputs;
   // A pull request can put any path into the baseline, so no file outside the repository is read.
-  // A run with only -k has no `repositories`, and relies on the baseline's directory.
+  // The baseline's directory is allowed too, because a run with only --kustomize has no
+  // `repositories`.
   const roots = [context.baselineDirectory, ...repositories.map((it) => it.repository.root)];
   const mayRead = roots.some((root) => isInWorkTree(root, path));
+  // An entry without an object, as for a failed build, stays with its file while that exists.
   if (entry.object === undefined || !mayRead) return false;
   if (host.roles.of(path) === 'chart-template')
     return hasOnlyOtherKinds(readText(path), kindOf(entry));
+  // A nameless entry outside a template is about values, whose text does not show what they render.
   if (!hasObjectName(entry)) return false;
   // A document without a name, such as a JSON patch, may still cause the mistake in the object.
   const objects = host.sources.objectsOf(path).map(identifyObject);
@@ -128,6 +132,7 @@ function pairBySimilarPath(
   context: MoveContext,
 ): Map<FindingGroup, Entry> {
   const pairs = new Map<FindingGroup, Entry>();
+  // All candidates have the same `object`, so either all or none are nameless.
   const isNameless = candidates.some(({ entry }) => !hasObjectName(entry));
   for (const { keptPart, allowsNamelessEntry } of moveTypes) {
     if (candidates.length === 0 || pairs.size === groups.length) break;
@@ -148,10 +153,12 @@ function pairBySimilarPath(
 
 /** Whether an entry may go to a finding of the same mistake in another file. */
 function mayFollow(entry: Entry, finding: EntryName, context: MoveContext): boolean {
+  // An accepted warning that has become an error is a new finding.
   if (entry.severity === 'warning' && finding.severity === 'error') return false;
   if (hasObjectName(entry)) return true;
   // Deleting `old/kustomization.yaml` and breaking `web/kustomization.yaml` looks like a move, because
-  // the file names are equal. It is not one if git shows that both files have existed side by side.
+  // the file names are equal. It is not one if git shows that both files have existed side by side,
+  // unless they share a chart or a directory, where one may have been merged into the other.
   const haveCoexisted =
     context.earlierFiles.has(pathOf(entry, context)) &&
     context.earlierFiles.has(pathOf(finding, context));
@@ -160,7 +167,10 @@ function mayFollow(entry: Entry, finding: EntryName, context: MoveContext): bool
   );
 }
 
-/** Prefers the candidate that the findings use up exactly, and then one with a count to spare. */
+/**
+ * Prefers the candidate that the findings use up exactly, then one with a count to spare, and last
+ * an unused one whose count is too low.
+ */
 const chooseByCount = (
   candidates: readonly Candidate[],
   findingCount: number,

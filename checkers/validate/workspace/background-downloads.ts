@@ -1,13 +1,14 @@
 // Downloads schemas in the background, so that a slow server delays no diagnostic in the editor.
 //
 // The first `get` of a URL starts the download and rejects at once, so the check goes on without that
-// schema. When the download ends, `onResult` has the open files checked again, and their `get` then
-// returns the result. A download continues when the check that started it is canceled.
+// schema. When the download ends, it calls `onResult`, and the editor checks the open files again.
+// This time, `get` returns the result. A download continues when the check that started it is
+// canceled.
 import { systemClock, type Clock } from '../../../runtime/clock.js';
 import { download } from '../../../runtime/net/download.js';
 import { DownloadPendingError, isOutage } from '../download-cache.js';
 
-/** After this time, a check that needs the URL starts another download. */
+/** A result that is older than this is downloaded again at the next `get` of its URL. */
 const maxResultAgeMs = 60_000;
 
 interface Result {
@@ -31,7 +32,9 @@ export class BackgroundDownloads {
     this.#clock = clock;
   }
 
-  /** Returns the last result without waiting, or rejects with DownloadPendingError if there is none. */
+  /**
+   * Returns a recent result at once, or starts a download and rejects with DownloadPendingError.
+   */
   get(url: string): Promise<Buffer> {
     const last = this.#results.get(url);
     if (last !== undefined && this.#clock.monotonic() - last.endedAtMs < maxResultAgeMs)

@@ -10,7 +10,7 @@ import type { Survey } from '../host.js';
 /** `existence` means that a file was created or deleted. */
 export type DiskChange = 'content' | 'existence';
 
-/** Matches the files that a search lists, and those that tell it what to skip. */
+/** Matches the names of manifests and kustomizations, and of the ignore files of git and Flux. */
 const searchedName = /\.(?:ya?ml|json)$|^(?:Kustomization|\.gitignore|\.sourceignore)$/i;
 
 /** An instance caches the patterns of `.gitignore` files, so it must be replaced when one changes. */
@@ -30,10 +30,7 @@ export class SearchFilter {
   }
 }
 
-/**
- * A set of absolute paths. The time of a lookup depends on a path's depth, and not on the set's
- * size.
- */
+/** A set of absolute paths. The time of a lookup grows with a path's depth, not the set's size. */
 export class PathSet {
   readonly #paths: ReadonlySet<string>;
   readonly #pathsAndParents: ReadonlySet<string>;
@@ -49,10 +46,7 @@ export class PathSet {
   }
 }
 
-/**
- * The results of `findSources` are cached, because a checkout can change thousands of files at
- * once.
- */
+/** Caches `findSources`, which is called for each of the thousands of files of a git checkout. */
 const sourcesBySurvey = new WeakMap<Survey, PathSet>();
 
 /**
@@ -62,6 +56,8 @@ const sourcesBySurvey = new WeakMap<Survey, PathSet>();
 export function findSources(survey: Survey): PathSet {
   const known = sourcesBySurvey.get(survey);
   if (known !== undefined) return known;
+  // An `inline` reference is the text of a patch or a plugin, and not a path. A referenced
+  // kustomization is left out, because its directory would cover every file below it.
   const namedFiles = (survey.index?.listTrees() ?? [])
     .flatMap(({ references }) => references)
     .filter(({ target }) => target.type !== 'kustomization' && target.type !== 'inline')

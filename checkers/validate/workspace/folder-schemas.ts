@@ -1,7 +1,7 @@
 // Loads the schemas of the custom resources in an editor's open file, so that the file gets the same
 // verdict as in a run on its whole folder. They come from the CRDs in that folder, and from the
-// settings `crds` and `schemaLocation`. Each is loaded into the run's catalog when a check first needs
-// it, and stays there until the workspace replaces this instance.
+// settings `crds` and `schemaLocation`. Each schema is loaded into the run's catalog when a check
+// first needs it. workspace.ts replaces the catalog and the `FolderSchemas` when the disk changes.
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
 import type { Download } from '../download-cache.js';
@@ -29,7 +29,10 @@ export class FolderSchemas {
   /** The problems of all loads so far. */
   #result: LoadResult | undefined;
 
-  /** @param directory The real path below which CRDs are searched for. */
+  /**
+   * @param directory The real path below which CRDs are searched for. It is undefined for a file
+   *   that belongs to no folder, which gets only the schemas that the settings name.
+   */
   constructor(directory: string | undefined, run: Run, host: Host, download: Download) {
     this.#crds =
       directory === undefined ? undefined : new FolderCrds(directory, run.matchesExclude, host);
@@ -42,8 +45,9 @@ export class FolderSchemas {
   /**
    * Loads the schemas for one check, and returns the problems of all loads so far.
    * @param unknown The kinds for which the check has found no schema.
-   * @param text The checked file. The CRDs of all its API groups are loaded, even for a known kind:
-   *   the folder may have several copies of a CRD, and the one nearest to the file applies.
+   * @param text The checked file. The CRDs of all its custom API groups are loaded, even for a
+   *   known kind: the folder may have several copies of a CRD, and the one nearest to the file
+   *   applies.
    */
   async load(unknown: readonly KindName[], text: string): Promise<LoadResult> {
     const usedGroups = Array.from(text.matchAll(usedGroup), ([, group = '']) => group);
@@ -53,6 +57,7 @@ export class FolderSchemas {
     ]);
     await this.#crds?.load([...groups], this.#run.catalog);
 
+    // The rest loads from `crds` and `schemaLocation`, which are asked only once for each kind.
     const newKinds = unknown.filter((name) => !this.#requestedKinds.has(qualifiedKindOf(name)));
     if (newKinds.length === 0 && this.#result !== undefined) return this.#result;
     const { mayRunGit } = this.#host;

@@ -25,6 +25,7 @@ interface CheckedFile {
   readonly sources: SourceFiles;
   readonly catalog: KindCatalog;
   readonly isUnsaved: boolean;
+  /** Whether the user trusts the editor's workspace. Otherwise Helm and kustomize do not run. */
   readonly isTrusted: boolean;
 }
 
@@ -66,7 +67,10 @@ function listMissingSchemas({ file, report, sources, catalog }: CheckedFile): st
   );
 }
 
-/** Prefers the report's own reasons why the file or its chart was not rendered. */
+/**
+ * Returns the report's reasons why the file or its chart was not rendered. If the report has none,
+ * as when the editor has not tried to render, `findSkippedCheck` works out what was skipped.
+ */
 function listSkippedRenderings(checked: CheckedFile): string[] {
   const { file, report } = checked;
   const notRendered = (report.notRendered ?? [])
@@ -78,7 +82,8 @@ function listSkippedRenderings(checked: CheckedFile): string[] {
 }
 
 /**
- * Whether the file has an error, and a `not-built` warning already says that a build was skipped.
+ * Whether the file has an error, and a `not-built` warning already says that a build was skipped. A
+ * further message would only repeat that warning.
  */
 const hasErrorThatStopsBuild = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
   diagnostics.some(({ code }) => code === 'not-built') &&
@@ -88,7 +93,10 @@ const hasErrorThatStopsBuild = ({ file, report: { diagnostics } }: CheckedFile):
 const isInChart = (file: string, chartFile: string): boolean =>
   chartFile.endsWith('Chart.yaml') && isInside(dirname(chartFile), file);
 
-/** Returns the broadest check that was skipped, because the narrower ones follow from it. */
+/**
+ * Returns the first half of a message, for only the broadest check that was skipped. If a chart is
+ * not rendered, for example, the user need not be told that its template is not checked either.
+ */
 function findSkippedCheck({
   file,
   role,
@@ -104,10 +112,12 @@ function findSkippedCheck({
   if (isPartOfChart && isWithoutPrograms) return 'the chart is not rendered';
   if (report.unrenderedTemplates?.includes(file) === true) return 'this template is not checked';
   if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';
-  // These are the file's uses in kustomizations that were not built. A resource is still checked as
-  // it is written, but a patch or a generator's data means little without the build.
+  // These are the file's roles in kustomizations whose build the editor has put off. A resource is
+  // still checked as it is written, but a patch or a generator's data means little without the
+  // build.
   const unbuiltRoles = inputs.trees.listPostponedRoles(file);
   if (unbuiltRoles.some((it) => it !== 'resource')) return 'the kustomization is not built';
+  // `releases` has the files that define a Flux HelmRelease.
   const isDelivery = inputs.repositories.some(
     ({ gitOps }) => gitOps.deliveries.has(file) || gitOps.releases.has(file),
   );
@@ -119,18 +129,26 @@ function findSkippedCheck({
   if (findIncompleteInput(file, inputs) !== undefined)
     return `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`;
   if (hidesErrors && unbuiltRoles.length > 0) return 'errors in overridden values are not reported';
+  // `unknownValues` counts the values that have a Flux variable, or that SOPS has encrypted.
   if (report.counts.unknownValues > 0 && (isWithoutPrograms || hasUnrenderedDelivery(file, inputs)))
     return 'values with ${NAME} or ENC[...] are not checked';
   return undefined;
 }
 
-/** Whether a delivery applies the file but was not rendered, so that `${NAME}` has no value. */
+/**
+ * Whether the file is below the `path` of a delivery that was not rendered, so that `${NAME}` has
+ * no value. `includesRoot: false` leaves out deliveries with `path: ./`, below which every file
+ * lies.
+ */
 const hasUnrenderedDelivery = (file: string, { repositories, deployed }: Inputs): boolean =>
   repositories.some(
     ({ gitOps }) => gitOps.listFilesNaming(file, { includesRoot: false }).length > 0,
   ) && !deployed.some((it) => it.hasRendered(file));
 
-/** Returns the file's input if its objects may lack fields that an unapplied patch would add. */
+/**
+ * Returns the file's input if its objects may lack fields that an unapplied patch would add.
+ * `hasOnlyCompleteObjects` tells if no patch turned out to target any of them.
+ */
 const findIncompleteInput = (file: string, { all }: Inputs): Input | undefined =>
   all.find(
     (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,

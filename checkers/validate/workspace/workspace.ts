@@ -7,7 +7,9 @@
 // - `checkRoots` follows for a saved file. It also builds the kustomizations and renders the charts
 //   and the Flux or Argo CD objects that use the file.
 //
-// The settings, kustomizations and CRDs of each folder are cached until `refresh`.
+// A file's "folder" is the nearest git repository around it, or the nearest directory that the
+// editor has opened. The settings, kustomizations and CRDs of each folder are cached until
+// `refresh`.
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
@@ -130,12 +132,15 @@ export class Workspace {
     if (equalsDisk || isStaleBuffer) this.#unsavedTexts.delete(file);
     else this.#unsavedTexts.set(file, text);
     if (isUnchanged) return { affectsOthers: false };
-    // New text that equals the disk's may come from a checkout, which can have changed any file.
+    // New text that equals the disk's may come from `git checkout`, which can have changed any
+    // file.
     const mayFollowCheckout = !this.isUnsaved(file);
     const invalidatesFolders =
       mayFollowCheckout || isKustomizationFile(file) || [text, previous ?? ''].some(mentionsCrd);
     if (invalidatesFolders) this.refresh();
-    return { affectsOthers: invalidatesFolders && previous !== undefined };
+    // A file that was only opened is no reason to check the others again.
+    const wasAlreadyOpen = previous !== undefined;
+    return { affectsOthers: invalidatesFolders && wasAlreadyOpen };
   }
 
   /**
@@ -162,6 +167,7 @@ export class Workspace {
     if (this.#texts.has(path)) return true;
     const affectsSearch = (): boolean => this.#searchFilter.isAffected(path, change);
     if (runInDirectory(this.#directoryOf(path), affectsSearch)) return true;
+    // The setting `crds`, a chart or a kustomization may also read a file that no search finds.
     return [...this.#folders.values()].some(
       ({ crdPaths, host }) =>
         crdPaths.overlaps(path) ||
@@ -173,7 +179,9 @@ export class Workspace {
     return this.#unsavedTexts.has(file);
   }
 
-  /** Checks only the file, as the resource or patch that its kustomizations take it for. */
+  /**
+   * Checks only the file itself. If a kustomization lists it as a patch, it is checked as a patch.
+   */
   checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'file', signal));
   }
@@ -187,7 +195,8 @@ export class Workspace {
 
   async #check(open: OpenFile, scope: CheckScope, signal: AbortSignal): Promise<FileReport> {
     const { file, text } = open;
-    // `refresh` may replace the map during the `await`. The folder then goes into the discarded one.
+    // If `refresh` replaces the map during the `await`, the outdated folder must go into the old
+    // map.
     const foldersByFile = this.#foldersByFile;
     const folder = foldersByFile.get(file) ?? (await this.#findFolder(file));
     foldersByFile.set(file, folder);
@@ -203,6 +212,7 @@ export class Workspace {
     const ownInputs = inputs.all.filter(({ name }) => resolve(name) === file);
     const all = scope === 'file' ? ownInputs : inputs.all;
     const result = await reportOnInputs({ ...inputs, all }, open, folder, options);
+    // The disk's text was checked, but the editor has not reloaded it yet, as after `git pull`.
     const isStaleBuffer = !isUnsaved && !isOnDisk(file, text);
     // For a saved file, `checkRoots` follows at once, so `checkAlone` lists nothing as skipped.
     const skipped =
@@ -223,7 +233,8 @@ export class Workspace {
 
   /**
    * Returns why a kustomization must not be built now, or undefined to build it. Kustomize reads the
-   * disk, so the build waits while any file that it includes is unsaved.
+   * disk, so the build waits while any file that it includes is unsaved. `roles` has a key for each
+   * such file.
    */
   #postpone({ roles }: Tree, scope: CheckScope): TreeOutcome | undefined {
     if (!this.#isTrusted) return { type: 'untrusted' };
@@ -240,13 +251,14 @@ export class Workspace {
     );
   }
 
-  /** A file belongs to the nearest repository or editor's folder around it. */
+  /** Returns the file's folder, which is cached once for each settings file that applies in it. */
   async #findFolder(file: string): Promise<Folder> {
     const repositoryRoot = findRepositoryRoot(dirname(file));
     const [directory] = this.#editorFolders
       .concat(repositoryRoot ?? [])
       .filter((it) => isInside(it, file))
       .sort((a, b) => b.length - a.length);
+    // A .frontdesk.yaml at or above the folder wins over one that is nearer to the file.
     const settingsFile =
       findNearestFile(directory ?? dirname(file)) ?? findNearestFile(dirname(file));
     const key = JSON.stringify([directory, settingsFile]);
@@ -283,6 +295,7 @@ export class Workspace {
       configErrors.push(toConfigError(baselineFile, error, 'a baseline'));
     }
     const run: Run = {
+      // An editor has no flags, so messages spell each option as its setting, such as `eachValues`.
       ...prepareRun(combined, (option) => option),
       baseline,
       cacheOf: (name) => this.#documentCaches.get(resolve(name)),
@@ -320,8 +333,9 @@ async function reportOnInputs(
   const { signal } = options;
   const loadSchemas = (unknown: readonly KindName[]): Promise<LoadResult> =>
     schemas.load(unknown, text);
-  // The baseline asks for other files to tell a moved object from its copy. They are checked with the
-  // same options as the open file, so a keystroke or an untrusted workspace starts no build for them.
+  // If an accepted finding is now in another file, further files are checked to tell a move from a
+  // copy. They get the open file's options, so a keystroke or an untrusted workspace starts no
+  // build for them.
   const checkFiles: FileChecker = async (files) => {
     const others = await collectInputsOf(files, folder, options);
     return (await reportOn(others, { ...run, baseline: undefined }, loadSchemas, signal)).findings;
@@ -348,12 +362,12 @@ const withoutFixes = (result: ValidateReport): ValidateReport => ({
 function toConfigError(
   file: string,
   error: UsageError,
-  lacking: 'settings' | 'a baseline',
+  ignoredConfig: 'settings' | 'a baseline',
 ): Diagnostic {
   const { message } = error;
   const line = error instanceof SettingsError ? error.line : 1;
   const endColumn = (readText(file).split(/\r?\n/)[line - 1]?.length ?? 0) + 1;
-  const hint = `until it is corrected, the files are checked without ${lacking}`;
+  const hint = `until it is corrected, the files are checked without ${ignoredConfig}`;
   return {
     file,
     range: { line, column: 1, endColumn },
