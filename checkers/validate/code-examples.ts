@@ -2,8 +2,8 @@
 // `unknown-field`. `npm run docs` prints the examples in docs/reference/validate-codes.md, and a
 // test runs `validate` on each one before and after its fix. No command loads this file.
 //
-// Each file of an example is written as a diff. The constants at the top are unchanged lines that
-// several examples start with, so each of their lines begins with the diff's space.
+// Each file of an example is written as a diff. The constants at the top hold lines that several
+// examples share. Those lines start with a space, which marks them as unchanged.
 import type { DiagnosticCode } from '../../client/diagnostics/codes.js';
 
 export interface CodeExample {

@@ -3,7 +3,8 @@
 //
 // 1. Find the files at or below the paths. These are the "selected" files.
 // 2. Render the charts and the deliveries (Flux and Argo CD objects) that use a selected file.
-// 3. Build the roots (kustomizations that no other includes) that use a selected file.
+// 3. Build the roots (kustomizations that no other includes) that use a selected file, unless step
+//    2 has built them. Also build each argument of `-k`.
 // 4. Give each remaining file an input of its own.
 //
 // For example, `validate base/web.yaml job.yaml` builds `prod`, which includes `base`, and yields
@@ -66,13 +67,13 @@ export interface Inputs {
   /** The number of roots that were built, or that only list files and so needed no build. */
   readonly rootCount: number;
   /**
-   * The top directory of each repository of which the run builds or renders only a part. The run
-   * still loads the CRDs in the other parts.
+   * The repositories in which the run also looks for CRDs outside the selected files. Each entry is
+   * the top directory of a repository that is only partly built or rendered.
    */
   readonly partlyCheckedRepositories: ReadonlySet<string>;
-  /** The inputs of the files beside a kustomization that no kustomization or delivery uses. */
+  /** The inputs of the files that lie beside a kustomization, but that nothing uses. */
   readonly unlisted: readonly Input[];
-  /** The values files in a rendered chart with which that chart was never rendered. */
+  /** The values files, such as `old-values.yaml`, that no rendering of their chart has used. */
   readonly unusedValuesFiles: readonly string[];
   /** Problems of the run itself, such as a path that does not exist. */
   readonly errors: readonly string[];
@@ -85,9 +86,7 @@ export interface Inputs {
    */
   readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree' | 'lacksProgram'>;
   readonly host: Host;
-  /**
-   * The rendered charts and deliveries (step 2), with one entry for each repository that has any.
-   */
+  /** The results of step 2, with one entry for each repository that needed rendering. */
   readonly deployed: readonly Deployed[];
   /** The values of the Secrets that the run has rendered, which the report must hide. */
   readonly secrets: KnownSecrets;
@@ -114,8 +113,8 @@ export interface InputOptions {
   /** The result of `searchPaths`, if the caller already has it. */
   readonly searches?: readonly PathSearch[] | undefined;
   /**
-   * The paths that count as named by the user. Default: `paths`. If one is a chart or a file in it,
-   * that chart gets a warning for each part that could not be checked.
+   * The paths that count as named by the user. Default: `paths`. Naming a chart or one of its files
+   * turns on the warnings about the parts of that chart that could not be checked.
    */
   readonly namedPaths?: readonly string[];
 }
@@ -181,8 +180,8 @@ async function buildInputs(
   // Step 3. A tree is a kustomization with all that it includes.
   const selection = selectTrees(repositories, { isWithoutPrograms, deployed });
   const { trees, requestedTrees, argumentErrors } = planBuilds(selection, deployed, context);
-  // Builds know a file by its real path, so that path is the key by which the file is looked up.
-  // If there is nothing to look up, the absolute path saves resolving thousands of paths.
+  // A file's key is its real path, because builds identify files that way. A run with no builds and
+  // no unlisted patches uses the absolute path instead, which saves thousands of system calls.
   const needsRealPaths = trees.length + deployed.length + selection.unlistedPatches.size > 0;
   const keyOf = needsRealPaths ? realPathOf : resolve;
   // The list is reversed so that the first name wins if several links lead to one file.
@@ -239,8 +238,8 @@ function planBuilds(
   deployed: readonly Deployed[],
   { kustomize }: InputOptions,
 ): BuildPlan {
-  // A root that a delivery has built in step 2 is not built again on its own, because it may be
-  // valid only with that delivery's patches.
+  // The roots that step 2 has built are left out. Such a root may be valid only with the patches of
+  // its delivery.
   const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
   const kustomizeArguments = kustomize.map(selectRequestedTree);
   const requestedTrees = kustomizeArguments.filter((it) => 'tree' in it);
@@ -258,7 +257,6 @@ interface InputSources {
   readonly keyOf: (file: string) => string;
 }
 
-/** Returns the inputs of the files that lie beside a kustomization, but that nothing uses. */
 function listUnlistedInputs(
   { standaloneInputs, keyOf }: InputSources,
   { unlistedFiles }: Selection,
@@ -269,14 +267,13 @@ function listUnlistedInputs(
   return [...standaloneInputs].filter(([file]) => isUnused(keyOf(file))).map(([, input]) => input);
 }
 
-/** Returns the inputs of each named directory, each argument of `-k`, and standard input. */
 function groupInputs(
   { searches, deployed }: Found,
   { standaloneInputs, treeInputs, stdinInputs, requestedTrees, keyOf }: InputSources,
 ): Inputs['groups'] {
   const groups = new Map<string, readonly Input[]>();
   for (const { path, files, roots: searchedDirectories } of searches) {
-    // A path that names only files gets no group, so such a file may have no objects.
+    // Only directories get a group, because a named file is allowed to have no objects.
     if (searchedDirectories.length === 0) continue;
     const keys = files.map((file) => keyOf(file));
     groups.set(path, [
@@ -306,10 +303,9 @@ const listSelectedFiles = (searches: readonly PathSearch[]): string[] =>
   );
 
 /**
- * Runs kustomize on the trees, and returns their inputs together with those of the builds of step
- * 2. It also reports the edits that change nothing, such as an `images` entry that matches no
- * container.
- * @param names The name of each selected file, by its real path.
+ * Runs kustomize on the trees. The result also has the builds of step 2, and a finding for each
+ * edit that changes nothing, such as an `images` entry that matches no container.
+ * @param names The path that the report shows for each selected file, by the file's key.
  */
 async function buildTrees(
   trees: readonly SelectedTree[],
@@ -332,9 +328,6 @@ async function buildTrees(
   return inputs;
 }
 
-/**
- * Whether a file such as `old-values.yaml` is in a rendered chart, but no rendering has used it.
- */
 function isUnusedValuesFile(
   file: string,
   deployed: readonly Deployed[],
@@ -344,13 +337,14 @@ function isUnusedValuesFile(
   // Helm reads `values.yaml` and `values.schema.json` without being told to.
   if (/^values\.yaml$|\.json$/.test(basename(file))) return false;
   const key = realPathOf(file);
+  // `hasRendered` is true for each values file of a rendered chart, even for an unused one.
   return deployed.some((it) => it.hasRendered(key) && !it.usedValues.has(key));
 }
 
 /**
- * Returns the input for a file that no kustomization lists, or undefined for a template or a values
- * file that the rendering of its chart already covers.
- * @param key The file's real path.
+ * Returns the input for a file that no kustomization lists. The templates and values of a rendered
+ * chart get none, because Helm's output is checked instead.
+ * @param key The file's path from `keyOf`.
  */
 function createStandaloneInput(
   file: string,
@@ -386,7 +380,7 @@ function createStandaloneInput(
   }
   if (unlistedPatches.has(key))
     return { ...patchInput('no kustomization uses this patch'), facts: ['unused-patch'] };
-  // An editor cannot render the file's deliveries now, so it estimates what their patches change.
+  // Without programs, the deliveries are not rendered, so the effect of their patches is estimated.
   // An unlisted Flux file needs no estimate, because its missing fields are only warnings.
   if (isWithoutPrograms && !unlistedFluxFiles.has(key)) {
     const [edits] = found.repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
@@ -396,17 +390,17 @@ function createStandaloneInput(
         listBuiltNames: (written) => listDeliveredNames(written, edits),
       };
   }
-  // The fact `unlisted-flux-file` turns missing fields into warnings. A file that a delivery has
-  // rendered is in use, and does not get it.
+  // A file that a delivery has rendered must be complete, even if it is an unlisted Flux file. In
+  // the other unlisted Flux files, the fact turns missing fields into warnings.
   if (isRendered()) return completeInput();
   if (unlistedFluxFiles.has(key)) return { ...completeInput(), facts: ['unlisted-flux-file'] };
   return createInputIfPatchedByDelivery(file, key, found, sources) ?? completeInput();
 }
 
 /**
- * Handles a file that a delivery patches, if that delivery could not be rendered. For example, a
- * Flux Kustomization may patch in a Deployment's `image`, so the file alone is allowed to lack that
- * field. Returns undefined if no unrendered delivery patches any object of the file.
+ * Allows an object to lack fields that an unrendered delivery may add. For example, a Flux
+ * Kustomization may patch in a Deployment's `image`. Returns undefined if no such delivery can
+ * complete any object of the file.
  */
 function createInputIfPatchedByDelivery(
   file: string,
@@ -414,19 +408,17 @@ function createInputIfPatchedByDelivery(
   { repositories, deployed }: Found,
   sources: Host['sources'],
 ): Input | undefined {
-  const [findCompletingDelivery] = repositories.flatMap(
+  const [finder] = repositories.flatMap(
     (it) => createCompletingDeliveryFinder(key, it, sources, deployed) ?? [],
   );
-  if (findCompletingDelivery === undefined) return undefined;
-  const findPatchingDelivery = (value: Json | undefined): string | undefined =>
-    isJsonObject(value)
-      ? findCompletingDelivery(toCandidate(value, { file: key, value }))
-      : undefined;
+  if (finder === undefined) return undefined;
+  const findCompletingDelivery = (value: Json | undefined): string | undefined =>
+    isJsonObject(value) ? finder(toCandidate(value, { file: key, value })) : undefined;
   const [completingDelivery] = sources
     .objectsOf(key)
-    .flatMap(({ value }) => findPatchingDelivery(value) ?? []);
+    .flatMap(({ value }) => findCompletingDelivery(value) ?? []);
   if (completingDelivery === undefined) return undefined;
-  const isComplete = (object: JsonObject): boolean => findPatchingDelivery(object) === undefined;
+  const isComplete = (object: JsonObject): boolean => findCompletingDelivery(object) === undefined;
   return {
     ...fileInput(file, { completeness: 'partial', isComplete }, sources.unsavedTexts.get(key)),
     completingDelivery,

@@ -1,9 +1,9 @@
 // Computes the numbers of a report, as in "2 errors in 1 of 14 objects".
 //
-// Each input (a file, or one object of a build) has a result with its own counts. Those cannot
-// simply be added, for two reasons:
-// - The filters of findings/filters.ts may since have removed an error, as --ignore does, so its
-//   object is no longer invalid. `applyDecisions` corrects each result.
+// Each input (a file, or one object of a build) has a result with its own counts. The counts
+// cannot simply be added, for two reasons:
+// - A filter such as --ignore (findings/filters.ts) may have removed an error after the check. The
+//   object is then no longer invalid. `applyDecisions` corrects each result.
 // - One object may have several inputs, such as one for each overlay that builds it. `countResults`
 //   counts that object once.
 import type { FileResult } from '../../client/diagnostics/file-result.js';
@@ -19,9 +19,9 @@ export const hasObjects = (result: FileResult | undefined): boolean =>
   result !== undefined && result.objects + result.skippedObjects > 0;
 
 /**
- * Updates each input's result after the filters have run, so that it has only the reported
- * findings. A file that --exclude matches, but that a build has read, is removed from the results,
- * unless it still has a reported or an accepted finding.
+ * Reduces each input's result to the findings that the filters have left. A build also yields
+ * inputs in files that --exclude matches. Such an input is kept only if it has a reported or an
+ * accepted finding.
  */
 export function applyDecisions(
   results: Results,
@@ -48,9 +48,8 @@ export function applyDecisions(
 
 /**
  * Returns a result whose counts agree with the diagnostics that the filters have left.
- * @param templateCount The number of documents that do not parse because of syntax such as `{{ if
- *   .A }}`, in a file that --preprocessed says another tool fills in. They count as skipped instead
- *   of as checked.
+ * @param templateCount The number of documents to count as skipped instead of as checked. They are
+ *   in a preprocessed file, and have template syntax such as `{{ end }}`.
  */
 function recount(
   input: Input,
@@ -63,9 +62,8 @@ function recount(
   const skippedObjects = result.skippedObjects + templateCount;
   const updated = { ...result, diagnostics, invalidObjects, skippedObjects };
 
-  // A `findings-only` input, such as a failed build, has no real object. Its error is counted as
-  // one anyway, so that no report says "1 error in 0 objects". If a filter has removed the error,
-  // that object goes too.
+  // A `findings-only` input, such as a failed build, has no real object. `resultOf` makes one up so
+  // that no report says "1 error in 0 objects". The made-up object is removed with the last error.
   const hasLostFindings = diagnostics.length < result.diagnostics.length;
   if (input.role === 'findings-only' && hasLostFindings)
     return { ...updated, objects: invalidObjects };
@@ -79,7 +77,7 @@ type Counter = (result: FileResult, input: Input) => number | boolean;
  * Counts over the inputs of one file, without counting an object twice. For example, a Deployment
  * in a base has an input for each overlay that builds it, and its file may also be checked as a
  * whole. Each object counts with its highest number, so it is invalid if any overlay makes it
- * invalid.
+ * invalid. The whole file covers the same objects, so the larger of the two totals is returned.
  */
 function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): number {
   let wholeFileCount = 0;
@@ -97,7 +95,7 @@ function countInFile(inputs: readonly [Input, FileResult][], counter: Counter): 
 
 /**
  * Whether an input is a whole file that has nothing to do with Kubernetes, such as a CI workflow. A
- * chart's template and a failed build have no objects either, but are counted elsewhere.
+ * chart's template and a `findings-only` input may have no objects either, but are not such files.
  */
 const isOtherFile: Counter = (result, { role, objectId }) =>
   objectId === undefined &&

@@ -106,7 +106,7 @@ function assembleReport(
   inputs: Inputs,
   run: Run,
 ): ValidateReport {
-  // If a baseline entry accepts fewer findings than the run has, a hint says how many it accepts.
+  // If a mistake occurs more often than its baseline entry allows, a hint gives the entry's count.
   const withHints = decisions.reported
     .map((it) => baseline?.withAcceptedCount(it) ?? it)
     .map((it) => advisePreprocessed(it, runFacts));
@@ -163,11 +163,11 @@ function listRunErrors(
 }
 
 /**
- * Lets the baseline record the warnings that are hidden for a chart which the user has not named.
- * `validate .` hides `missing-schema` in such a chart, but a pre-commit hook names the chart's
- * files and so reports it. A baseline written by `validate .` must make that hook pass too.
- * The hidden warnings therefore go through the filters again, as if each chart had been named. Only
- * the side effect matters: the filter `baseline` records each finding that reaches it.
+ * Makes a baseline from `validate .` work for a pre-commit hook too. The hook names a chart's
+ * files, so it reports warnings such as `missing-schema` that `validate .` hides in charts.
+ *
+ * The hidden warnings go through the filters again, as if each chart had been named. Only the side
+ * effect matters: the filter `baseline` records each finding that reaches it.
  */
 function matchUnrequestedWarnings({ endedBy }: Decisions, runFacts: RunFacts): void {
   const asRequested = endedBy('unrequested-chart').map((finding) => ({
@@ -184,8 +184,8 @@ const toDiagnostics = (findings: readonly Finding[], { selectedNames }: Inputs):
   );
 
 /**
- * Lists the findings that the baseline accepts. A failed build is left out if its cause, such as a
- * syntax error, is in the list, just as it would be among the reported findings.
+ * Lists the findings that the baseline accepts. As with reported findings, a failed build is left
+ * out if the list has its cause, such as a syntax error.
  */
 const listAccepted = (findings: readonly Finding[], inputs: Inputs): Diagnostic[] =>
   toDiagnostics(
@@ -230,14 +230,13 @@ function describeUnusedSettings(
   const ignoreWarnings = unusedIgnores.map(
     ({ text }) => `the ignore pattern ${text} matches nothing`,
   );
-  // A pattern may be meant for files that this run has not selected. So the warnings need a run
-  // that covers the directory to which the `ignore` patterns are relative: that of the settings
-  // file, or for the flag the working directory.
+  // Only a whole run warns about all patterns, because a pattern may be meant for unselected files.
+  // A run is whole if a named path contains the base directory of `ignore`. That is the settings
+  // file's directory, or the working directory for the flag --ignore.
   const isWholeRun = settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
   if (isWholeRun) return [...valuesWarnings, ...ignoreWarnings];
-  // A glob of the flag --each-values is meant for the paths on the same command line, so it must
-  // match even in a run on a few files. `bounds.eachValues` limits globs from the settings file to
-  // the repository, and is unset if they come from the flag.
+  // A glob of the flag --each-values must match in any run, because it is meant for the paths on
+  // the same command line. Only options from the settings file have `bounds`.
   const areGlobsFromFlag = bounds?.eachValues === undefined;
   return areGlobsFromFlag ? valuesWarnings : [];
 }

@@ -2,8 +2,8 @@
 // it work without a network. An entry is a file that is named after the hash of its URL. An empty
 // entry records a 404.
 //
-// A download is cached for a day, and a 404 for an hour. If an entry has expired and the server is
-// down, the expired entry is used with a warning. Retries are left to the `Download` function.
+// A download is cached for a day, and a 404 for an hour. If refreshing an expired entry fails with
+// anything but a 404, that entry is used with a warning. The `Download` function does any retries.
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir, readFile, rename, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -27,10 +27,7 @@ export class DownloadPendingError extends Error {}
 
 export type Download = (url: string) => Promise<Buffer>;
 
-/**
- * Whether the server is unreachable or overloaded, as opposed to refusing one file with a 404 or
- * 403.
- */
+/** Whether the server is unreachable or overloaded. A 404 or 403 concerns only one file. */
 export const isOutage = (error: unknown): boolean =>
   !(error instanceof HttpStatusError) || error.isTemporary;
 
@@ -92,9 +89,8 @@ export class DownloadCache {
         return undefined;
       }
       if (error instanceof WrongContentError && entry?.value === undefined) {
-        // With no older copy to fall back on, the response counts as a 404. But it may be the login
-        // page of a captive portal, so the entry is written as already expired, and the next run
-        // tries again.
+        // With no older copy, the response counts as a 404. The entry is written as expired so that
+        // the next run tries again, because the response may be a captive portal's login page.
         await writeEntry(url, '', { isExpired: true });
         this.#deps.onWarning(`ignoring a response of ${new URL(url).origin}: ${error.message}`);
         return undefined;

@@ -22,13 +22,13 @@ export type FileRole =
   | 'chart-data'
   /** CRDs that Helm installs as they are: from `crds/`, or through a template that reads them. */
   | 'chart-crd'
-  /** A `.tpl` file that belongs to no chart. It is not checked. */
+  /** A `.tpl` file in a `templates/` directory that belongs to no chart. It is not checked. */
   | 'other';
 
 export const hasWholeObjects = (role: FileRole): boolean =>
   role === 'manifest' || role === 'chart-crd';
 
-/** kubeadm finds the patches of its control plane Pods by their file names. */
+/** kubeadm finds its patches by file name, such as `patches/kube-apiserver0+merge.yaml`. */
 const kubeadmPatch =
   /\bpatches[\\/](?:etcd|kube-(?:apiserver|controller-manager|scheduler))[^\\/]*$/;
 
@@ -47,12 +47,12 @@ export function listChartsAround(directory: string): string[] {
 }
 
 /**
- * Matches a file such as `templates/mail.tpl`. Outside a chart, it belongs to another tool than
- * Helm. It gets here because the pre-commit hook passes every `.tpl` file.
+ * Matches a file such as `templates/mail.tpl`, which the pre-commit hook passes even if it is in no
+ * chart.
  */
-const templateOutsideChart = /\btemplates[\\/].*\.tpl$/;
+const tplInTemplates = /\btemplates[\\/].*\.tpl$/;
 
-/** A chart has its values beside its Chart.yaml, and those for its tests in `ci/`. */
+/** A values file has `values` in its name, and is beside a Chart.yaml or in the chart's `ci/`. */
 function isChartValues(path: string): boolean {
   if (!/values/i.test(basename(path))) return false;
   const directory = dirname(path);
@@ -82,7 +82,7 @@ export class FileRoles {
     const path = resolve(file);
     if (this.#isInTemplates(dirname(path))) return 'chart-template';
     if (isChartValues(path)) return 'chart-values';
-    if (templateOutsideChart.test(path)) return 'other';
+    if (tplInTemplates.test(path)) return 'other';
     return kubeadmPatch.test(path) ? 'patch' : this.#findRoleInChart(path);
   }
 
@@ -102,7 +102,7 @@ export class FileRoles {
     // A template may compute the name that it passes to `.Files`, so any use of `.Files` counts as
     // reading everything in `files/`.
     const isInFilesDirectory = isInside(join(chart, 'files'), path);
-    // `mentionsFile` needs a file's text only if that file is itself in `templates/`.
+    // The text can stay empty, because `mentionsFile` reads it only for a file in `templates/`.
     const chartFile = { path, chart, text: '' };
     const readsFile = (template: string): boolean =>
       mentionsFile(template, chartFile) || (template.includes('.Files') && isInFilesDirectory);
@@ -113,6 +113,7 @@ export class FileRoles {
     return text.includes('CustomResourceDefinition') ? 'chart-crd' : 'chart-data';
   }
 
+  /** Whether a directory is a chart's `templates/`, or is below one. */
   #isInTemplates(directory: string): boolean {
     return getOrCompute(this.#isInTemplatesByDirectory, directory, () => {
       const parent = dirname(directory);

@@ -1,7 +1,7 @@
-// Loads the CRDs of a folder for a run on only a few of its files, so that those files get the same
-// verdict as in a run on the whole folder. For example, `validate apps/widget.yaml` needs the CRD
-// in `crds/widget.yaml`, which the user has not named. Loading every CRD of a large repository
-// takes seconds, so a scan of the text first picks the files that may define an API group in use.
+// Loads a folder's CRDs, so that a few files get the same verdict as in a run on the whole folder.
+// For example, `validate apps/widget.yaml` needs the CRD in `crds/widget.yaml`, which the user has
+// not named. Loading every CRD of a large repository takes seconds, so a scan of the text first
+// picks the files that may define an API group in use.
 import { resolve } from 'node:path';
 import { checkFile } from '../../client/diagnostics/check-file.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
@@ -13,7 +13,7 @@ import type { Host } from './host.js';
 
 export const mentionsCrd = (text: string): boolean => text.includes('CustomResourceDefinition');
 
-/** Matches the `group:` of a CRD. A false match, as in a comment, only loads a file needlessly. */
+/** Captures `example.com` in `group: example.com`. A false match only loads a file needlessly. */
 const definedGroup = /\bgroup["']?\s*:\s*["']?([\w.-]+)/g;
 
 export class FolderCrds {

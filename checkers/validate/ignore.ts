@@ -5,8 +5,10 @@
 //   unknown-field:deploy/web     those of the Deployment `web`
 //   unknown-field:apps/legacy    those in that file or directory
 //
-// A pattern may also start with the name that the command `try` has for the same mistake, such as
-// `image-not-matched`, so that one list of patterns serves both commands.
+// The text after the colon is the pattern's "path", whether it names an object or a file.
+//
+// Instead of a code, a pattern may start with a rule of the command `try`, such as
+// `image-not-matched`. One list of patterns thus serves both commands.
 import { diagnosticCodes } from '../../client/diagnostics/codes.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import {
@@ -40,9 +42,9 @@ export interface IgnorePattern {
 
 /**
  * These codes are about files and builds. In a pattern that starts with one, such as
- * `not-built:deploy/web`, the text after the colon is a path, even if it looks like an object.
+ * `not-built:deploy/web`, the path names a file or a directory even if it looks like an object.
  */
-const codesWithPath: ReadonlySet<string> = new Set([
+const codesAboutFiles: ReadonlySet<string> = new Set([
   'not-built',
   'build-failed',
   'missing-file',
@@ -55,9 +57,9 @@ const codesWithPath: ReadonlySet<string> = new Set([
 type FindingTest = (finding: Finding) => boolean;
 
 /**
- * For each rule name of `try`, tells which findings of the corresponding code it means. For
- * example, the code `no-effect` covers any useless edit, but the rule `image-not-matched` covers
- * only an entry of `images`. `() => true` says that the rule and the code mean the same.
+ * Narrows the findings of a code to those that a rule of `try` means. For example, the code
+ * `no-effect` covers any useless edit, but the rule `image-not-matched` covers only a field such as
+ * `images[0].name`. `() => true` says that the rule and the code mean the same.
  */
 const isSharedMistake: Readonly<Record<SharedRuleName, FindingTest>> = {
   'image-not-matched': ({ diagnostic: { file, field = '' } }) =>
@@ -83,8 +85,8 @@ const isSharedMistake: Readonly<Record<SharedRuleName, FindingTest>> = {
  */
 export function parseIgnorePattern(text: string): IgnorePattern {
   const { name, path } = splitIgnorePattern(text);
-  const matchesName = parseName(name);
-  if (path === undefined) return { text, matches: matchesName };
+  const matchesCode = parseCodeOrRule(name);
+  if (path === undefined) return { text, matches: matchesCode };
   if (path === '')
     throw new Error('expected CODE, CODE:PATH, CODE:KIND/NAME or CODE:KIND/NAMESPACE/NAME');
   // `CODE:.` covers the whole directory. It needs a case of its own, because `listTargets` yields
@@ -93,21 +95,20 @@ export function parseIgnorePattern(text: string): IgnorePattern {
     return {
       text,
       matches: (finding, { directory }) =>
-        matchesName(finding) && isInside(directory, finding.diagnostic.file),
+        matchesCode(finding) && isInside(directory, finding.diagnostic.file),
     };
   const wildcards = compileWildcards(path);
   return {
     text,
     matches: (finding, context) =>
-      matchesName(finding) &&
+      matchesCode(finding) &&
       listTargets(finding.diagnostic, { name, path }, context).some((it) => wildcards.test(it)),
   };
 }
 
 /**
- * Returns the texts against which a pattern's path is matched: the names of the diagnostic's
- * object, such as `deploy/web`, and its file with each parent directory, such as `apps` and
- * `apps/web.yaml`.
+ * Returns the texts that a pattern's path may match. Object paths look like `deploy/web`. File
+ * paths are the diagnostic's file and its parent directories, such as `apps/web.yaml` and `apps`.
  */
 function listTargets(
   { code, file, object }: Diagnostic,
@@ -115,18 +116,15 @@ function listTargets(
   context: IgnoreContext,
 ): string[] {
   const filePaths = withDirectories(portablePath(context.directory, file));
-  // The pattern's name has already matched, so if it is not the code, it is a rule name of `try`.
-  // In `try`, the text after the colon names an object. So it may do that here too, even for one of
-  // `codesWithPath`.
-  const hasNameFromTry = pattern.name !== code;
-  const mayNameObject = hasNameFromTry && object !== undefined;
-  if (codesWithPath.has(code) && !mayNameObject) return filePaths;
+  // The caller has matched `pattern.name`, so it is either the code or a rule of `try`. After a
+  // rule, the path may name an object as it does in `try`, even for one of `codesAboutFiles`.
+  const startsWithCode = pattern.name === code;
+  if (codesAboutFiles.has(code) && (startsWithCode || object === undefined)) return filePaths;
   const objectPaths = object === undefined ? [] : pathsOf(object, context.aliasesOf(object.kind));
   return namesObject(pattern.path, context) ? objectPaths : [...objectPaths, ...filePaths];
 }
 
-/** Parses a code, or the name that `try` has for the same mistake. */
-function parseName(name: string): FindingTest {
+function parseCodeOrRule(name: string): FindingTest {
   const codes = Object.keys(diagnosticCodes);
   if (codes.includes(name)) return ({ diagnostic }) => diagnostic.code === name;
   const shared = sharedMistakes.find(({ rule }) => rule === name);
@@ -137,9 +135,8 @@ function parseName(name: string): FindingTest {
 }
 
 /**
- * Whether the text after the colon can only mean objects, because its first part is a kind or has a
- * wildcard. `deploy/*` means all Deployments, and must not also accept a directory named `deploy`.
- * The user writes `./deploy/*` for that directory.
+ * Whether a pattern's path can only mean objects. `deploy/*` means all Deployments, and must not
+ * also accept a directory named `deploy`. The paths `./deploy/*` and `deploy/web.yaml` mean files.
  */
 function namesObject(path: string, { isKind }: IgnoreContext): boolean {
   const [kind = ''] = path.split('/');

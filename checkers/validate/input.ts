@@ -3,9 +3,8 @@
 // report where the input comes from. This file defines the type, and creates the inputs that need
 // no build.
 //
-// A "root" is a kustomization that no other includes, and a "delivery" is a Flux or Argo CD object
-// that applies manifests. An object is "written" in its own file, and "built" in kustomize's
-// output.
+// A "root" is a kustomization that no other includes. A "delivery" is a Flux or Argo CD object that
+// applies manifests. An object is "written" in its own file, and "built" in kustomize's output.
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import {
   decodeText,
@@ -51,8 +50,9 @@ export interface Input extends WithFacts {
    */
   readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
   /**
-   * The real paths through which Flux or Argo CD could apply the input: the roots that build it, or
-   * else its own file. The input counts as deployed if a cluster applies any of them.
+   * The files that tell whether a cluster deploys the input, as real paths: the kustomization files
+   * of its roots, or else its own file. The input is undeployed if all of these files are. Without
+   * any such file, it never counts as undeployed.
    */
   readonly deployedAs?: readonly string[];
 
@@ -69,8 +69,8 @@ export interface Input extends WithFacts {
   /** Whether the object comes from outside the repository, as from a remote base. */
   readonly isExternal?: boolean;
   /**
-   * Set only for a failed build, to the files that the build reads. If one of them has an error
-   * such as broken YAML, the report shows that error instead of the failed build.
+   * The files that a failed build reads. If one of them has an error such as broken YAML, the
+   * report shows that error instead of the failed build. Other inputs lack this field.
    */
   readonly explainedBy?: ReadonlySet<string>;
   /** Checks a built object as it is written in its own file, without the patches. */
@@ -94,8 +94,8 @@ export interface Input extends WithFacts {
   /** The delivery that was not rendered, and whose patches may add the missing fields. */
   readonly completingDelivery?: string | undefined;
   /**
-   * Whether `check` has found that no patch targets any object of this `incomplete` file, so that
-   * all required fields were checked after all.
+   * Whether all required fields were checked although the input is `incomplete`. That is so if
+   * `check` has found no object that a patch targets.
    */
   readonly hasOnlyCompleteObjects?: () => boolean;
   /**
@@ -140,9 +140,9 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
     if (isPipe) pipedContent = content;
     return content;
   };
-  // The check asks `isComplete` whether an object must have all required fields, and `isOverridden`
-  // whether to leave out a problem that a patch may fix. Both are wrapped to record their answers,
-  // so that an editor can tell the user which checks were skipped.
+  // Two callbacks are wrapped to record their answers, so that an editor can say what was skipped.
+  // `isComplete` tells whether an object must have all required fields. `isOverridden` tells
+  // whether to leave out a problem that a patch may fix.
   let hasOnlyCompleteObjects = true;
   const isComplete: FileOptions['isComplete'] = (object) => {
     const isWhole = own.isComplete?.(object) === true;
@@ -177,8 +177,8 @@ export async function stdinInput(): Promise<Input> {
 }
 
 /**
- * A fact is a tag on a diagnostic. Many facts, such as `may-be-supplied`, make findings/filters.ts
- * turn an error into a warning. The facts in this list never do.
+ * The facts that leave an error's severity alone. Many others, such as `may-be-supplied`, make
+ * findings/filters.ts turn the error into a warning.
  */
 const factsThatKeepSeverity: readonly Fact[] = ['from-placeholder', 'refers-to-key'];
 
@@ -187,9 +187,9 @@ const isCertainError = (diagnostic: FoundDiagnostic): boolean =>
   isError(diagnostic) && (diagnostic.facts ?? []).every((it) => factsThatKeepSeverity.includes(it));
 
 /**
- * Wraps diagnostics that belong to no checked object, such as a failed build. If one is a certain
- * error, they count as one invalid object, so that no report says "1 error in 0 objects". An error
- * that may still become a warning adds no object.
+ * Wraps diagnostics that belong to no checked object, such as a failed build. The result counts one
+ * invalid object if `isCertainError` holds for any of them. This keeps a report from saying "1
+ * error in 0 objects".
  */
 export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
   const count = Number(diagnostics.some(isCertainError));
@@ -203,7 +203,7 @@ export function resultOf(diagnostics: FoundDiagnostic[]): FileResult {
 const sharedFindingId = 'kustomization';
 
 /**
- * Returns an input for a mistake that has been found already, such as a file that a root lacks.
+ * Returns an input for a mistake that has been found already, such as a missing resource file.
  * @param root The directory of the kustomization whose build has the mistake, if any.
  */
 export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
@@ -235,8 +235,8 @@ function readFile(name: string): { content: Content; isPipe: boolean } {
     const stats = fstatSync(file);
     const isPipe = !stats.isFile();
     if (stats.size > maxFileBytes) return { content: 'too-large', isPipe };
-    // A pipe has no size, so its buffer is one byte larger than the limit. The pages of the buffer
-    // that are never written take no memory.
+    // A pipe's size is unknown, so its buffer has one extra byte to detect too much input. The
+    // pages of the buffer that are never written take no memory.
     const bytes = Buffer.allocUnsafe(isPipe ? maxFileBytes + 1 : stats.size);
     let size = 0;
     while (size < bytes.length) {

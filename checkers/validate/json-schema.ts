@@ -41,9 +41,9 @@ export function toStructuralSchema(root: Json): JsonObject {
     return convert(resolveReference(root, reference), [...openReferences, reference]);
   };
   const schema: JsonObject = { ...convert(root, []), type: 'object' };
-  // Catalogs allow unknown fields at the top level, but the API server rejects them. So they are
-  // forbidden again, and a typo such as `sepc` is an error. There are two exceptions: the schema
-  // has `x-kubernetes-preserve-unknown-fields`, or it lacks `spec` and so may not list all fields.
+  // A typo such as `sepc` must be an error, although catalogs allow unknown top-level fields. So
+  // only the schema's own `x-kubernetes-preserve-unknown-fields` allows them. A schema without
+  // `spec` stays as it is, because it may not list all fields.
   if (valueAt(schema, ['properties', 'spec']) !== undefined)
     schema[preserveUnknownFields] = root[preserveUnknownFields] ?? false;
   return schema;

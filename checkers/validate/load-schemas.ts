@@ -46,8 +46,8 @@ export interface SchemaSources {
   readonly crds: readonly string[];
   readonly schemaLocation: readonly string[];
   /**
-   * For each option that comes from .frontdesk.yaml, the repository root that its files must stay
-   * inside.
+   * The repository root that an option's files must stay inside. Only an option from
+   * .frontdesk.yaml has an entry.
    */
   readonly bounds?: CombinedOptions['bounds'];
   /**
@@ -158,7 +158,7 @@ const findMissingLocations = (templates: readonly string[]): string[] =>
 
 /** Returns the directory before the first variable: `schemas` for `schemas/{{.Group}}/a.json`. */
 function fixedDirectoryOf(template: string): string {
-  // `literal` is the leading part that exists on the disk, in which `{{` is not a variable.
+  // `literal` is the template's leading part that exists on the disk. A `{{` in it is plain text.
   const { literal, pattern } = splitPathPattern(template);
   // `schemas/{{.Group}}/a.json` first becomes `schemas/name`. Without the dummy name, `dirname`
   // would remove `schemas` too.
@@ -166,8 +166,8 @@ function fixedDirectoryOf(template: string): string {
 }
 
 /**
- * Whether a CRD defines the kind, or the kind that it is a typo of. `isTypoOf` is also true for
- * equal names. The typo `Certifcate` thus loads the CRD of Certificate, and gets that as a hint.
+ * Whether a CRD defines the wanted kind, allowing for a typo. An object with the kind `Certifcate`
+ * thus loads the CRD of Certificate, and gets a hint. `isTypoOf` is also true for equal names.
  */
 const definesKindDespiteTypo = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
   isTypoOf(kind, getString(crd, 'spec', 'names', 'kind')) &&
@@ -175,7 +175,8 @@ const definesKindDespiteTypo = (crd: KubeObject, { apiVersion, kind }: KindName)
 
 /** Whether to look up a schema for a kind that the catalog lacks in this version. */
 function mayHaveSchema({ apiVersion, kind }: KindName, { resources }: KindCatalog): boolean {
-  // The group, version and kind become part of a path or URL, so they must not contain `../`.
+  // The names become part of a path or URL, so `../` must not pass. `cert-manager.io/v1 Issuer`
+  // passes. `apps/v1 Widget` does not, because the group of a CRD has a dot.
   const isSafeName = /^[\w-]+(?:\.[\w-]+)+\/\w+ [\w-]+$/.test(`${apiVersion} ${kind}`);
   if (!isSafeName) return false;
   // If the catalog knows the kind in another version, then this version is not served. An old
