@@ -6,9 +6,9 @@
 // delivery's tree (its kustomization with all that it includes) only in three cases:
 // 1. A selected file affects the delivery.
 // 2. The tree contains further deliveries, or their sources, variables or values.
-// 3. The tree may define an object that an affected delivery refers to and that is still missing,
-//    such as the HelmRepository of a selected HelmRelease. Such a tree is a "supplier". Only a
-//    rendered cluster shows what is missing, so the cluster is then rendered again with that tree.
+// 3. The tree is a "supplier": it may define a missing object that an affected delivery refers to,
+//    such as the HelmRepository of a selected HelmRelease. Only a rendered cluster shows what is
+//    missing, so the cluster is then rendered again with its suppliers.
 import { resolve } from 'node:path';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';
@@ -94,9 +94,8 @@ export class ClusterCollector {
     const cluster = await this.#renderWithSuppliers({ type, entry, name, impliedNames });
 
     for (const file of cluster.files) this.#deliveredFiles.add(file);
-    // A `synced` entrypoint is the directory that a FluxInstance of the Flux Operator applies. If
-    // its build fails, its files are not marked, so that the kustomizations in it can still become
-    // entrypoints of their own.
+    // The files of a `synced` entrypoint count as delivered, because a FluxInstance applies them.
+    // After a failed build they do not, so their kustomizations can still become entrypoints.
     if (entrypoint.type === 'synced' && entry.errors.length === 0)
       for (const { roles } of entry.trees ?? [])
         for (const file of roles.keys()) this.#deliveredFiles.add(file);
@@ -109,9 +108,8 @@ export class ClusterCollector {
   }
 
   /**
-   * Renders a cluster, and repeats that while a skipped tree may define an object that an affected
-   * delivery refers to and that is missing. Otherwise, a HelmRepository would be reported as
-   * missing only because its tree was not built.
+   * Renders a cluster again and again, until no skipped tree is a supplier. Otherwise, an object
+   * would be reported as missing only because its tree was not built.
    */
   async #renderWithSuppliers(start: ClusterStart): Promise<RenderedCluster> {
     const supplierFiles = new Set<string>();
@@ -232,7 +230,7 @@ export class ClusterCollector {
     };
   }
 
-  /** Keeps the chart of a release from becoming an entrypoint. Its Chart.yaml stands for it. */
+  /** Keeps a release's chart from becoming an entrypoint, whose `mainFile` would be Chart.yaml. */
   #markChartDelivered({ displayPath }: Release): void {
     this.#deliveredFiles.add(resolve(displayPath, 'Chart.yaml'));
   }
@@ -255,8 +253,8 @@ export class ClusterCollector {
   }
 
   /**
-   * Whether a selected file belongs to one of the trees or to a chart in their `helmCharts`, or can
-   * change the owner, as a patch or a variable can.
+   * Whether a selected file can change a build. Such a file belongs to one of the trees or to a
+   * chart in their `helmCharts`, or it changes the owner, as a patch or a variable does.
    * @param owner The Flux or Argo CD object that applies the trees, if there is one.
    */
   isAffected(owner: KubeObject | undefined, trees: readonly Tree[]): boolean {

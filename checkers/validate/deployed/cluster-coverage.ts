@@ -51,9 +51,8 @@ export class ClusterCoverage {
   }
 
   /**
-   * Whether all deliveries that a file defines were rendered. A patch file with `kind:
-   * Kustomization` looks like a delivery, but is never added as one. It leaves nothing unrendered,
-   * so the answer for it is true if it is deployed.
+   * Whether all deliveries that a file defines were rendered. It is also true for a deployed patch.
+   * A patch with `kind: Kustomization` looks like a delivery, but has nothing to render.
    */
   hasRenderedDeliveriesOf(file: string): boolean {
     return this.#isRenderedByFile.get(file) ?? this.#isDeployedPatch(file);
@@ -102,13 +101,11 @@ export class ClusterCoverage {
   }
 
   /**
-   * Returns the type of the cluster that starts at an entrypoint, given the entrypoint's own
-   * objects:
-   * - `bootstrapped` if Flux manages itself from there, after `flux bootstrap` or by a
-   *   FluxInstance.
-   * - `partial` if another tool may apply it. Terraform, for example, leaves no trace in the
-   *   repository, so this is assumed below `clusters/`, and for an entrypoint with Argo CD objects.
-   * - `undeployed` if it is certain that nothing applies it.
+   * Returns the type of the cluster that starts at an entrypoint:
+   * - `bootstrapped` if Flux manages itself from there, by `flux bootstrap` or a FluxInstance.
+   * - `undeployed` if `isUndeployed` says so, and there is no sign that another tool applies it.
+   *   The signs are a bootstrap file, an Argo CD object, and a directory `cluster` or `clusters`.
+   * - `partial` otherwise. Terraform, for example, may apply it without a trace in the repository.
    */
   classify(
     { type, directory, mainFile, files }: Entrypoint,
@@ -118,9 +115,8 @@ export class ClusterCoverage {
     const objects = manifests.map(({ object }) => object);
     const isAppliedByFluxInstance = type === 'synced';
     if (objects.some(isBootstrapKustomization) || isAppliedByFluxInstance) return 'bootstrapped';
-    // If the entrypoint's build has failed, `objects` is empty, although one of its files may have
-    // the Kustomization of `flux bootstrap`. The cluster is then `partial`, because its deliveries
-    // are unknown.
+    // A failed build has no `objects`, so the Kustomization of `flux bootstrap` is also looked for
+    // in the files. Such a cluster is only `partial`, because its deliveries are unknown.
     const hasBootstrapFile = files.some((it) => gitOps.bootstrap.startFiles.has(it));
     const isBelowClusters = /(?:^|\/)clusters?(?:\/|$)/.test(
       portablePath(repository.root, directory),

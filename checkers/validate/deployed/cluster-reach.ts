@@ -30,8 +30,8 @@ export class ClusterReach {
   readonly #mentionsByFile = new Map<string, Mentions>();
   readonly #filesByPath = new Map<string, readonly string[]>();
   /**
-   * The files that a kustomization found on the disk uses as a patch, or in any other role than a
-   * resource. The survey does not know these roles if --exclude hides the kustomization.
+   * The patches and other non-resource files of the kustomizations that `#readDirectory` has found.
+   * The survey does not know these roles if --exclude hides the kustomization.
    */
   readonly #nonResourceFiles = new Set<string>();
   /**
@@ -57,8 +57,7 @@ export class ClusterReach {
       // Each round looks at all files again, because a new file may define a variable that the path
       // in an earlier file uses.
       const mentions = [...files].map((file) => this.#mentionsOf(file));
-      const hasUnknownPath = mentions.some((it) => it.hasOtherPaths);
-      if (hasUnknownPath) return true;
+      if (mentions.some((it) => it.hasOtherPaths)) return true;
       for (const path of listDirectories(mentions))
         for (const file of this.#listFiles(path)) files.add(file);
     }
@@ -86,8 +85,8 @@ export class ClusterReach {
     const { root } = this.#survey.repository;
     const directory = resolveInside(root, path);
     if (directory === undefined) return [];
-    // `selected.has` is also true for a directory that contains a selected file. Returning such a
-    // directory is enough for `mayReachSelection` to answer true, so it is not listed.
+    // A directory that contains a selected file need not be listed. `selected.has` is true for the
+    // directory itself, so returning it ends the search.
     if (this.#selected.has(directory)) return [directory];
     const excludeNothing = (): boolean => false;
     return fallBackOnError([], () => listEntries(directory, excludeNothing))

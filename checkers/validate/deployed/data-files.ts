@@ -10,7 +10,7 @@ import type { SourceFiles } from '../../repository/files/source-files.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { Survey } from '../host.js';
 
-/** Matches a ConfigMap or a Secret in YAML or JSON, or a kustomize generator of one. */
+/** Matches `kind: Secret` or `kind: ConfigMap` in YAML or JSON, or `secretGenerator:`. */
 const configMapOrSecret =
   /^kind:\s*["']?(?:ConfigMap|Secret)\b|"kind":\s*"(?:ConfigMap|Secret)"|^\w+Generator:/m;
 

@@ -51,9 +51,9 @@ const variableName = /(?<=\$\{)\w+/g;
 const optionalUnit = /^(?:[KMGT]i?|m|%)?$/;
 
 /**
- * Whether a text can make a name or a label invalid by being a part of it, as `Prod` does in
- * `web-Prod`. A text counts as safe if it has only the characters of a DNS name, and at most 53 of
- * them, which is Helm's limit for a release name.
+ * Whether a text may invalidate a name or a label that contains it, as `Prod` does in `web-Prod`.
+ * A safe text has only the characters of a DNS name. It also has at most 53 of them, which is
+ * Helm's limit for a release name.
  */
 export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
 

@@ -108,10 +108,9 @@ export class DeliveryChecks {
       const problem = this.#explainOmission(reason, owner, cluster);
       if (problem === undefined) continue;
       const diagnostic = markIfUndeployed(provenance.place(owner, problem.path, problem), cluster);
-      // The owner may come from a chart whose values.yaml leaves a value empty for the installer to
-      // set. For example, `values-{{ .Values.env }}.yaml` then names the missing file
-      // `values-.yaml`. Detecting that takes another run of Helm, so it is left to this callback,
-      // which runs when the inputs are checked. The fact moves the finding to "Not checked".
+      // The finding is withdrawn if an empty default of a chart has caused it. For example, an
+      // owner's template has `values-{{ .Values.env }}.yaml`, and renders `values-.yaml`. Finding
+      // such a cause takes another run of Helm, so `place` defers it until the inputs are checked.
       const place: Input['place'] = async (result) =>
         (await this.#deps.charts.emptyDefaults.affectsField(owner, problem.path))
           ? resultOf([withFact(diagnostic, 'from-missing-value')])
@@ -122,8 +121,8 @@ export class DeliveryChecks {
 
   /**
    * Returns the problem to report for a part that was not rendered. There is one for a wrong path,
-   * for a chart version that does not exist, and for a chart that --download could not get. Any
-   * other part is only listed under "Not checked".
+   * for a chart that the controller could not get either, and for a chart that --download could not
+   * get. Any other part is only listed under "Not checked".
    */
   #explainOmission(
     reason: NotRendered,
@@ -142,10 +141,9 @@ export class DeliveryChecks {
       ...findFields(owner, chartField),
     ];
     const { run, provenance } = this.#deps;
-    // `isCertain` means that the controller could not get the chart either. That can be known
-    // without a download, as for a HelmRepository with an `oci://` URL but no `type: oci`. If the
-    // user has not asked for remote charts, it is reported only for an owner whose patches are all
-    // known.
+    // `isCertain` means that the controller could not get the chart either, as for an unpublished
+    // version, or an `oci://` HelmRepository without `type: oci`. For an owner in an entrypoint,
+    // this is reported only if the user has asked for remote charts.
     if (reason.isCertain && (usesRemoteCharts(run) || provenance.isDelivered(owner)))
       return { code: 'build-failed', path, message };
     if (run.options.download !== true) return undefined;
@@ -193,7 +191,7 @@ export class DeliveryChecks {
     this.#addMisspelledVariables(build, cluster);
   }
 
-  /** Returns how the owner changes and applies the built objects, which their check depends on. */
+  /** Tells the check of the built objects how the owner changes and applies them. */
   #describeDelivery(
     owner: KubeObject,
     { variables }: Partial<DeliveryContent>,
@@ -202,12 +200,12 @@ export class DeliveryChecks {
     const { provenance } = this.#deps;
     const isFlux = owner.kind === 'Kustomization';
     const isDelivered = provenance.isDelivered(owner);
-    // Flux fails on an object without a namespace, and leaves `${NAME}` as it is if there is no
-    // `postBuild`. But an unknown patch may still give the Kustomization a `targetNamespace` or a
-    // `postBuild`. All its patches are known if a rendered delivery applies it (`isDelivered`). For
-    // the namespace, a bootstrapped cluster is enough, because Flux then applies the entrypoint
-    // too.
+    // The next two verdicts need all patches of the Kustomization, since a patch may add a
+    // `targetNamespace` or a `postBuild`. The patches are known if `isDelivered` is true.
+    // Flux fails on an object without a namespace. That is also assumed in a bootstrapped
+    // entrypoint, which Flux itself applies.
     const needsNamespace = isFlux && (isDelivered || cluster?.type === 'bootstrapped');
+    // Without a `postBuild`, Flux leaves `${NAME}` as it is.
     const isLiteral = isFlux && isDelivered && variables === undefined;
     // The cluster's files tell the check which CRDs apply to the objects.
     const clusters = cluster ? [cluster.fileNames] : [];
@@ -236,9 +234,8 @@ export class DeliveryChecks {
   }
 
   /**
-   * Reports likely typos in the names of variables. A variable's value is `unknown` if the
-   * repository does not define it, but `substituteFrom` names a ConfigMap or a Secret that is not
-   * in the repository. That object may define the variable, so only a typo is reported.
+   * Reports likely typos among the variables whose value is `unknown`. Such a variable may come
+   * from a ConfigMap or a Secret that `substituteFrom` names, but that the repository lacks.
    */
   #addMisspelledVariables(
     { variables, trees: [tree] = [] }: Partial<DeliveryContent>,
@@ -331,15 +328,14 @@ export class DeliveryChecks {
       this.#deps.chartFailures.addFailure(helmFailure, tree);
     } else if (manifest?.written !== undefined) {
       // Flux cannot substitute the variables of one object. The message starts with
-      // `manifest.source`, which says where the object comes from. The finding has its kind and
-      // name there instead.
+      // `manifest.source`, and the finding replaces that prefix with the object's kind and name.
       const { kind, metadata } = manifest.object;
       const reason = `${kind} ${metadata.name ?? ''}${message.slice(manifest.source.length)}`;
       const at = findStringWith(manifest.written, '${');
       this.#add({ at, code: 'build-failed', message: reason }, tree);
     } else if (tree !== undefined && buildFailure !== undefined) {
-      // Kustomize has failed. The mistakes that reading the tree has found, such as a missing file,
-      // are more precise than kustomize's message, which is used only if there are none.
+      // Kustomize has failed. Its message is used only if the tree has no known mistake, such as a
+      // missing file, because a known mistake is more precise.
       const explain = (): KustomizeProblem =>
         explainBuildFailure(buildFailure, withPatchesOf(delivery, tree), this.#deps.index.sources);
       for (const problem of tree.mistakes.length > 0 ? tree.mistakes : [explain()])
@@ -370,8 +366,7 @@ export class DeliveryChecks {
       this.addAtOwner(owner, path, mistake);
       return;
     }
-    // `#addError` falls back on kustomize's own message only if the tree has no known mistakes.
-    // That message is vague, so an error in one of the tree's files may replace it.
+    // Kustomize's own message is vague, so an error in one of the tree's files may replace it.
     const isFromKustomizeMessage = tree.mistakes.length === 0;
     this.#add(problem, tree, { mayBeExplained: isFromKustomizeMessage });
   }
@@ -399,10 +394,10 @@ export class DeliveryChecks {
 
 const undefinedVariable = { code: 'undefined-variable', severity: 'warning' } as const;
 
-/** Matches the dotted path of each field in which an owner names a path of the repository. */
+/** Matches each field with a path of the repository, such as `spec.sources.0.path`. */
 const pathField =
   /^spec\.(?:path|chart\.spec\.chart|sources?\.(?:\d+\.)?(?:path|helm\.valueFiles\.\d+))$/;
-/** Matches the dotted path of each field in which an owner names the version of a chart. */
+/** Matches each field with the version of a chart, such as `spec.source.targetRevision`. */
 const versionField = /^spec\.(?:chart\.spec\.version|sources?\.(?:\d+\.)?targetRevision)$/;
 const chartField = /^spec\.chart(?:Ref)?$/;
 
@@ -499,9 +494,8 @@ function findRejectedField(owner: KubeObject): FieldPath {
  * @param deliveryManifests The output of all trees and charts of the delivery.
  */
 function toOutcome(tree: Tree, deliveryManifests: readonly RenderedManifest[]): TreeOutcome {
-  // This keeps the objects that come from the tree's files, and those whose file is unknown. The
-  // output of a chart, which has a `helmRun`, is left out, because charts/chart-checks.ts checks
-  // it.
+  // This keeps the objects from the tree's files, and those whose file is unknown. An object with a
+  // `helmRun` comes from a chart, and is checked by charts/chart-checks.ts.
   const manifests = deliveryManifests.filter(
     ({ helmRun, written }) =>
       helmRun === undefined && tree.roles.has(written?.file ?? tree.top.file),

@@ -22,7 +22,7 @@ import {
 } from '../../../client/diagnostics/problem.js';
 import { readInline } from '../kustomize/edits.js';
 
-/** Matches the dotted path of each field in which an owner has values, as a map or as YAML text. */
+/** Matches each field with values, such as `spec.values` or `spec.source.helm.valuesObject`. */
 const valuesField = /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/;
 /** The longest match of `valuesField`, `spec.sources.0.helm.values`, has this many keys. */
 const maxValuesDepth = 5;
@@ -83,8 +83,8 @@ const toDottedPath = (name: string): string => name.replaceAll(/\[(\d+)\]/g, '.$
 /**
  * Returns where an entry of `valuesFrom` sets a value, or undefined if that entry does not set it.
  * @param reference The entry, such as `{kind: ConfigMap, name: web-values}`.
- * @param dataKey Where the key that the entry reads is written. That is a key of a ConfigMap or a
- *   Secret, such as `data["values.yaml"]`, or an item of a generator in a kustomization.yaml.
+ * @param dataKey The field that the entry reads. It is a key of a ConfigMap or a Secret, such as
+ *   `data["values.yaml"]`, or an item of a generator in a kustomization.yaml.
  */
 export function locateReferencedValue(
   reference: JsonObject,

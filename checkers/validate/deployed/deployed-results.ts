@@ -32,11 +32,9 @@ export class DeployedResults implements Deployed {
   readonly outcomes = new Map<SelectedTree, TreeOutcome>();
   readonly inputs: Input[] = [];
   readonly charts = new Set<string>();
-  /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues = new Set<string>();
   /** The real paths of the templates and subchart archives that have yielded an object. */
   readonly usedTemplates = new Set<string>();
-  /** The patterns of --each-values that match a values file. */
   readonly usedPatterns = new Set<string>();
   /** The directory for temporary files. */
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));
@@ -51,7 +49,7 @@ export class DeployedResults implements Deployed {
   /** The inputs that come from each file or chart directory. */
   readonly #inputsByPath = new Map<string, Input[]>();
   /**
-   * The parts that were not rendered, by their name and file. With that key, a delivery that
+   * The parts that were not rendered. The key is a part's name and file, so that a delivery which
    * several clusters share is listed once.
    */
   readonly #notRendered = new Map<string, NotRenderedSource>();
@@ -62,10 +60,9 @@ export class DeployedResults implements Deployed {
     this.#selected = selected;
   }
 
-  /** The repository root, if only some of its files are selected and anything was rendered. */
   get partlyCheckedRepository(): string | undefined {
-    const hasRendered = this.inputs.length + this.outcomes.size > 0;
-    return hasRendered && !this.#selected.hasAll ? this.#root : undefined;
+    const hasResults = this.inputs.length + this.outcomes.size > 0;
+    return hasResults && !this.#selected.hasAll ? this.#root : undefined;
   }
 
   /** Adds the build of a kustomization, and marks all files that it reads as rendered. */
@@ -142,9 +139,6 @@ export class DeployedResults implements Deployed {
     return [...new Set([...namedByUser, ...templates])].map(this.#selected.nameOf);
   }
 
-  /**
-   * Whether a build here has included a root kustomization, which then needs no build of its own.
-   */
   replaces({ top }: Tree): boolean {
     return this.#renderedPaths.has(top.file);
   }

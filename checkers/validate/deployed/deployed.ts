@@ -1,7 +1,6 @@
-// The results of rendering one repository's Helm charts and its deliveries, which are its Flux and
-// Argo CD objects with the manifests that they apply. `renderDeployed` in render-deployed.ts
-// returns them, and the rest of `validate` checks the objects in them and reports what was left
-// out.
+// The results of rendering one repository's Helm charts and deliveries. A delivery is a Flux or
+// Argo CD object with the manifests that it applies. render-deployed.ts produces the results. The
+// rest of `validate` checks their objects, and reports what was not rendered.
 //
 // The type has a file of its own, so that a run without charts and deliveries does not load the
 // renderers.
@@ -34,9 +33,8 @@ export interface Deployed {
   /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues: ReadonlySet<string>;
   /**
-   * The repository root, if the user has selected only some files and anything was rendered. The
-   * run then also loads the CRDs in the other files, to give the same verdict as a run on the whole
-   * repository.
+   * The repository from which the run must load further CRDs, to give the same verdict as a run on
+   * all its files. It is undefined if all files are selected, or if nothing was rendered.
    */
   readonly partlyCheckedRepository: string | undefined;
   /**
@@ -49,9 +47,9 @@ export interface Deployed {
   /** Returns the `inputs` that come from one of the files at these real paths. */
   inputsFor(files: readonly string[]): Input[];
   /**
-   * Returns the charts and deliveries that were not rendered, each with the reason. Call it after
-   * `inputs` are checked. That check adds the charts that are invalid only because they need a
-   * value which their values.yaml leaves empty.
+   * Returns the charts and deliveries that were not rendered, each with the reason. Call it only
+   * after `inputs` are checked, because the list grows until then. For example, a chart joins the
+   * list if its output is invalid only because values.yaml leaves a value empty.
    */
   listNotRendered(): NotRenderedSource[];
   /**

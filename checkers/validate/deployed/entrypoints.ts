@@ -81,9 +81,9 @@ function toRootEntrypoint(tree: Tree): Entrypoint {
 }
 
 /**
- * Groups the delivery files that no kustomization lists by their directory, and returns one
- * candidate for each group. The candidate also gets the other unlisted files in that directory
- * which its deliveries may need: Flux sources, and ConfigMaps and Secrets with variables or values.
+ * Returns one candidate for each directory with delivery files that no kustomization lists. The
+ * candidate also gets the directory's unlisted files that those deliveries may need: Flux sources,
+ * and ConfigMaps and Secrets with variables or values.
  */
 function listPlainDirectories(
   deliveryFiles: readonly string[],
@@ -144,9 +144,9 @@ function toSyncedEntrypoint(directory: string, { index, files }: Survey): Entryp
 }
 
 /**
- * Returns the candidates to render next. Those from which Flux is bootstrapped come first. If there
- * are none, it counts each candidate's referrers: the files of other candidates with a `path` that
- * names the candidate's directory or one above it. The candidates with the fewest referrers win.
+ * Returns the candidates to render next: those from which Flux is bootstrapped, or else those with
+ * the fewest referrers. A referrer is a file of another candidate, with a `path` that names this
+ * candidate's directory or one above it.
  *
  * The order matters: if `clusters/prod` points to `apps`, it probably applies `apps` with patches
  * and variables, which a rendering of `apps` alone would lack.

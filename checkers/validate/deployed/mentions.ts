@@ -1,6 +1,6 @@
-// Reads from a file's text which directories its Flux and Argo CD objects, or its patches of such
-// objects, may point to. cluster-reach.ts follows those directories, to decide without a build
-// whether a cluster can deploy a certain file. For example, this mentions `./apps/prod`:
+// Finds the directories that a file's Flux and Argo CD objects, or patches of such objects, may
+// point to. cluster-reach.ts follows those directories, to decide without a build whether a cluster
+// can deploy a certain file. For example, this mentions `./apps/prod`:
 //
 //   kind: Kustomization
 //   spec:
@@ -61,8 +61,7 @@ const replacedSpec = /\bfieldPaths\b[^:]*:[^:]*\bspec\b(?![.:])/;
 const chartUser = /\b(?:HelmRelease|Application|helmCharts)\b/;
 
 /**
- * @param options.isPatch Whether kustomizations use the file, but only as a patch or in another
- *   role than a resource.
+ * @param options.isPatch Whether the file belongs to a kustomization, but is never a resource.
  * @param options.hasLocalCharts Whether the repository has a chart. The templates of a chart may
  *   yield a Flux or Argo CD object with any path.
  */
@@ -152,8 +151,7 @@ function addSpec(object: JsonObject, mentions: Mentions, { isPatch }: { isPatch:
   for (const settings of [spec, getObject(spec, 'source'), ...getObjects(spec, 'sources')]) {
     const isArgoSource = isSet(settings, 'repoURL');
     // Without a `path`, a Flux Kustomization and an Argo CD Git source apply the repository root.
-    // An Argo CD source with `chart` is a Helm repository, and has no path. A patch of a
-    // Kustomization that has no `path` leaves the existing path as it is.
+    // That excludes a patch of a Kustomization, and a source with `chart`, which is not from Git.
     const defaultsToRoot = isFluxKustomization
       ? settings === spec
       : isArgoSource && !isSet(settings, 'chart');
@@ -212,5 +210,5 @@ function expandVariables(writtenPath: string, variables: Mentions['variables']):
   return paths;
 }
 
-/** Cuts a path before the first segment that has Flux's `${…}` or an ApplicationSet's `{{…}}`. */
+/** Turns Flux's `apps/eu-${ENV}/web`, or an ApplicationSet's `apps/{{name}}`, into `apps/`. */
 const cutAtFirstVariable = (path: string): string => path.replace(/[^/]*[${].*/s, '');

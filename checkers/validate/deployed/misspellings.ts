@@ -112,9 +112,7 @@ function checkFields(object: JsonObject, kind: string): Problem[] {
   });
 }
 
-/**
- * Matches the dotted path of each list of references. `referenceField` matches a single reference.
- */
+/** Matches a list such as `spec.dependsOn`. `referenceField` matches `spec.dependsOn.0`. */
 const referenceList = /^spec\.(?:dependsOn|valuesFrom|postBuild\.substituteFrom)$/;
 
 /**

@@ -78,9 +78,8 @@ export class Provenance {
 
   /**
    * Records the output of one rendering.
-   * @param objects `cluster` stores a copy of each manifest's object, with a default namespace.
-   *   These are those copies, in the order of `manifests`. The other methods must be given these
-   *   same instances, because they look an object up by its identity.
+   * @param objects The copies that `cluster` stores of the objects in `manifests`, in the same
+   *   order. Pass the same instances to the other methods, which look an object up by identity.
    */
   add(
     objects: readonly KubeObject[],
@@ -149,9 +148,8 @@ export class Provenance {
   /**
    * Whether a selected file is an input of the owner that applies `object`.
    *
-   * The ConfigMaps and Secrets with the owner's variables and values count only if `object` is a
-   * Flux or Argo CD object. If `object` were a ConfigMap, following them could recurse forever,
-   * because a Kustomization may take its variables from a ConfigMap that it applies itself.
+   * The owner's ConfigMaps and Secrets count only if `object` is a Flux or Argo CD object. That
+   * prevents endless recursion: a Kustomization may apply the ConfigMap with its own variables.
    */
   #hasSelectedOwnerInput(owner: KubeObject, object: KubeObject): boolean {
     const dataObjects = gitOpsKindOf(object) === undefined ? [] : this.#listDataObjects(owner);
@@ -269,9 +267,9 @@ export class Provenance {
     const text = stringOrEmpty(memberAt(object, path));
     const isEncoded = object.kind === 'Secret' && path[0] === 'data';
     const value = isEncoded ? Buffer.from(text, 'base64').toString() : text;
-    // The value may itself be `${OTHER}`. In `substitute`, `find` follows that to its definition.
-    // In a ConfigMap or a Secret, `#trace` does not. Following it there could recurse forever,
-    // because a Kustomization may take its variables from a ConfigMap that it applies itself.
+    // A value such as `${OTHER}` is followed to its own definition only in `substitute`, by `find`.
+    // Doing so in a ConfigMap or a Secret could recurse forever, because a Kustomization may take
+    // its variables from a ConfigMap that it applies itself.
     return {
       value,
       at: object === owner ? this.find(object, path) : this.#trace(object, path)?.at,
@@ -305,8 +303,7 @@ export class Provenance {
   }
 
   /**
-   * Returns where the key that an entry of `valuesFrom` reads is written, such as
-   * `data["values.yaml"]` of a ConfigMap.
+   * Locates the key that an entry of `valuesFrom` reads, such as `data["values.yaml"]`.
    */
   #findValuesKey(owner: KubeObject, reference: JsonObject): SourceField | undefined {
     const target = this.#records.get(owner)?.cluster.findManifest(targetOf(reference, owner));

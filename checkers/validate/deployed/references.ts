@@ -8,11 +8,10 @@
 // The references are `sourceRef`, `chartRef`, `dependsOn`, `valuesFrom` and `substituteFrom`. An
 // object that the repository lacks may still exist in the real cluster, so the verdict depends on
 // the cluster:
-// - In a bootstrapped cluster, Flux manages itself from the repository, so all Flux objects are
-//   known, and a missing one is an error. It is a warning if something that was not rendered may
-//   supply it. A missing ConfigMap of `valuesFrom` is always only a warning.
-// - In any other cluster, and for an object that is often created by hand, such as a Secret, there
-//   is a warning only if a similar object suggests a typo.
+// - In a bootstrapped cluster, Flux manages itself from the repository, so a missing object is an
+//   error. It is a warning if it is a ConfigMap, or if an unrendered part may supply it.
+// - In any other cluster, there is only a warning, and only if a similar object suggests a typo.
+//   That rule also applies to any Secret, optional reference or entry of `substituteFrom`.
 //
 // For a run on a few files, `hasAffectedReferences` decides whose references to check, and
 // `findSkippedSuppliers` decides which skipped kustomizations must be built after all.
@@ -176,11 +175,10 @@ function judgeMissing(
   if (!mustBeInRepository && correction === undefined) return undefined;
 
   const supplier = findUnrenderedSupplier(target, cluster);
-  // A ConfigMap or a Secret is never certainly missing, because a controller may create it.
-  const isCertain = isBootstrapped && !isConfigMapOrSecret(target) && supplier === undefined;
+  const isError = isBootstrapped && !isConfigMapOrSecret(target) && supplier === undefined;
   // The fact `may-be-supplied` makes the finding a warning.
-  const facts: Fact[] = isCertain ? [] : ['may-be-supplied'];
-  // These facts let --ignore match the finding by its name in `try`, such as `missing-configmap`.
+  const facts: Fact[] = isError ? [] : ['may-be-supplied'];
+  // These facts let --ignore match the finding by a rule name of `try`: `missing-configmap`.
   if (target.kind === 'ConfigMap') facts.push('refers-to-configmap');
   if (target.kind === 'Secret') facts.push('refers-to-secret');
   // The field to correct may be absent, as `namespace` often is. The problem is then at `name`.
@@ -198,9 +196,9 @@ function judgeMissing(
 }
 
 /**
- * Whether the target exists under a name to which a kustomize generator has added its hash, such as
- * `values-5f7h8k9m2b` for `values`. Only the objects that were built together with the delivery's
- * own object count. Another check reports that mistake, as `generated-name-not-used`.
+ * Whether a kustomize generator has added its hash to the target's name, as in `values-5f7h8k9m2b`
+ * for `values`. Only the objects from the same build as the delivery's own object count. Such a
+ * reference is reported elsewhere, as `generated-name-not-used`.
  */
 function isGeneratedWithHash(target: Target, delivery: Delivery, cluster: Cluster): boolean {
   const siblings = delivery.parent?.objects ?? cluster.entry.manifests.map(({ object }) => object);
@@ -333,18 +331,17 @@ function findCycles(delivery: Delivery, { deliveries }: Cluster): Problem[] {
 }
 
 /**
- * Whether a run must check the references of a delivery. It must if a file that the user has
- * selected affects the delivery, or may have renamed an object that the delivery now misses. For
- * example, a changed HelmRepository may break a HelmRelease whose own file is not selected.
+ * Whether a run must check the references of a delivery. That is so if a selected file affects the
+ * delivery, or may have renamed one of its missing targets. For example, a renamed HelmRepository
+ * breaks a HelmRelease whose own file is not selected.
  */
 export function hasAffectedReferences(
   delivery: Delivery,
   cluster: ClusterObjects,
   provenance: Provenance,
 ): boolean {
-  // Any affected object of the missing kind may have had the missing name before. ConfigMaps and
-  // Secrets do not count, because they are often missing on purpose, and each changed one would
-  // bring up unrelated deliveries.
+  // The former names are unknown, so any affected object of the target's kind counts as renamed.
+  // A renamed ConfigMap or Secret is not detected here.
   const mayBeRenamed = ({ target }: Reference): boolean =>
     !isConfigMapOrSecret(target) &&
     cluster.context.manifests.listManifestsOf(target.kind).some((it) => provenance.isAffected(it));
@@ -354,10 +351,9 @@ export function hasAffectedReferences(
 }
 
 /**
- * Returns the skipped trees that may define an object which these deliveries miss. A skipped tree
- * is a kustomization that was not built, because no selected file affects it. The caller must build
- * the returned trees before it reports an object as missing. A tree is chosen if the text of one of
- * its files has the object's kind and a similar name.
+ * Returns the skipped trees that may define a missing target of these deliveries. The caller must
+ * build those trees before it reports the target as missing. The search reads only the text of
+ * their files, and prefers a file with both the target's kind and a similar name.
  */
 export function findSkippedSuppliers(
   { skippedTrees, ...cluster }: ClusterObjects & Pick<Cluster, 'skippedTrees'>,
@@ -376,9 +372,8 @@ export function findSkippedSuppliers(
       text.includes(target.name) ||
       correctTypo(target.name, text.match(/(?<=\bname: )[\w.-]+/g) ?? []) !== undefined;
     const likelyTrees = skippedTrees.filter((tree) => listTextsWithKind(tree).some(hasSimilarName));
-    // If no tree has a similar name, all trees that define the kind are built, because a
-    // `namePrefix` or a variable may produce the name. ConfigMaps and Secrets are missing so often
-    // that this would be too slow for them.
+    // A `namePrefix` or a variable may produce the name. So if no name is similar, each tree with
+    // the kind is returned, unless the kind is ConfigMap or Secret.
     return likelyTrees.length > 0 || isConfigMapOrSecret(target)
       ? likelyTrees
       : skippedTrees.filter((tree) => listTextsWithKind(tree).length > 0);

@@ -101,8 +101,8 @@ function checkValuesFrom(
     const placeAtEntry = (mistake: Omit<Problem, 'path'>): Diagnostic =>
       provenance.place(release, path, {
         ...mistake,
-        // If the run has not seen the Kustomization that applies the release, a patch or a variable
-        // of that Kustomization may still change the data. This fact makes the finding a warning.
+        // The finding is only a warning if no rendered delivery applies the release. An unknown
+        // patch or variable may then still change the data.
         ...(!provenance.isDelivered(release) && { facts: ['may-be-supplied'] }),
       });
     try {

@@ -117,14 +117,14 @@ class RepositoryRenderer {
     const provenance = new Provenance(index, selected);
     this.#provenance = provenance;
     const deps = { context: this.#context, selected, provenance, results };
-    const checks = new ChartChecks(deps);
-    const failures = new ChartFailures(deps, checks);
-    this.#charts = new ChartRenderer({ ...deps, survey, run, checks, failures });
+    const chartChecks = new ChartChecks(deps);
+    const failures = new ChartFailures(deps, chartChecks);
+    this.#charts = new ChartRenderer({ ...deps, survey, run, checks: chartChecks, failures });
     this.#checks = new DeliveryChecks({
       ...deps,
       run,
       index,
-      charts: checks,
+      charts: chartChecks,
       chartFailures: failures,
     });
     this.#collector = new ClusterCollector({
@@ -169,10 +169,9 @@ class RepositoryRenderer {
   }
 
   /**
-   * Renders the clusters of some entrypoints in parallel. The result has the order of
-   * `entrypoints`, and not that in which the renderings finish. If several deliveries share a
-   * mistake, the report shows the message of the first, so a fixed order keeps the report the same
-   * in each run.
+   * Renders the clusters of some entrypoints in parallel. The result keeps the order of
+   * `entrypoints`, so that each run gives the same report. The order matters if several deliveries
+   * share a mistake, because the report shows the message of the first.
    */
   async #collectClusters(
     entrypoints: readonly Entrypoint[],
@@ -202,9 +201,8 @@ class RepositoryRenderer {
     if (entrypoint.type === 'files') return [this.#readWithoutBuild(entrypoint.files)];
     const { directory: path } = entrypoint;
     const resources = entrypoint.type === 'root' ? entrypoint.tree.resources : [];
-    // For a root, `leadsToDeliveries` is false if its only deliveries are HelmReleases and the run
-    // has no chart to render them with. The report then only lists them as not rendered, which
-    // needs no build.
+    // A root needs no build if its only deliveries are HelmReleases, and the run has no chart to
+    // render them with. The report then only lists them as not rendered.
     if (entrypoint.type === 'root' && !this.#collector.leadsToDeliveries(entrypoint.tree))
       return [this.#readWithoutBuild(resources)];
     this.#options.run.onProgress?.(`building ${this.#selected.nameOf(path)}`);

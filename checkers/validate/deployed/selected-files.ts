@@ -23,9 +23,8 @@ export class SelectedFiles {
   ) {
     this.hasAll = isRootNamed;
     this.#repository = repository;
-    // A chart that an argument names gets a warning for each part that was not checked, unlike a
-    // chart that is only found below an argument. `.` is left out, so that `validate .` names no
-    // chart, even if the whole repository is one.
+    // `.` is left out, so that `validate .` names no chart, even if the whole repository is one.
+    // Only a named chart gets a warning for each part that was not checked.
     this.#namedPaths = paths.filter((path) => relative('.', path) !== '').map(realPathOf);
     // If symbolic links give a file several names, the reversed order lets the first name win.
     for (const name of selectedFiles.toReversed()) {
