@@ -85,7 +85,7 @@ const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[
     .filter((entry) => !validSkipEntry.test(entry))
     .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
 
-/** Whether remote charts may be rendered, either after a download or from a given cache. */
+/** Whether remote charts may be rendered, after a download or from the cache of --chart-cache. */
 export const usesRemoteCharts = ({ options }: Pick<Run, 'options'>): boolean =>
   options.download === true ||
   (options.downloadFrom ?? []).length > 0 ||

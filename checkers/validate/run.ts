@@ -46,8 +46,8 @@ import { mergeReports, planBySettings } from './settings-parts.js';
 import { applySettings, applySettingsOf, findFirstDirectory } from './settings.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
 
-/** The event loop runs after this many files, so that a signal can abort the check. */
-const filesPerStep = 200;
+/** The event loop runs after this many inputs, so that a signal can abort the check. */
+const inputsPerYield = 200;
 
 export interface LoadResult extends LoadProblems {
   /**
@@ -112,10 +112,9 @@ const withExcluded = (report: ValidateReport, excludedFiles: number): ValidateRe
   excludedFiles === 0 ? report : { ...report, counts: { ...report.counts, excludedFiles } };
 
 /**
- * Adds the baseline to a run, with the searched directories, which tell which of its entries the
- * run has checked. The baseline belongs beside the settings file, or else at the repository root.
- * --write-baseline uses that place, and starts an empty baseline if necessary. Any other run uses
- * the nearest baseline at or above that place.
+ * Adds the baseline to a run. It also adds the searched directories, which decide which baseline
+ * entries the run has checked. `ownFile` is beside the settings file, or else at the repository
+ * root. --write-baseline uses `ownFile`, and other runs use the nearest baseline at or above it.
  * @throws UsageError if the baseline is damaged.
  */
 function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
@@ -202,13 +201,12 @@ async function checkPaths(
 }
 
 /**
- * Returns the directories that may have CRDs which are not among the inputs. A pre-commit hook
- * names only the changed files, and needs those CRDs to give the same verdict as a run on the whole
- * repository. With the flag --crds, the user has said where the CRDs are, so none are searched for.
+ * Returns further directories to search for CRDs. A pre-commit hook names only the changed files,
+ * but must give the same verdict as a run on the whole repository. The flag --crds turns this
+ * search off, and the setting `crds` does not.
  */
 function listUnsearchedCrdDirectories(inputs: Inputs, run: Run): string[] {
-  // `bounds.crds` limits paths from the settings file to the repository. It is unset if `crds`
-  // comes from the flag.
+  // `bounds.crds` is set only if `crds` comes from the settings file.
   const hasCrdsFlag = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
   return hasCrdsFlag
     ? []
@@ -217,7 +215,7 @@ function listUnsearchedCrdDirectories(inputs: Inputs, run: Run): string[] {
 
 /**
  * Returns the baseline's directory, unless the run has searched all of it. The baseline was written
- * with the CRDs in that directory, so a run without them would have new `missing-schema` warnings.
+ * with the CRDs in that directory. Without those CRDs, new `missing-schema` warnings would appear.
  */
 function findUnsearchedBaselineDirectory({ baseline, searchedDirectories = [] }: Run): string[] {
   if (baseline === undefined) return [];
@@ -262,9 +260,8 @@ export async function reportOn(
   const result = createReport(checked, inputs, run);
   if (run.baseline === undefined || checkFiles === undefined) return result;
   if (result.tentativeMatches.length === 0) return result;
-  // Some matches with the baseline are uncertain, as when a finding is now in another file than its
-  // entry names. git and the related files tell whether those entries apply, and the report is
-  // created again with that evidence.
+  // Some baseline entries match only tentatively, as when a finding has moved to another file. The
+  // Git history and the findings of related files decide those matches in a second report.
   const evidence = await gatherEvidence(result.tentativeMatches, run.baseline, inputs, checkFiles);
   return createReport(checked, inputs, run, evidence);
 }
@@ -292,7 +289,7 @@ async function checkInputs(
   const errors: string[] = [];
   const check = async (selected: readonly Input[]): Promise<void> => {
     for (const [index, input] of selected.entries()) {
-      if (signal !== undefined && index % filesPerStep === 0)
+      if (signal !== undefined && index % inputsPerYield === 0)
         await setImmediate(undefined, { signal });
       onProgress?.(`checking ${input.name}`);
       try {
@@ -355,9 +352,8 @@ function findOutdated(results: Results, catalog: KindCatalog): Input[] {
   const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
   const mayBeKnown = ({ apiVersion }: KindName): boolean =>
     customGroups.has(apiVersion.split('/')[0] ?? '');
-  // If several files define one kind, the catalog picks the best CRD for each object, such as the
-  // one in the nearest directory. The first check may have used another, because the best had not
-  // been read yet.
+  // If several files define one kind, the catalog picks a CRD for each object, such as the nearest.
+  // The first check may have run before that CRD was read.
   const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
     unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
   return [...results].filter(([, result]) => isOutdated(result)).map(([input]) => input);

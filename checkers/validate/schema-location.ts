@@ -9,6 +9,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import type { GroupVersionKind } from '../../apiserver/apimachinery/kube-object.js';
 import { splitPathPattern } from '../repository/files/path-pattern.js';
 
+/** Matches `{{ .Group }}`, and captures `Group`. */
 const variable = /\{\{\s*\.(\w+)\s*\}\}/g;
 
 type VariableValue = (name: GroupVersionKind, kubernetesVersion: string) => string;
@@ -52,12 +53,11 @@ const isLocalCatalog = (path: string): boolean =>
  */
 export function parseSchemaLocation(text: string): string[] {
   if (text === 'default') return [];
-  // If the user has a directory of schemas that is named `ecosystem`, the text means that
-  // directory.
+  // A local directory of schemas named `ecosystem` takes precedence over the keyword.
   if (text === ecosystem && !isLocalCatalog(text))
     return [below(process.env['FRONTDESK_ECOSYSTEM_URL'] || ecosystemUrl, catalogLayout)];
-  // `pattern` is what follows the part of the path that exists on the disk. Only there is `{{` a
-  // variable, because an existing directory may have it in its name.
+  // An existing directory may have `{{` in its name. So variables count only in `pattern`, the rest
+  // of the text after the part that exists on the disk.
   const { pattern } = splitPathPattern(text);
   const withoutKnownVariables = pattern.replaceAll(variable, (match, name: string) =>
     Object.hasOwn(variables, name) ? '' : match,
@@ -70,9 +70,9 @@ export function parseSchemaLocation(text: string): string[] {
   // A layout cannot be appended to a URL such as `https://host/schema?kind={{.ResourceKind}}`.
   const isUrlWithQuery = hasVariables && pattern.includes('?');
   if (text.endsWith('.json') || isUrlWithQuery) return [text];
-  // kubeconform reads any other location as a directory. But a location with variables may also
-  // name a file without an extension, so it is tried as it is too. It comes first if it has the
-  // kind, as `schemas/{{.ResourceKind}}` does, because it is then probably a file.
+  // kubeconform reads any other location as a directory. A location with variables may also be a
+  // file without an extension, so both are tried. The file comes first if the location has the
+  // kind, as in `schemas/{{.ResourceKind}}`.
   const inDirectory = [below(text, catalogLayout), below(text, kubeconformLayout)];
   if (!hasVariables) return inDirectory;
   return pattern.includes('.ResourceKind') ? [text, ...inDirectory] : [...inDirectory, text];
@@ -92,8 +92,8 @@ export function expandSchemaLocation(
   const expand = (version: string): string =>
     literal +
     pattern.replaceAll(variable, (_, key: string) => variables[key]?.(name, version) ?? '');
-  // The version becomes part of a path, and a pull request can set it in .frontdesk.yaml. So this
-  // regular expression captures no slash, which would allow `../`.
+  // `v1.32.4` yields `1.32` and `4`. No slash is captured, because the version becomes part of a
+  // path, and a pull request could set it to `1.32./../x` in .frontdesk.yaml.
   const [, minor, patch = '0'] = /^v?(1\.\d+)(?:\.([\w.+-]+)$)?/.exec(kubernetesVersion) ?? [];
   const versions = [patch, '0'].map((it) => `v${minor}.${it}`);
   return [...new Set([...versions, 'master'].map(expand))];

@@ -14,7 +14,7 @@ export interface PathSearch extends FoundFiles {
   readonly directory: string | undefined;
 }
 
-/** Leaves out `-`, which means standard input. */
+/** Searches each path except `-`, which means standard input. */
 export const searchPaths = (
   paths: readonly string[],
   matchesExclude: ExcludeMatcher,

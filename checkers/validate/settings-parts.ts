@@ -39,8 +39,8 @@ export function planBySettings(
   const filesBySettings = groupBySettings(searches);
   if ([...filesBySettings.keys()].every((file) => file === firstSettings)) return { type: 'whole' };
 
-  // Standard input and the arguments of -k have the settings of the first path, so that part must
-  // exist even if it has no files.
+  // Standard input and the arguments of -k go to the part for `firstSettings`. This creates that
+  // part if no file has those settings.
   const stdin = paths.filter((path) => path === '-');
   if (stdin.length + kustomize.length > 0)
     getOrCompute(filesBySettings, firstSettings, () => []).push(...stdin);
@@ -55,9 +55,9 @@ export function planBySettings(
 }
 
 /**
- * A quick test, so that most runs need not look for a settings file from each directory. All files
- * have the same settings if a settings file is at or above the working directory, or if the user
- * has named a single path and no settings file is below it.
+ * Spares most runs the search for each directory's settings file. All files have the same settings
+ * in two cases: a settings file is at or above the working directory, or the only named path has no
+ * settings file below it.
  */
 const mayHaveDifferentSettings = (searches: readonly PathSearch[]): boolean =>
   findNearestFile(resolve()) === undefined &&
@@ -97,9 +97,9 @@ export function mergeReports(
 ): ValidateReport {
   const uncheckedFiles = reports.flatMap((it) => it.uncheckedFiles ?? []);
   const files = new Set(reports.flatMap((it) => it.files));
-  // A named directory is an error if it has no content. A kustomization counts as content, because
-  // all its objects may be in a base elsewhere. So does a file that could not be checked, as when
-  // another tool must fill it in first.
+  // A named directory without content is an error. A kustomization counts as content, because all
+  // its objects may be in a base elsewhere. An unchecked file counts too, such as a preprocessed
+  // one.
   const hasContent = (file: string): boolean =>
     files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
   const notRendered = reports.flatMap((it) => it.notRendered ?? []);

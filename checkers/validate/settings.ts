@@ -41,7 +41,7 @@ export interface CombinedOptions {
   /** The file that the settings come from, if any. */
   readonly settingsFile?: string;
   /**
-   * The directory to which each option's patterns are relative. It is set only for an option that
+   * The directory to which each option's patterns are relative. An option has an entry only if it
    * comes from the settings file.
    */
   readonly directories: {
@@ -50,8 +50,8 @@ export interface CombinedOptions {
     readonly preprocessed?: string;
   };
   /**
-   * The repository root that each option's paths must stay inside. It is set only for an option
-   * that comes from the settings file, because a flag is trusted.
+   * The repository root that each option's paths must stay inside. An option has an entry only if
+   * it comes from the settings file, because a flag is trusted.
    */
   readonly bounds?: {
     readonly crds?: string;
@@ -73,8 +73,8 @@ export function applySettings(given: ValidateOptions): Promise<CombinedOptions> 
 }
 
 /**
- * Whether a settings file has the key `validate`. The text is not parsed, so that a syntax error in
- * a file that is only for `try` does not stop `validate`.
+ * Whether a settings file has `validate:`, or a form such as `{ "validate":`, at any depth. The
+ * text is not parsed, so that a syntax error in a file only for `try` does not stop `validate`.
  */
 export const hasSection = (text: string): boolean =>
   /(?:^|[{,])[ \t"']*validate["']?[ \t]*:/m.test(text);
@@ -112,9 +112,9 @@ export async function applySettingsOf(
 }
 
 /**
- * Returns the nearest settings file at or above the working directory, so that a run on a few files
- * has the same settings as `validate .`. If there is none, or if the first path is in another
- * repository, returns the nearest one at or above the first path.
+ * Returns the settings file of a run. The nearest file at or above the working directory wins, so
+ * that a run on a few files has the same settings as `validate .`. The search starts at the first
+ * path instead if there is no such file, or if that path is outside the working repository.
  */
 export function findSettingsFile(paths: readonly string[]): string | undefined {
   const firstDirectory = findFirstDirectory(paths);
@@ -163,8 +163,7 @@ function findMisplacedSettings(file: string | undefined, text: string): string[]
   return topLevelKeys.flatMap((key) => {
     if (findMisspelled(key, ['validate']) !== undefined)
       return `${file} has "${key}"; did you mean "validate"?`;
-    // The key would work under `validate`, and has no meaning at the top level. The options for
-    // downloads and the baseline work only as flags.
+    // The options for downloads and the baseline work only as flags, so they are not settings.
     const isSetting =
       Object.hasOwn(validateOptionTable, key) &&
       !Object.hasOwn(downloadOptionTable, key) &&

@@ -1,7 +1,7 @@
-// Finds the repository of each path that the user has named, and lists its kustomizations, charts,
-// and Flux or Argo CD objects. That list is a "survey". It covers the whole repository even if the
-// user names one file: for `validate base/web.yaml`, the run must know that `overlays/prod` patches
-// it.
+// Finds the repository of each named path, and lists its kustomizations, charts, and Flux or Argo
+// CD objects. That list is a "survey". It usually covers the whole repository, because even
+// `validate base/web.yaml` must know that `overlays/prod` patches the file. `planSearch` has the
+// exception, in which it covers only the selected files.
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { listYamlFiles } from '../repository/files/find-files.js';
@@ -28,7 +28,7 @@ export interface Search {
 /** A repository's survey, with its "selected" files: those at or below the named paths. */
 export interface SurveyedRepository extends Survey {
   readonly selectedFiles: readonly string[];
-  /** Whether the user has named the repository root, so that all its files are selected. */
+  /** Whether the search of the named paths has covered the repository, because one is its root. */
   readonly isSearched: boolean;
 }
 
@@ -40,9 +40,8 @@ export const realPathOf = (path: string): string =>
   isKustomizationFile(path) ? join(realPathOf(dirname(path)), basename(path)) : resolveLinks(path);
 
 /**
- * Returns the name in the report for a file that the user has not named, such as a base. The name
- * is relative if the working directory is in the repository or contains the file, and else
- * absolute.
+ * Returns the report's name for a file that the user has not named, such as a base. The name is
+ * absolute, unless the working directory is in the repository or contains the file.
  */
 export const displayNameOf = (file: string, { root }: Repository): string =>
   isInside(root, workingDirectory()) || isInside(workingDirectory(), file)
@@ -57,17 +56,14 @@ export async function surveyRepositories(
   const surveyed: SurveyedRepository[] = [];
   for (const group of groupByRepository(searches)) {
     const survey = await findSurvey(group, isExcluded, host);
-    surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isWhollySelected });
+    surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isSearched });
   }
   return surveyed;
 }
 
-interface RepositoryFiles {
-  readonly repository: Repository;
+interface RepositoryFiles extends Pick<SurveyedRepository, 'repository' | 'isSearched'> {
   /** The selected files. */
   readonly files: string[];
-  /** Whether the user has named the repository root. */
-  readonly isWhollySelected: boolean;
 }
 
 function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
@@ -82,7 +78,7 @@ function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
     const group = groups.get(root) ?? {
       repository,
       files: [],
-      isWhollySelected: namedDirectories.has(root),
+      isSearched: namedDirectories.has(root),
     };
     for (const file of files) group.files.push(file);
     groups.set(root, group);
@@ -99,8 +95,8 @@ function commonDirectory(files: readonly string[]): string {
 }
 
 /**
- * Returns the root of a directory's Git repository. For a path inside the working directory's
- * repository it is always that root, even if the path is a link to another repository.
+ * Returns the root of a directory's Git repository. A directory inside the working directory's
+ * repository belongs to that repository, even if it is a link to another one.
  */
 export function findGitRoot(directory: string): string | undefined {
   const workingRoot = findRepositoryRoot(workingDirectory());
@@ -110,13 +106,13 @@ export function findGitRoot(directory: string): string | undefined {
 }
 
 /**
- * Returns the repository of a directory. Its `root` is the top directory, outside which a
- * kustomization may not read files.
- * - With git, that is the top of the Git repository.
- * - Without git, it is the working directory, or `directory` itself if that lies elsewhere. If
- *   kustomizations or charts enclose that place, it is the outermost of them.
- * - For a directory outside both git and the working directory, the top is only a guess. So
- *   `trustsBases` is set, which allows a base such as `../base` to be anywhere.
+ * Returns the repository of a directory. The `root` is the first of these that exists:
+ * - The top of the Git repository.
+ * - The outermost kustomization at or above `start`.
+ * - The outermost chart at or above `start`.
+ * - `start`, which is the working directory if it contains `directory`, and otherwise `directory`.
+ * A kustomization may not read files outside the root. But outside both git and the working
+ * directory, the root is only a guess, so `trustsBases` allows a base to be anywhere.
  */
 function findRepository(directory: string): Repository {
   const gitRoot = findGitRoot(directory);
@@ -141,11 +137,12 @@ async function findSurvey(
   isExcluded: (path: string) => boolean,
   host: Host,
 ): Promise<Survey> {
-  const { repository, files: selected, isWhollySelected } = group;
+  const { repository, files: selected, isSearched } = group;
   const { root } = repository;
   const plan = planSearch(group);
-  // The key has all that the survey depends on. If the whole repository is searched, most selected
-  // files make no difference, so an editor can reuse the survey from one file to the next.
+  // After a search, the selection affects the survey only through its kustomizations and enclosing
+  // charts. An editor can thus use one survey for all other files. The key omits `isExcluded`, so
+  // all runs that share a host must exclude the same files.
   const cacheKey = [
     root,
     plan.needsSearch,
@@ -159,7 +156,7 @@ async function findSurvey(
     // The search starts at a relative path, so that a pattern of --exclude such as `vendor` cannot
     // match a parent directory, as in `/home/vendor/repo`.
     files = await listYamlFiles(pathNameOf(root) || '.', isExcluded, host.mayRunGit);
-  } else if (!isWhollySelected) {
+  } else if (!isSearched) {
     // The user may have named a pipe, as in `validate <(helm template .)`. It can be read only
     // once, so the survey leaves it to the check.
     files = selected.filter((file) => !isPipe(file));
@@ -177,20 +174,16 @@ interface SearchPlan {
   readonly enclosingCharts: readonly string[];
 }
 
-function planSearch({
-  repository: { root },
-  files,
-  isWhollySelected,
-}: RepositoryFiles): SearchPlan {
+function planSearch({ repository: { root }, files, isSearched }: RepositoryFiles): SearchPlan {
   const selectedKustomizations = files.filter(
     (file) => isKustomizationFile(file) && existsSync(file),
   );
-  if (isWhollySelected) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
+  if (isSearched) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
   const directories = [...new Set(files.map((file) => dirname(resolve(file))))];
   const enclosingCharts = directories
     .flatMap(listChartsAround)
     .filter((chart) => isInside(root, realPathOf(chart)));
-  // Without git, the repository root may be a huge home directory. It is then searched only if a
+  // Without git, the root may be a huge home directory. The search is then skipped, unless a
   // selected file is a kustomization, or has a kustomization or a chart at or above its directory.
   const needsSearch =
     selectedKustomizations.length + enclosingCharts.length > 0 ||

@@ -132,8 +132,8 @@ export interface ValidateReport {
    */
   readonly unrenderedTemplates?: readonly string[];
   /**
-   * The files whose missing fields are not reported, each with the delivery that may patch them in
-   * but was not rendered. Absent if none.
+   * The files whose missing fields are not reported, because a delivery that was not rendered may
+   * add those fields with a patch. Absent if none.
    */
   readonly excusedFiles?: readonly { readonly file: string; readonly delivery: string }[];
   /**
@@ -144,8 +144,8 @@ export interface ValidateReport {
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */
   readonly unusedValuesFiles?: readonly string[];
   /**
-   * The files and roots that `preprocessed` or an accepted finding kept from a full check. Absent
-   * if none.
+   * The files and roots that were not checked in full, because of `preprocessed` or a finding that
+   * the baseline accepts. Absent if none.
    */
   readonly uncheckedFiles?: readonly UncheckedFile[];
 }
@@ -178,7 +178,7 @@ export interface ValidateCounts {
   readonly objects: number;
   readonly invalidObjects: number;
   /**
-   * The number of checked objects that may lack fields: patches and the files of an unbuilt root.
+   * The checked objects that may lack fields: patches, and the objects of an unbuilt root.
    */
   readonly incompleteObjects: number;
   /** The number of objects for which only the metadata was checked. */

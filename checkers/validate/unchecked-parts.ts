@@ -1,9 +1,7 @@
-// Makes sure that a run which passes does not hide what it could not check, such as a chart that
-// needs values, a kustomization with a remote base, or a Flux object with a remote source. There
-// are three ways:
-// - `listPartlyCheckedFiles` lists the affected files in the report.
-// - `withNotBuiltFindings` prepares the `not-built` warnings that --fail-on-unchecked turns into
-//   errors. It moves each existing one to a result of its own, and creates those that are missing.
+// Tells the user what a run could not check, such as a chart that needs values or a kustomization
+// with a remote base:
+// - `listPartlyCheckedFiles` lists the files in the report.
+// - `withNotBuiltFindings` prepares the warnings that --fail-on-unchecked turns into errors.
 // - `findEmptyPaths` and `describeEmpty` yield an error for a path in which nothing was checked.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -51,16 +49,13 @@ export function listPartlyCheckedFiles(
 }
 
 /**
- * Returns the files whose check was cut short by a finding that is not reported. For example, a
- * file with a syntax error passes if the baseline accepts that error, but its objects remain
- * unchecked.
- * @param endedBy Returns the findings that the named filters of findings/filters.ts have taken out
- *   of the report.
+ * Returns the files whose check was cut short by a finding that is not reported. For example, the
+ * baseline may accept a syntax error. The file then passes, but its objects remain unchecked.
  */
 function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
   const pathOf = ({ diagnostic, input }: Finding): string => {
-    // Only the input of a failed build has `explainedBy`. Such a build leaves its whole
-    // kustomization unchecked, wherever the mistake is, so its directory is listed.
+    // A failed build leaves its whole kustomization unchecked, so the root is listed instead of the
+    // file with the mistake.
     const isFailedBuild = input.explainedBy !== undefined;
     return isFailedBuild ? (input.root ?? diagnostic.file) : diagnostic.file;
   };
@@ -83,9 +78,9 @@ const isReportedAsNotBuilt = (diagnostic: Diagnostic): boolean =>
   diagnostic.code === 'not-built' && !hasFact(diagnostic, 'unrequested-chart');
 
 /**
- * For --fail-on-unchecked, makes sure that each chart, kustomization and Flux or Argo CD object
- * that was not rendered has a `not-built` warning. A filter later turns these into errors. So each
- * warning gets a result of its own with one invalid object, which makes the summary count its file.
+ * Gives each unrendered chart, kustomization and delivery a `not-built` warning, which the filter
+ * `fail-on-unchecked` turns into an error. Each warning gets a result of its own with one invalid
+ * object, so that the summary counts the warning's file.
  */
 export function withNotBuiltFindings(
   results: Results,
@@ -141,8 +136,8 @@ export function findEmptyPaths({ groups }: Inputs, results: Results): string[] {
  * Returns the error for a path without objects, with the reason if a chart there was not rendered.
  */
 export function describeEmpty(path: string, notRendered: readonly NotRenderedSource[]): string {
-  // A glob such as `charts/web/*.yaml` is compared by its leading part that exists, `charts/web`.
-  // That part is empty for `*.yaml`, which then matches no chart.
+  // `literal` is the leading part of the path that exists: `charts/web` for `charts/web/*.yaml`,
+  // and the empty string for `*.yaml`.
   const literal = existsSync(path) ? path : splitPathPattern(path).literal;
   // `file` is a Chart.yaml or the file of a Flux or Argo CD object. The path may contain that file,
   // or lie in its directory, as `web/templates` does for `web/Chart.yaml`.

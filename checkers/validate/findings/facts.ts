@@ -17,13 +17,12 @@ export type Fact =
    */
   | 'in-pulled-chart'
   /**
-   * The finding is a warning about a template's output, but is shown in a values file or in a
-   * helper such as those of `_helpers.tpl`.
+   * A warning about a template's output is shown in a values file or a helper.
    */
   | 'placed-outside-template'
   /**
-   * The run renders a chart as the Helm release `release-name`, and that made-up name causes the
-   * mistake, as by making an object's name too long.
+   * The made-up Helm release name `release-name` causes the mistake, such as a name that is too
+   * long.
    */
   | 'from-release-name'
   /** The mistake comes from a chart value that is empty, or is a dummy such as `CHANGE_ME`. */
@@ -47,8 +46,8 @@ export type Fact =
   /** The file is a patch that no kustomization lists. */
   | 'unused-patch'
   /**
-   * The file has Flux objects. No kustomization lists it, but one lists another file in its
-   * directory.
+   * The file has Flux objects, and no kustomization lists it. Another file in the same directory is
+   * listed.
    */
   | 'unlisted-flux-file'
   /** The finding is in a delivery (a Flux or Argo CD object) that no cluster applies. */
@@ -56,9 +55,8 @@ export type Fact =
   /** A delivery lacks something, such as a Secret, that an unrendered source may supply. */
   | 'may-be-supplied'
   /**
-   * The last three facts say what a `missing-reference` refers to. --ignore needs them for a
-   * pattern such as `missing-secret`, which is the name that the command `try` has for that
-   * mistake.
+   * The `refers-to-` facts say what a `missing-reference` refers to. They let --ignore accept the
+   * rule names of `try`, such as `missing-secret`.
    */
   | 'refers-to-configmap'
   | 'refers-to-secret'

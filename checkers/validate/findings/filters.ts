@@ -71,9 +71,8 @@ export const filters = [
     applies: ({ diagnostic, facts }) => facts.includes('in-pulled-chart') && !isError(diagnostic),
   },
   {
-    // The user has not named the chart, but `validate .` has found it. Earlier versions of
-    // frontdesk did not render such charts, and a run that passed then must still pass with
-    // --fail-on-warning.
+    // Earlier versions did not render a chart that `validate .` merely finds. A run that passed
+    // then must still pass with --fail-on-warning.
     name: 'unrequested-chart',
     outcome: 'not checked',
     applies: ({ diagnostic: { code }, facts }) =>
@@ -116,9 +115,9 @@ export const filters = [
       run.isExcluded(finding) && !concernsWholeBuild(finding) && !run.isErrorOfOverlay(finding),
   },
   {
-    // A build also reads files outside the paths that the user has named, and their warnings are
-    // not shown. A warning from --all-templates is kept, because it may be in `_helpers.tpl`, which
-    // the search of a directory does not select: it finds only YAML and JSON files.
+    // A warning in a file that is not selected, such as a base, is not shown. Warnings from
+    // --all-templates are exempt, because they may be in `_helpers.tpl`, and the search of a
+    // directory selects only YAML and JSON files.
     name: 'unselected',
     outcome: 'dropped',
     applies: (finding, run) =>
@@ -189,9 +188,8 @@ export const filters = [
     applies: (finding, run, open) => run.isInBaseline(finding, open),
   },
   {
-    // A failed build is redundant if its cause, such as broken YAML, is reported. This filter comes
-    // after `ignore` and `baseline`, so the failed build is reported if they have accepted its
-    // cause. An accepted error thus cannot hide a build that newly fails.
+    // A failed build is redundant if its cause, such as broken YAML, is reported. An accepted cause
+    // must not hide a build that newly fails, so this filter comes after `ignore` and `baseline`.
     name: 'explained-build',
     outcome: 'dropped',
     applies: (finding, _, open) => isExplained(finding, open),
@@ -202,9 +200,8 @@ export const filters = [
 const isFailedBuild = ({ input }: Finding): boolean => input.explainedBy !== undefined;
 
 /**
- * Whether a finding is about a whole build, so that it matters whichever of its files is selected.
- * That is so if the build was skipped, or if the finding belongs to a kustomization (`root`) and to
- * no object (`findings-only`), as a missing file does.
+ * Whether a finding is about a whole build: a skipped build, or a kustomization's own mistake such
+ * as a missing file. Such a finding matters whichever file of the build is selected.
  */
 const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
   diagnostic.code === 'not-built' || (input.role === 'findings-only' && input.root !== undefined);
@@ -212,7 +209,7 @@ const concernsWholeBuild = ({ diagnostic, input }: Finding): boolean =>
 /** An error with one of these codes also fails the build, whose own message is less clear. */
 const buildStoppers = ['syntax', 'encoding', 'repeated-key', 'not-an-object', 'wrong-type'];
 
-/** Whether the finding is a failed build, and one of the others is an error that causes it. */
+/** Whether `failure` is a failed build, and `others` has an error that causes it. */
 export function isExplained(failure: Finding, others: readonly Finding[]): boolean {
   const filesOfBuild = failure.input.explainedBy;
   if (filesOfBuild === undefined) return false;

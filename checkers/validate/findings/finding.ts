@@ -34,9 +34,9 @@ export function withAdvice(finding: Finding, advice: string): Finding {
 }
 
 /**
- * Moves a chart's warning back to the template that renders its object. Such a warning may be shown
- * in `values.yaml` or `_helpers.tpl`, but a pattern such as `--exclude templates/pod.yaml` must
- * still match it. Any other finding is returned unchanged.
+ * Moves a chart's warning from `values.yaml` or `_helpers.tpl` back to the template that renders
+ * the object. A pattern such as `--exclude templates/pod.yaml` can then match the warning. Any
+ * other finding is returned unchanged.
  */
 export function asInTemplate(finding: Finding): Finding {
   const { diagnostic, input, facts } = finding;
@@ -62,8 +62,7 @@ export function stopsCheck({ diagnostic, input }: Finding): boolean {
   // A `syntax` warning usually leaves the document readable. In a chart's output, it may be an
   // error that a filter has turned into a warning, and the document was then not read.
   if (diagnostic.code === 'syntax') return isError(diagnostic) || input.isChartOutput === true;
-  // An error that belongs to no object is in a kustomization itself, such as an unknown field, and
-  // stops its build.
+  // This is an error in a kustomization itself, such as an unknown field, which stops the build.
   return isError(diagnostic) && input.role === 'findings-only' && diagnostic.object === undefined;
 }
 
@@ -75,9 +74,8 @@ export function groupByMistake(findings: readonly Finding[]): Finding[][] {
   const countsByInput = new Map<Input, Map<string, number>>();
   const identify = ({ diagnostic, input }: Finding): string => {
     const key = deduplicationKeyOf(diagnostic);
-    // One input can have two different findings with the same key, such as a name that is both too
-    // long and malformed. To keep them apart, the findings of each input and key are numbered, and
-    // only those with the same number are grouped.
+    // One input can have two mistakes with the same key, such as a name that is both too long and
+    // malformed. `occurrence` numbers those findings, so that they stay in separate groups.
     const countsByKey = getOrCompute(countsByInput, input, () => new Map());
     const occurrence = (countsByKey.get(key) ?? 0) + 1;
     countsByKey.set(key, occurrence);
@@ -90,16 +88,16 @@ export function groupByMistake(findings: readonly Finding[]): Finding[][] {
 }
 
 /**
- * Identifies a mistake by its position and code. The message is used only as a last resort, because
- * it has the object's name, which each overlay may change.
+ * Identifies a mistake by its position and code. The message is only a last resort, because it has
+ * the object's name, which each overlay may change.
  */
 function deduplicationKeyOf({ file, range, severity, code, field, message }: Diagnostic): string {
   // A `not-built` without a field has a general cause, such as that kustomize is not installed. It
   // is reported once, and not for each kustomization.
   if (code === 'not-built' && !field) return message;
   if (range === undefined) return [file, code, field, message].join('\n');
-  // All missing fields of a map have the position of that map, so the last part of the field's
-  // path, such as `image`, tells them apart.
+  // All missing fields of a map have the map's position. The last key tells them apart: `image` for
+  // `spec.containers[0].image`.
   const missingKey = code === 'missing-field' ? field?.replace(/.*\./, '') : '';
   return [file, range.line, range.column, severity, code, missingKey].join('\n');
 }

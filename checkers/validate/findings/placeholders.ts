@@ -16,8 +16,8 @@ import { withFact } from './facts.js';
 export const dummyValue =
   /^<.*>$|<[\w-]+>|(?<![a-z])(?:change|replace)[ _-]?me(?![a-z])|^todo$|^your[ _-]/i;
 /**
- * Matches what a pipeline replaces: `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` and
- * `ref+vault://`.
+ * Matches a word with `$HOST`, `$(host)`, `__HOST__`, `#{host}`, `{{ host }}` or `ref+vault://`,
+ * which a pipeline replaces. `www.$HOST` matches, but `echo $HOST` does not.
  */
 export const variable = /^\S*(?:\$[A-Z(]|__\w+__|#\{|\{\{ *\w[^}]*\}\}|\bref\+\w+:)\S*$/;
 
@@ -32,14 +32,14 @@ const templateAction =
 /** A longer value is not tested for placeholders, because `variable` would take quadratic time. */
 const maxPlaceholderLength = 1000;
 
-/** Matches a placeholder without any text around it. */
+/** Matches a placeholder without any text around it: `$HOST`, but not `www.$HOST`. */
 const wholeValue =
   /^(?:\$\w+|\$\([^)]*\)|__\w+__|#\{[^}]*\}|<[^>]*>|\{[{%].*[%}]\}|ref\+\S+|(?:change|replace)[ _-]?me|todo)$/is;
 
 /**
- * Whether a value has a placeholder. With `mustBeWhole`, `$HOST` counts, but `www.$HOST` does not.
- * That option is for a field that needs a list or a map: `$HOST` could become one, but `www.$HOST`
- * always stays a string.
+ * Whether a value has a placeholder.
+ * @param mustBeWhole Set for a field that needs a list or a map. `$HOST` could become either, but
+ * `www.$HOST` always stays a string.
  */
 export const mayBeFilledIn = (text: string, { mustBeWhole = false } = {}): boolean =>
   (!mustBeWhole || wholeValue.test(text)) &&
@@ -55,15 +55,14 @@ export const withPlaceholderFact = (problem: Problem, diagnostic: Diagnostic): D
 /** Stands for an action's output. It is NUL, which no valid YAML contains. */
 const actionMarker = '\0';
 
-/** Whether a document's syntax error goes away once its actions and placeholders are filled in. */
+/** Whether a document's syntax error is caused by its actions or placeholders. */
 export function isBrokenByTemplate(document: ParsedDocument): boolean {
   const { text, error } = document;
   if (error === undefined) return false;
   const marked = blankPlaceholderLines(blankActionLines(markActions(text)));
   if (marked === text) return false;
-  // An action may print a value or nothing, so the document is parsed once with `0` for each
-  // action, and once with nothing. If the error disappears or moves to another line, the template
-  // has caused it.
+  // The template is the cause if the error disappears or moves to another line once the actions are
+  // filled in. An action may print a value or nothing, so both `0` and an empty text are tried.
   return ['0', ''].some((output) => {
     const filled = parseDocument({ ...document, text: marked.replaceAll(actionMarker, output) });
     return filled.error?.line !== error.line;

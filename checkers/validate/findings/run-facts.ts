@@ -1,7 +1,6 @@
-// Answers the questions of filters.ts that a finding alone cannot answer, because they depend on
-// the options or on the other files of the run. For example: does --exclude match the finding's
-// file, does Flux or Argo CD deploy that file, and does the baseline (the file of accepted
-// findings) have it? These answers are unrelated to the tags of facts.ts, which a finding carries.
+// Answers the questions of filters.ts that depend on the options or on the run's other files. For
+// example: does --exclude match the finding's file, and does a cluster deploy that file? `RunFacts`
+// is unrelated to the type `Fact` of facts.ts, which is a tag on one finding.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { getOrCompute } from '../../../runtime/collections.js';
@@ -63,8 +62,6 @@ export class RunFacts {
   /** Whether a built object has an error that it does not have in its own file. */
   isErrorOfOverlay({ diagnostic, input: { checkOrigin } }: Finding): boolean {
     if (!isError(diagnostic) || checkOrigin === undefined) return false;
-    // `checkOrigin` checks the object as its own file has it. Only a built object has that
-    // function.
     const withoutPatches = checkOrigin(this.#run.catalog, {});
     return !withoutPatches.diagnostics.some(
       ({ code, range }) => code === diagnostic.code && range?.line === diagnostic.range?.line,
@@ -149,10 +146,9 @@ export class RunFacts {
         pattern.matches({ ...finding, diagnostic: it }, this.#ignoreContext),
       );
     if (matchesHereOrInTemplate(finding, (it) => isMatched(it.diagnostic))) return true;
-    // A pattern names an object as kustomize outputs it, such as `prod-web`. While an editor has
-    // postponed the build, the finding has the written name `web`, so the estimated built names are
-    // tried too. All of them must match, or the build of another overlay would still report the
-    // finding.
+    // A pattern has an object's built name, such as `prod-web`. While an editor postpones the
+    // build, the finding has the written name `web`, so the estimated built names are tried too.
+    // Each built name must match, because an unmatched overlay would still report the finding.
     const names = (diagnostic.object && input.listBuiltNames?.(diagnostic.object)) ?? [];
     return names.length > 0 && names.every((object) => isMatched({ ...diagnostic, object }));
   }
@@ -169,8 +165,8 @@ export class RunFacts {
 }
 
 /**
- * Tests a finding where it is shown. If a chart's warning is shown in `values.yaml` or a helper, it
- * is also tested at the template that renders its object, so that the user may name either file.
+ * Tests a finding at its own file, and at the template that `asInTemplate` finds. The user may thus
+ * name either `values.yaml` or the template.
  */
 function matchesHereOrInTemplate(
   finding: Finding,
