@@ -3,12 +3,12 @@
 //
 // 1. It starts from values with which the chart is known to render, usually the defaults.
 // 2. It adds the edits of generated-values.ts, such as `ingress.enabled=true`. If Helm then fails,
-//    it bisects the edits, and keeps those that work.
+//    the edits are bisected, and those that work are kept.
 // 3. It checks the objects that earlier renderings did not have.
 // 4. It reports each mistake with a short `helm template --set …` command that reproduces it.
 //
-// The made-up values are only samples, and may be wrong for the chart. So only a mistake that no
-// sample can have caused is reported, such as an unknown field, and only as a warning.
+// The made-up values are only samples, and may be wrong for the chart. So a mistake is left out if
+// a sample may have caused it. The others, such as an unknown field, are reported as warnings.
 import { join } from 'node:path';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -79,20 +79,17 @@ const reportedCodes = ['unknown-field', 'wrong-type', 'unknown-kind', 'not-an-ob
 const isReportable = ({ code, fixes }: Diagnostic): boolean =>
   reportedCodes.includes(code) || (code === 'invalid-value' && fixes !== undefined);
 
-/**
- * Whether the chart itself has the faulty value, in its values or as literal text of a template.
- * That is so if the line at which the mistake is reported has no `{{`.
- */
-const isWrittenOut = ({ excerpt = [] }: Diagnostic): boolean =>
+/** Whether the reported line has the faulty value as literal text, without any `{{`. */
+const isAtLiteralLine = ({ excerpt = [] }: Diagnostic): boolean =>
   excerpt.some(({ mark, text }) => mark !== undefined && !text.includes('{{'));
 
 /**
- * Whether a mistake that has passed `isReportable` may still be a false alarm, now that it has been
- * placed at its cause. It may come from a value that no sample has filled in, or from a sample.
+ * Whether a placed mistake may come from a value that is still missing, or from a sample. This is a
+ * second filter after `isReportable`, because it needs the mistake's cause.
  */
-const mayComeFromSample = (placed: Diagnostic): boolean =>
+const mayBeFalseAlarm = (placed: Diagnostic): boolean =>
   hasFact(placed, 'from-missing-value') ||
-  (placed.code === 'invalid-value' && !isWrittenOut(placed));
+  (placed.code === 'invalid-value' && !isAtLiteralLine(placed));
 
 /**
  * Whether Helm has failed because a template misspells a value, includes an unknown named template,
@@ -101,7 +98,7 @@ const mayComeFromSample = (placed: Diagnostic): boolean =>
 const isWrongName = (failure: Failure, error: string, values: CaseValues): boolean =>
   failure.isMisspelled === true || missesBuiltInObject(error, values) || unknownHelper.test(error);
 
-/** Adds the command, and the fact by which findings/filters.ts makes the finding a warning. */
+/** Adds the command that reproduces a finding. The fact makes the finding a warning. */
 const asGenerated = (diagnostic: Diagnostic, command: string): Diagnostic =>
   withFact({ ...diagnostic, command }, 'from-generated-values');
 
@@ -117,8 +114,7 @@ export class AllTemplates {
 
   constructor(start: RenderedCase, capabilities: Capabilities, deps: Deps) {
     this.#start = start;
-    // All CRDs are claimed to exist, because a template such as a ServiceMonitor tests
-    // `.Capabilities`.
+    // All CRDs are claimed to exist, to enable the templates that test `.Capabilities` for one.
     this.#capabilities = { ...capabilities, hasCrd: () => true };
     this.#deps = deps;
     this.#templates = readTemplates(start.input.chart);
@@ -136,8 +132,8 @@ export class AllTemplates {
       const edits = listValueEdits(round, input.chart, values, this.#templates);
       const maxRenderings = this.#renderings.size + maxRenderingsPerRound;
       kept = await this.#keepRenderable(kept, edits, maxRenderings);
-      // Even without an edit, the output may be new if the chart looks up a CRD in `.Capabilities`,
-      // because the constructor has claimed that all CRDs exist.
+      // Even without an edit, a chart that tests `.Capabilities` may print new objects. Unlike in
+      // the first rendering, all CRDs now exist.
       const mayHaveNewOutput = kept.length > 0 || input.prepared.askedApis.names.length > 0;
       if (mayHaveNewOutput) this.#addObjects(await this.#render(kept), kept);
     }
@@ -186,10 +182,10 @@ export class AllTemplates {
   }
 
   /**
-   * Returns three guesses at the edits on which a line of a template depends, the smallest first:
-   * 1. Those that the lines nearby read, or the template's first `if`, which usually encloses it.
-   * 2. The same, and all booleans that the template reads.
-   * 3. All that the template reads.
+   * Guesses which edits the template line `at` depends on. Returns three sets, the smallest first:
+   * 1. The edits that are read near that line, or by the first `if`, which usually encloses it.
+   * 2. Set 1, plus each edit to `true` that the template reads.
+   * 3. All edits that the template reads.
    */
   #listRelevantSubsets(edits: Edits, at: Position | undefined): Edits[] {
     const { text = '', lines = [] } = this.#templates.find(({ file }) => file === at?.file) ?? {};
@@ -207,8 +203,8 @@ export class AllTemplates {
   }
 
   /**
-   * Describes a rendering with generated values. A value that is still missing causes no error
-   * (`isPartial`), and no warning that the chart was not checked (`isOptional`).
+   * Returns the case of a rendering with generated values. In it, a missing value causes neither an
+   * error (`isPartial`) nor a warning that the chart was not checked (`isOptional`).
    */
   #caseOf({ run }: ChartRendering): ChartCase {
     return {
@@ -239,12 +235,12 @@ export class AllTemplates {
     // The chart is rendered without a dependency or without its parent, which may be the cause.
     if (this.#start.chartCase.lacksChart === true && mayNeedOtherChart(error, chartCase.run.chart))
       return;
-    // The other types, such as an old Helm or an invalid values file, are no mistakes of a
-    // template.
-    if (explanation.type !== 'bad-output' && explanation.type !== 'failed') return;
-    // Output that is invalid YAML (`bad-output`) is always the template's fault. Any other failure
-    // may come from the sample, unless the template uses a wrong name.
-    if (explanation.type === 'failed' && !isWrongName(explanation, error, values)) return;
+    // Only invalid YAML (`bad-output`) and a wrong name are blamed on the template. Any other
+    // failure may come from the sample, an old Helm or an invalid values file.
+    const isTemplateAtFault =
+      explanation.type === 'bad-output' ||
+      (explanation.type === 'failed' && isWrongName(explanation, error, values));
+    if (!isTemplateAtFault) return;
 
     const at = this.#locate(error);
     const guesses = this.#listRelevantSubsets(kept, at).map((it) => [...it, ...culprit]);
@@ -263,8 +259,8 @@ export class AllTemplates {
       line,
       selected.nameOf,
     );
-    // If the template has printed invalid YAML, the first mistake in that output replaces Helm's
-    // message, which has no line in the template.
+    // For invalid YAML, Helm's message names no line of the template. So the first mistake in the
+    // template's output is reported instead.
     checks.addFinding(chartCase, failure, async (_, catalog) => {
       const found =
         explanation.type === 'bad-output'
@@ -291,8 +287,8 @@ export class AllTemplates {
   }
 
   /**
-   * Keeps those of an object's mistakes that are new and that no sample can have caused. Each gets
-   * its place, and a command that reproduces it.
+   * Places an object's mistakes, and adds to each the command that reproduces it. A mistake is
+   * dropped if it has been found before, or if it may be a false alarm.
    */
   async #placeMistakes(
     { input, template, edits }: GeneratedObject,
@@ -303,7 +299,7 @@ export class AllTemplates {
     for (const found of result.diagnostics.filter((it) => this.#recordIfNew(it))) {
       const placedResult = await input.place?.({ ...result, diagnostics: [found] }, catalog);
       const placed = placedResult?.diagnostics[0];
-      if (placed === undefined || mayComeFromSample(placed)) continue;
+      if (placed === undefined || mayBeFalseAlarm(placed)) continue;
       const hasMistake = ({ file, document }: SourceField): boolean =>
         file === template &&
         checkDocument(input.name, document, catalog, { isListed: true }).diagnostics.some(
@@ -320,7 +316,7 @@ export class AllTemplates {
     return { ...result, diagnostics };
   }
 
-  /** Records a reportable error that no rendering has shown before, and returns whether it did. */
+  /** Returns true for a reportable error that no rendering has shown before, and records it. */
   #recordIfNew(found: Diagnostic): boolean {
     const { foundMistakes } = this.#deps.checks;
     // A generated map has the keys `sample-a` and `sample-b`, which show one mistake twice.
@@ -331,8 +327,8 @@ export class AllTemplates {
   }
 
   /**
-   * Returns a short `helm template` command that reproduces a mistake. It has the first of
-   * `guesses` that still shows the mistake, or else all edits.
+   * Returns a short `helm template` command that reproduces a mistake. The command sets the first
+   * of `guesses` that still shows the mistake, or else `all`.
    */
   async #findCommand(
     guesses: readonly Edits[],

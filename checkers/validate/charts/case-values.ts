@@ -39,8 +39,8 @@ import { listValuePaths } from './template-text.js';
 interface ValuesSource {
   readonly content: SourceField;
   /**
-   * For a subchart's defaults, its key in the parent's values, such as `['redis']`. Otherwise
-   * empty.
+   * The path of the source below `.Values` of the top chart. It is empty, except for the defaults
+   * of a subchart, where it is a path such as `['redis']`.
    */
   readonly prefix: FieldPath;
   readonly isDefault: boolean;
@@ -49,8 +49,8 @@ interface ValuesSource {
 }
 
 /**
- * A scalar, a list or a map in the values. A map is as one source has it, and is not merged with
- * the maps that other sources have at the same path.
+ * A scalar, a list or a map in the values. A map comes from a single source: unlike in Helm, it is
+ * not merged with the maps of other sources.
  */
 export interface ChartValue {
   /** The path below `.Values` of the top chart. */
@@ -62,8 +62,8 @@ export interface ChartValue {
 }
 
 /**
- * Whether a value has a placeholder such as `${NAME}`, so that its real content is not known. In a
- * chart's defaults, such a text is literal, as in a shell script.
+ * Whether a value's real content is unknown, because it has a placeholder such as `${NAME}`. This
+ * never applies to a default, where such a text is literal, for example as part of a shell script.
  */
 export const isUnknown = (it: ChartValue | undefined): boolean =>
   it?.isDefault === false && hasPlaceholder(it.value);
@@ -111,7 +111,7 @@ export class CaseValues {
     );
   }
 
-  /** The documents of the values files. */
+  /** The documents of the values files, including the values.yaml of each chart. */
   get files(): SourceField[] {
     return this.#sources.filter(({ isInline }) => !isInline).map(({ content }) => content);
   }
@@ -185,8 +185,7 @@ export class CaseValues {
 
   /**
    * Returns the existing value that a path probably misspells, such as `image` for `imgae.tag`. A
-   * path is not misspelled if any of the chart's values files (`knownValuesFiles`) sets it, even
-   * one that this case does not use.
+   * path that one of `knownValuesFiles` sets is no typo, even if this case does not use that file.
    */
   findIntended(path: FieldPath): ChartValue | undefined {
     const missingKeyIndex = path.findIndex(
@@ -205,15 +204,14 @@ export class CaseValues {
   }
 
   /**
-   * Returns the first value along a path whose type differs from the default's, as `image: nginx`
-   * does if the default is a map with `image.tag`.
+   * Returns the first value along a path that has the wrong type, such as `image: nginx` for
+   * `image.tag`. A type is wrong if it differs from the default's, or if the path needs a map.
    */
   findRetyped(path: FieldPath): ChartValue | undefined {
     for (const end of path.keys()) {
       const partOfPath = path.slice(0, end + 1);
       const actual = this.find(partOfPath);
       const defaultValue = this.find(partOfPath, { isDefault: true })?.value ?? null;
-      // The path cannot continue below anything but a map, whether or not there is a default.
       const isNonMapAncestor = end < path.length - 1 && !isJsonObject(actual?.value ?? {});
       const hasOtherType =
         defaultValue !== null && jsonKind(actual?.value) !== jsonKind(defaultValue);
@@ -255,8 +253,8 @@ interface Scope {
 const maxSubchartDepth = 4;
 
 /**
- * Returns a chart, followed by its subcharts and theirs in turn, except for those in archives. The
- * subcharts of a chart that is nested deeper than `maxSubchartDepth` are left out.
+ * Returns a chart, followed by its subcharts, recursively. Subcharts in archives are left out. The
+ * recursion stops at a chart that is nested deeper than `maxSubchartDepth`.
  * @param prefix The path of the chart's own values, which is empty for the top chart.
  */
 export function listScopes(chart: string, prefix: FieldPath): Scope[] {

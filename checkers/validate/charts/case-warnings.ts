@@ -21,8 +21,8 @@ export function findRepeatedObjects(
   { run, manifests }: ChartRendering,
   nameOf: Namer,
 ): Diagnostic[] {
-  // Hooks are left out, because a hook may have the same name as an object of the release. So are
-  // objects without a name, such as those with `generateName`.
+  // A hook is left out, because it may have the same name as an object of the release. An object
+  // without a name, such as one with `generateName`, is left out too.
   const installed = manifests.filter(
     ({ object }) =>
       getString(object, 'metadata', 'name') !== '' &&
@@ -71,8 +71,8 @@ function findNameLine(written: SourceField, outlines: ChartOutlines): TemplateLi
 
 /**
  * Warns about an annotation such as `helm.sh/hook: pre-instal`, for which Helm drops the object.
- * Helm names only the hook, so the warning is at the first template line that has the annotation
- * with that name, or else at Chart.yaml.
+ * Helm does not say which template has the hook, so the templates are searched for the annotation.
+ * The warning is at the first matching line, or else at Chart.yaml.
  */
 export const findUnknownHooks = (
   { run, unknownHooks = [] }: ChartRendering,
@@ -89,8 +89,8 @@ export const findUnknownHooks = (
   });
 
 /**
- * Warns about each dependency that `validate` could render the chart with, but for which the user's
- * own `helm dependency build` would fail, as when Chart.lock is out of date.
+ * Warns about each dependency that the user's `helm dependency build` would refuse, as when
+ * Chart.lock is out of date. `validate` itself can still render such a chart.
  */
 export const findRefusedDependencies = (
   outdated: readonly OutdatedDependency[],

@@ -26,7 +26,7 @@ export interface ChartCase {
    * them.
    */
   readonly isPulled?: boolean;
-  /** If the case is an entry of `helmCharts`, the kustomization in whose build it is rendered. */
+  /** The kustomization whose build renders the case. Only an entry of `helmCharts` has one. */
   readonly tree?: Tree | undefined;
   /**
    * Whether the repository also installs the chart with values that this case does not have, as an
@@ -34,8 +34,8 @@ export interface ChartCase {
    */
   readonly hasUnknownValues?: boolean;
   /**
-   * Whether an argument or --each-values names the chart, unlike a chart that `validate .` finds.
-   * Only then does the user get a warning if the case cannot be checked.
+   * Whether to warn the user if the case cannot be checked. An argument or --each-values must name
+   * the chart. For a file such as `values-prod.yaml`, an argument must name the file itself.
    */
   readonly isRequested: boolean;
   /**
@@ -44,16 +44,16 @@ export interface ChartCase {
    */
   readonly isPartial?: boolean;
   /**
-   * If the case is a file such as `values-prod.yaml`, the chart's other files with names of that
-   * form. The user may pass one of them to Helm first, such as `values-common.yaml`.
+   * The files that the user may pass to Helm before the case's own, such as `values-common.yaml`.
+   * Only the case of a file such as `values-prod.yaml` has any.
    */
   readonly otherPartialFiles?: readonly string[];
   /**
-   * For a partial case, all values files in the chart. If a template reads a key that this case
-   * lacks, but that one of these files sets, the key is not taken for a typo.
+   * All values files in the chart. A key that one of them sets is not taken for a typo when a
+   * template reads it. Only a partial case has this list.
    */
   readonly knownValuesFiles?: readonly string[] | undefined;
-  /** Whether to skip the case silently if it needs values, because other cases check the chart. */
+  /** Whether to skip the case silently if it needs values, as when other cases check the chart. */
   readonly isOptional?: boolean;
   /**
    * Whether the case is rendered without a chart that may supply named templates or values: a

@@ -2,9 +2,9 @@
 // object becomes an `Input`, whose two functions the run calls later:
 //
 // 1. `check` finds the mistakes in Helm's output, such as the invalid `type: Clusterip`.
-// 2. `place` moves each of them to its cause, such as `service.type` in values.yaml or a line of a
-//    template. This is a separate step because it may run Helm again. It also adds facts, which are
-//    the tags by which findings/filters.ts drops or downgrades a finding.
+// 2. `place` moves each mistake to its cause, such as `service.type` in values.yaml or a line of a
+//    template. This is a separate step because it may run Helm again. `place` also adds the facts
+//    by which findings/filters.ts drops or downgrades a finding.
 //
 // A case is one chart with one set of values, and its `owner` is the HelmRelease or the Application
 // that deploys it.
@@ -87,8 +87,8 @@ interface ChartObject {
    */
   readonly document: ParsedDocument;
   /**
-   * If kustomize has changed the object, returns the origin of a field of `document`: an edit such
-   * as a patch, or a field of `written`.
+   * Returns the origin of a field of `document`: an edit such as a patch, or a field of `written`.
+   * Only an object that has passed through kustomize has this function.
    */
   readonly trace?: (path: FieldPath) => Trace;
 }
@@ -102,8 +102,8 @@ export class ChartChecks {
   /** The keys (`mistakeKeyOf`) of the mistakes so far, which --all-templates must not repeat. */
   readonly foundMistakes = new Set<string>();
   /**
-   * Caches the results of valid objects by their text, because cases share most objects. Custom
-   * resources are left out, because their results depend on which CRDs have been loaded.
+   * Caches the results of valid objects by their text, because cases share most objects. Only
+   * built-in kinds are cached. The result for any other kind depends on the CRDs loaded so far.
    */
   readonly #validObjects = new Map<string, FileResult>();
   #helmVersion: Promise<number> | undefined;
@@ -149,8 +149,8 @@ export class ChartChecks {
     const { owner } = chartCase;
     if (owner === undefined) return;
     const { provenance } = this.#deps;
-    // A document that could not be read as an object has not reached the post-renderers, so it is
-    // checked as Helm has printed it.
+    // The post-renderers get only the documents that could be read as objects. The other documents
+    // are checked as Helm has printed them.
     const readable = new Set(output.manifests.map(({ written }) => written?.document));
     this.addDocuments(
       chartCase,
@@ -183,15 +183,15 @@ export class ChartChecks {
     owner: KubeObject | undefined,
   ): void {
     // A tree records each `helmCharts` field as a build blocker, because building it runs Helm.
-    const selected = trees.find(({ tree }) =>
+    const withCharts = trees.find(({ tree }) =>
       tree.buildBlockers.some(({ at }) => fieldNameOf(at) === 'helmCharts'),
     );
-    if (selected === undefined) return;
-    const placement = new Placement(selected, this.#deps.selected.nameOf);
+    if (withCharts === undefined) return;
+    const placement = new Placement(withCharts, this.#deps.selected.nameOf);
     const objects = manifests.flatMap(
       ({ object, written: origin, helmRun: run }): ChartObject[] => {
         if (origin === undefined || run === undefined) return [];
-        const chartCase = this.caseOfEntry(run, selected.tree, owner);
+        const chartCase = this.caseOfEntry(run, withCharts.tree, owner);
         const trace = (path: FieldPath): Trace => placement.trace({ object, origin }, path);
         return [{ chartCase, written: origin, document: toDocument(object), trace }];
       },
@@ -218,15 +218,15 @@ export class ChartChecks {
       const { chartCase, written } = object;
       this.#markRendered(chartCase);
       this.#deps.results.usedTemplates.add(realPathOf(written.file));
-      // The report counts an object once, however many cases render it. The name may differ between
-      // cases, so `objectId` has the template, the kind and a number, as for its second Service.
+      // `objectId` lets the report count an object once, however many cases render it. Names may
+      // differ between cases, so the ID says, for example, "the second Service of this template".
       const templateAndKind = `${written.file}\n${getString(written.value, 'kind')}`;
       const ordinal = (counts.get(templateAndKind) ?? 0) + 1;
       counts.set(templateAndKind, ordinal);
       const input = this.#createInput(object, {
         objectId: `${templateAndKind}\n${ordinal}`,
-        // Only --all-templates passes `adapt`. It adds to `foundMistakes` itself, after it has
-        // looked there to see whether a mistake is new.
+        // Only --all-templates passes `adapt`. That mode reads `foundMistakes` to see whether a
+        // mistake is new, so it must record the mistake itself.
         recordsMistakes: adapt === undefined,
       });
       const adapted = adapt === undefined ? input : adapt(input, written);
@@ -291,8 +291,8 @@ export class ChartChecks {
 
   /**
    * Checks one document, without placing its mistakes.
-   * @param problems Receives the `Problem` behind each diagnostic that is about a field. Unlike the
-   *   diagnostic, it has the field's path as a list of keys.
+   * @param problems Receives the `Problem` behind each diagnostic that is about a field. Only the
+   *   `Problem` has the field's path as a list of keys.
    */
   #check(
     name: string,
@@ -320,8 +320,8 @@ export class ChartChecks {
   }
 
   /**
-   * Moves a diagnostic from Helm's output to its cause. The result has a second diagnostic if the
-   * mistake only shows that the chart needs values: the warning that the chart was not checked.
+   * Moves a diagnostic from Helm's output to its cause. If the chart only needs values, the result
+   * may also have the warning that the chart was not checked.
    */
   async #place(
     found: Diagnostic,
@@ -407,9 +407,9 @@ export class ChartChecks {
   }
 
   /**
-   * After Helm has failed with "YAML parse error" for the template `file`, finds and places the
-   * first mistake in that template's output. The marked copy of the chart supplies the output,
-   * because it is rendered with --debug, which also prints invalid YAML.
+   * Finds and places the mistake behind Helm's "YAML parse error" for the template `file`. The
+   * output comes from the marked copy of the chart. That copy is rendered with --debug, which makes
+   * Helm print invalid YAML too.
    */
   async findUnreadable(
     chartCase: ChartCase,
@@ -427,8 +427,8 @@ export class ChartChecks {
       const found = this.#check(file, document, catalog, {}, problems).diagnostics.filter(
         (it) => isError(it) && ['syntax', 'wrong-type', 'not-an-object'].includes(it.code),
       );
-      // After a syntax error, the check guesses a repair and goes on. So only the error at which
-      // the parser has stopped is certain, and it is preferred.
+      // The error at which the parser has stopped is preferred, because only that one is certain.
+      // The check finds further errors by guessing a repair and going on.
       const syntax = found.filter(({ code }) => code === 'syntax');
       const first =
         syntax.findLast(({ range }) => range?.line === document.error?.line) ??

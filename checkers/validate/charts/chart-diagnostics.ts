@@ -1,9 +1,9 @@
-// The user never sees Helm's output, so a position in it is of no use. Other files find the cause
-// of a mistake in that output, and the functions here rewrite its diagnostic to point at the cause:
-// `atTemplate` at a line of a template, and `atValue` at a value, such as `type: Clusterip` in
-// values.yaml. They also choose the lines that the report quotes (the excerpt), without showing
-// credentials. The functions at the end handle repeated YAML keys, and mistakes that are found
-// several times.
+// Moves a diagnostic from Helm's output, which the user never sees, to a cause that the caller has
+// found. `atTemplate` points at a line of a template. `atValue` points at a value, such as
+// `type: Clusterip` in values.yaml. Both choose the lines that the report quotes (the excerpt),
+// without showing credentials.
+//
+// The functions at the end handle repeated YAML keys, and mistakes that are found several times.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -21,9 +21,8 @@ import { textOf, type TemplateLine } from './template-text.js';
 export type Namer = (file: string) => string;
 
 /**
- * A `Locator` finds the range and the excerpt of a field. It calls this function to ask whether
- * another document of the same file is a Secret, which would make it hide more of the excerpt. The
- * answer is always no, so only the document with the mistake decides what is hidden.
+ * Tells a `Locator` that no other document of the file is a Secret. So only the document with the
+ * mistake decides how much of an excerpt is hidden.
  */
 const isInSecretFile = (): boolean => false;
 
@@ -97,8 +96,7 @@ export function atValue(
     isCredentialKey(fieldNameOf(at)) ||
     (output !== undefined && holdsSecret(output.text, isInSecretFile));
   if (isSecret) return placed;
-  // The locator has derived these fixes for the values file. Each is offered only if the check of
-  // the rendered object has offered the same fix.
+  // A fix for the values file is offered only if the rendered object has a fix with the same title.
   const confirmedFixes = fixes
     .filter(({ title }) => diagnostic.fixes?.some((it) => it.title === title))
     .map((fix) => withLineBreaksOf(readText(at.file), fix));
@@ -113,9 +111,9 @@ export function atValue(
 const flowCollection = /[{[].*,/;
 
 /**
- * Removes the lines of an excerpt that may show another value, which could be a credential. Of the
- * lines around the faulty one (which has the `mark`), only keys without a value remain, such as
- * `service:`. If the faulty line itself has several values, there is no excerpt.
+ * Removes the lines of an excerpt that may show another value, which could be a credential. What
+ * remains is the faulty line, which has the `mark`, and keys without a value, such as `service:`.
+ * If the faulty line itself has several values, there is no excerpt.
  */
 function withoutOtherValues(excerpt: Diagnostic['excerpt'] = []): Diagnostic['excerpt'] {
   const shown = excerpt.filter(({ mark, text }) =>
@@ -126,7 +124,7 @@ function withoutOtherValues(excerpt: Diagnostic['excerpt'] = []): Diagnostic['ex
 
 /**
  * Turns the error for a repeated YAML key into a warning, because Helm keeps the last value and the
- * object is still valid. The message is replaced, because it names a line of Helm's output.
+ * object is still valid. The original message is dropped, because it names a line of Helm's output.
  */
 export const toRepeatedKeyWarning = (found: Diagnostic): Diagnostic => ({
   ...found,

@@ -1,12 +1,12 @@
 // Reports a chart that could not be rendered with one set of values (a case). helm-failure.ts
-// interprets Helm's error, and this file adds one of two results to the report:
+// interprets Helm's error, and this file usually adds one of two results to the report:
 //
 // - An error, at the value or the template line that causes the failure.
 // - An entry under "Not checked", if the failure need not be a mistake. For example,
 //   `required "host is needed"` is meant to fail with the chart's defaults alone.
 //
-// It also reports a missing values file and a failed post-renderer. Both are mistakes of the case's
-// `owner`, which is the HelmRelease or the Application that deploys it.
+// A missing values file and a failed post-renderer are reported here too. Both are mistakes of the
+// `owner`, which is the HelmRelease or the Application that deploys the case.
 import { basename, join } from 'node:path';
 import {
   stringOrEmpty,
@@ -59,17 +59,15 @@ export class ChartFailures {
     this.#checks = checks;
   }
 
-  /**
-   * Reports that Helm has failed with the error `text` for a kustomization's `helmCharts` entry.
-   */
+  /** Reports that Helm has failed for an entry of `helmCharts`. `text` is Helm's error. */
   addFailure({ run, text }: { run: HelmRun; text: string }, tree: Tree | undefined): void {
     this.addFailedCase(this.#checks.caseOfEntry(run, tree), { error: text });
   }
 
   /**
    * Reports that Helm has failed for a case.
-   * @param isAborted Whether Helm has timed out or crashed, as in an endless loop. Its error then
-   *   names no cause, so it is never excused as a missing value.
+   * @param isAborted Whether Helm has timed out or crashed, as in an endless loop. The error then
+   *   names no cause, so the failure is never excused as a missing value.
    */
   addFailedCase(
     chartCase: ChartCase,
@@ -100,9 +98,8 @@ export class ChartFailures {
         this.#addBadOutput(chartCase, explanation);
         return;
       case 'failed':
-        // The failure is not reported if it may come from rendering the chart without a dependency
-        // or without its parent chart (`lacksChart`). A missing dependency has a warning of its
-        // own, and a chart with a parent is also checked as a part of that parent.
+        // Nothing is reported if the cause may be an absent dependency or parent chart. An absent
+        // dependency has a warning of its own. A chart with a parent is also checked through it.
         if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
         if (!isAborted && mayPassWithFurtherValues(explanation, chartCase)) {
           this.#checks.unchecked.addNotRendered(run.chart, new NeedsValues(), chartCase);
@@ -134,8 +131,8 @@ export class ChartFailures {
   }
 
   /**
-   * Reports an error, unless the case's owner comes from a parent chart, and one of that chart's
-   * empty defaults is the cause. See empty-defaults.ts. The case is then listed as not checked.
+   * Reports an error, or lists the case as not checked if an empty default is the cause. Such a
+   * default belongs to the chart that has rendered the case's owner. See empty-defaults.ts.
    */
   #addUnlessFromEmptyDefault(
     chartCase: ChartCase,
@@ -150,10 +147,7 @@ export class ChartFailures {
     );
   }
 
-  /**
-   * Places a failure at its value if that is known, or else at the template's line or at
-   * Chart.yaml.
-   */
+  /** Uses the first of these places that is known: the value, the template's line, Chart.yaml. */
   #placeFailure({ message, line, at }: Failure, { chart }: HelmRun): Diagnostic {
     const { nameOf } = this.#deps.selected;
     const file = nameOf(join(chart, 'Chart.yaml'));
@@ -177,8 +171,8 @@ export class ChartFailures {
       stringOrEmpty(value).endsWith(basename(file));
     const [path = ['spec']] = findPaths(chartCase.owner?.['spec'], ['spec'], namesFile);
     const message = `the values file ${this.#deps.selected.nameOf(file)} does not exist`;
-    // A pipeline may create a file that Git ignores, or fill in a name such as
-    // `values-${ENV}.yaml`, before it deploys. So neither is a mistake.
+    // The file may exist at deployment. A pipeline may create a file that Git ignores, or fill in a
+    // name such as `values-${ENV}.yaml`.
     if (isIgnoredByGit(file) || hasPlaceholder(file))
       this.#checks.unchecked.addNotRendered(
         chartCase.run.chart,

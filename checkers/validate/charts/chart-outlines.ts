@@ -1,7 +1,7 @@
 // Finds the template line that has printed a line of Helm's output, for any template of one chart.
 // template-outline.ts does the search, by comparing the indentation structure (the outline) of the
-// template with that of the output. This file reads the templates for it, looks up the helpers
-// (named templates) that they include, and caches the outlines.
+// template with that of the output. This file reads the templates, looks up the helpers that they
+// include, and caches the outlines.
 import { getOrCompute } from '../../../runtime/collections.js';
 import { readText } from '../../repository/files/source-files.js';
 import { isArchive } from '../../repository/model/project-format.js';

@@ -5,11 +5,11 @@
 //    field: `type: {{ .Values.service.type }}`.
 // 2. The values that resemble the field are suspects (suspected-values.ts), such as `service.type`.
 // 3. Helm renders the chart with one suspect changed. If the faulty line changes too, that value is
-//    the cause. If no suspect passes this test, the cause is the template line.
+//    the cause. If no suspect passes this test, the cause is the template line or a helper.
 //
-// The result also says whether the line reads an empty value or a placeholder, because the caller
-// may then excuse the error. An action is Go's term for `{{ … }}`, and a helper is a named
-// template.
+// A value of the wrong type is blamed without steps 2 and 3. The result also says whether the line
+// reads an empty value or a placeholder, because the caller may then excuse the error.
+// An action is Go's term for `{{ … }}`, and a helper is a named template.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -51,21 +51,21 @@ export interface Cause {
   /** The value at fault, if there is one. */
   readonly value?: ChartValue | undefined;
   /**
-   * Set if the mistake comes from a value that is `empty`, or whose real content is `unknown`
-   * because it has a placeholder such as `${NAME}`.
+   * What is wrong with the values that the line reads, if anything. One of them is `empty`, or its
+   * real content is `unknown` because of a placeholder such as `${NAME}`.
    */
   readonly input?: 'empty' | 'unknown' | undefined;
 }
 
 /**
- * Matches an action that may read a value without naming it: through a helper, a variable such as
- * `$host`, or the context of `with` or `range`, as in `{{ .host }}`.
+ * Matches an action that may read a value without naming it, such as `{{ include "host" . }}`,
+ * `{{ $host }}`, or `{{ .host }}` inside a `with`. It does not match `{{ .Values.host }}`.
  */
 const indirectInput = /\{\{[^}]*(?:\b(?:include|template|tpl)\b|\$\w|[\s(]\.(?![A-Z]))/;
 
 /**
- * Matches a line that reads only `.Chart` or `.Release`. If its output is empty, as for the typo
- * `.Chart.name`, no missing value is the cause. `.Chart.AppVersion` is excepted, as it is optional.
+ * Matches a line that reads only `.Chart` or `.Release`, such as `app: {{ .Chart.name | quote }}`.
+ * No missing value can make such a line empty. The optional `.Chart.AppVersion` is not matched.
  */
 const onlyBuiltInMember =
   /^[^{]*\{\{-? *\$?\.(?:Chart|Release)\.(?!AppVersion)\w+(?: *\| *quote)? *-?\}\}[^{]*$/;
@@ -113,8 +113,8 @@ export class ChartPlacement {
     const output = findOutputLine(documents, mistake.written, mistake.line);
     if (output === undefined) return this.#guessCauseFromField(mistake);
 
-    // A line of the output has its key either from a line of the template, or from an action such
-    // as `toYaml`, which inserts whole lines.
+    // The key of the faulty line is either written in the template (`keyLine`), or inserted by an
+    // action such as `toYaml`.
     const keyLine = output.document.sources[output.index];
     const action = findInsertingAction(output);
     if (action !== undefined && isMisindented(action, output, mistake.problem))
@@ -125,8 +125,8 @@ export class ChartPlacement {
     const input = await this.#findMissingInput(mistake, output, line);
     const value =
       this.#findValueOfWrongType(line) ?? (await this.#findCausingValue(mistake, output, line));
-    // The search below is for text that a helper adds to a field's content. It is skipped if an
-    // action has printed the whole line, because that action is then the best known place.
+    // If an action has inserted the whole line, that action is the best known place. The search
+    // below finds only text that a helper adds to a field's content.
     if (value !== undefined || isInsertedLine(output)) return { line, value, input };
 
     // No value is at fault, so the mistake is in the line or in a helper that it includes.
@@ -144,8 +144,8 @@ export class ChartPlacement {
   }
 
   /**
-   * Decides whether an empty value, or one with a placeholder, causes the mistake. An empty value
-   * is blamed unless a test rendering with a sample in its place prints the same faulty line.
+   * Decides whether an empty value, or one with a placeholder, causes the mistake. The guess
+   * `empty` is withdrawn if a test rendering with samples still prints the faulty line.
    */
   async #findMissingInput(
     mistake: OutputMistake,
@@ -194,10 +194,7 @@ export class ChartPlacement {
     );
   }
 
-  /**
-   * Returns a value that the line reads, and whose type differs from that of its default. A null
-   * does not count, because it is treated as an empty value.
-   */
+  /** Returns a value of the wrong type that the line reads. A null counts as empty instead. */
   #findValueOfWrongType(line: TemplateLine): ChartValue | undefined {
     return this.values
       .listPathsIn(textOf(line), line.template)
@@ -219,8 +216,7 @@ export class ChartPlacement {
     if (values.some(isUnknown)) return 'unknown';
     const readsEmpty = values.some((it) => isEmpty(it?.value ?? null));
     const hasFallback = /\bdefault\b/.test(textOf(line));
-    // With `| default "a"`, an empty value prints the fallback, so only the field's content can
-    // tell.
+    // With `| default "a"`, an empty value proves nothing, so the field's content decides below.
     if (readsEmpty && !hasFallback) return 'empty';
     if (problem === undefined) return undefined;
     const printing = { line, isInserted: isInsertedLine(output), readsEmpty };
@@ -261,8 +257,8 @@ export class ChartPlacement {
       const lines = await render(this.values.withValue([...path, newKey], probe));
       return lines.some((it) => it.includes(probe));
     }
-    // A scalar is replaced. The faulty line is counted, because the output may have equal lines
-    // that come from other values. An empty output proves nothing, because Helm may have failed.
+    // A scalar is replaced, and the faulty line must then occur less often. Equal lines from other
+    // values may remain. An empty output proves nothing, because Helm may have failed.
     const changed = await render(this.values.withValue(path, otherThan(value, probe)));
     const countFaulty = (lines: readonly string[]): number =>
       lines.filter((it) => it === document.lines[index]).length;
@@ -310,9 +306,8 @@ function suggestsEmptyValue(
   if (!isEmpty(content ?? null)) return readsEmpty || indirectInput.test(templateText);
   // The field exists but is empty, and an action has printed it.
   if (content !== undefined) return true;
-  // The field is missing. Other values could add it if an action prints whole lines here, if the
-  // template has its key, as inside an `if`, or if its parent is null because nothing was printed
-  // below it.
+  // The field is missing. Other values could add it in three cases: an action inserts whole lines
+  // here, the template has the key (as inside an `if`), or nothing was printed below the parent.
   const hasKeyInTemplate = templateText.includes(`${String(path.at(-1))}:`);
   const isParentNull = memberAt(object, parentOf(path)) === null;
   return isInserted || hasKeyInTemplate || isParentNull;

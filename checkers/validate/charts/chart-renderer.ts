@@ -7,7 +7,7 @@
 //   `ci/ha-values.yaml` and `values-prod.yaml`. See `renderLocalCharts`, which runs last.
 //
 // The output goes to chart-checks.ts, and a failure to chart-failures.ts. If the user has named
-// only some files (the selected files), a case is checked only if one of them affects it.
+// only some files, a case is checked only if one of these selected files affects the case.
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { append } from '../../../runtime/collections.js';
@@ -110,14 +110,13 @@ export class ChartRenderer {
   readonly capabilities: Capabilities;
   readonly #deps: ChartRendererDeps;
   /**
-   * The charts to which a delivery or a kustomization's `helmCharts` gives values. They are not
-   * checked with their defaults alone, because the repository does not install them that way.
+   * The charts to which a delivery or a kustomization's `helmCharts` gives values. Their defaults
+   * alone are not a case, because the repository does not install them that way.
    */
   readonly #declared = new Set<string>();
   /**
-   * The local charts that a HelmRelease takes from a tag or a commit. That version may differ from
-   * the working copy, so the working copy is not rendered with the HelmRelease's values. Those
-   * values may still override a faulty default.
+   * The local charts that a HelmRelease takes from a tag or a commit. The working copy may differ,
+   * so it is not rendered with the HelmRelease's values. Such a chart counts as `hasUnknownValues`.
    */
   readonly #pinned = new Set<string>();
   /** The charts whose own cases have been handled. */
@@ -174,9 +173,9 @@ export class ChartRenderer {
   }
 
   /**
-   * Renders the case of a delivery. A release that no selected file affects is not checked. It is
-   * still rendered if the chart's templates have Flux or Argo CD objects, because a selected file
-   * may affect what those deploy.
+   * Renders the case of a delivery. The case is checked only if a selected file affects it. A chart
+   * whose templates have Flux or Argo CD objects is always rendered, because a selected file may
+   * affect what those objects deploy.
    */
   async #renderRelease(
     release: Release,
@@ -185,8 +184,7 @@ export class ChartRenderer {
   ): Promise<CaseResult> {
     const { selected, provenance, survey } = this.#deps;
     const { name, namespace, owner, values, workspace } = release;
-    // A downloaded chart is used unpacked, because finding the cause of a mistake needs its
-    // templates.
+    // A downloaded chart is used unpacked, so that a mistake can be traced to its template.
     const pulled = release.downloads.chart;
     const chart =
       pulled === undefined ? resolve(release.displayPath) : realPathOf(pulled.directory);
@@ -214,7 +212,7 @@ export class ChartRenderer {
       namespace: owner.metadata.namespace,
       name: owner.metadata.name ?? '',
     });
-    const chartCase = {
+    const description = {
       name: label,
       owner,
       isRequested: selected.isNamed(chart),
@@ -224,15 +222,15 @@ export class ChartRenderer {
     const missingFile = files.find(({ location }) => location !== undefined)?.file;
     if (missingFile !== undefined) {
       const run = { chart, path: release.chart, args: [], values: [] };
-      if (isAffected) this.#deps.failures.addMissingValues({ ...chartCase, run }, missingFile);
+      if (isAffected) this.#deps.failures.addMissingValues({ ...description, run }, missingFile);
       return { output: noOutput };
     }
-    return this.#renderCase(chartCase, input, deployer, { isChecked: isAffected });
+    return this.#renderCase(description, input, deployer, { isChecked: isAffected });
   }
 
   /**
-   * Renders a chart whose templates have Flux or Argo CD objects, and that no delivery installs,
-   * such as an app of apps. There is one result for each complete values file, or else one for the
+   * Renders a chart such as an app of apps: its templates have Flux or Argo CD objects, and no
+   * delivery installs it. There is one result for each complete values file, or else one for the
    * defaults. The caller treats each result as the entrypoint of a separate cluster.
    */
   async renderEntrypoint(chart: string): Promise<Rendering[]> {
@@ -240,7 +238,10 @@ export class ChartRenderer {
     return outputs.map(({ manifests }) => ({ manifests, errors: [] }));
   }
 
-  /** Renders the own cases of all charts. A subchart is rendered only through its parent. */
+  /**
+   * Renders the own cases of the remaining charts, and then runs --all-templates if it is given. A
+   * subchart in `charts/` is rendered only through its parent.
+   */
   async renderLocalCharts(): Promise<void> {
     const { charts } = this.#deps.survey;
     const isSubchart = (chart: string): boolean =>
@@ -251,13 +252,13 @@ export class ChartRenderer {
     };
     await inParallel(pending, render, maxParallelRenderers);
     if (this.#deps.run.options.allTemplates !== true) return;
-    const selected = charts.filter((chart) => !isSubchart(chart) && this.isSelected(chart));
+    const selectedCharts = charts.filter((chart) => !isSubchart(chart) && this.isSelected(chart));
     const renderAll = (chart: string): Promise<void> =>
       this.#renderAllTemplates(chart).catch((error: unknown) => {
         if (!(error instanceof NotRendered)) throw error;
         this.#deps.checks.unchecked.addNotRendered(chart, error, { isRequested: true });
       });
-    await inParallel(selected, renderAll, maxParallelRenderers);
+    await inParallel(selectedCharts, renderAll, maxParallelRenderers);
   }
 
   /**
@@ -268,8 +269,8 @@ export class ChartRenderer {
     const { context, run, results } = this.#deps;
     run.onProgress?.(`rendering all templates of ${portableNameOf(chart)}`);
     const candidates = this.#renderedCases.get(chart) ?? [];
-    // The defaults of a chart that a delivery or `helmCharts` installs have not been rendered yet.
-    // They are tried only if Helm has rendered some case of the chart (`results.charts`).
+    // A declared chart has no case for its defaults, so they are rendered here. This is skipped if
+    // no case of the chart has been rendered (`results.charts`).
     if (this.#declared.has(chart) && results.charts.has(chart)) {
       const input = inputOf(chart, await this.#prepare(chart), undefined);
       const output = await renderChart(input, 'helm', {
@@ -319,10 +320,9 @@ export class ChartRenderer {
   }
 
   /**
-   * Renders a chart with its defaults and with each of its values files. It returns the output of
-   * only those cases that stand for a cluster (see `renderEntrypoint`). These are the complete
-   * values files, or the defaults if the chart has no such file.
-   * @param isEntrypoint Whether to render those cases even if no selected file affects them.
+   * Renders those of a chart's own cases that a selected file affects. Only the output of the cases
+   * that stand for a cluster is returned: the complete values files, or else the defaults.
+   * @param isEntrypoint Whether to render the cases that stand for a cluster even if unaffected.
    */
   async #renderOwnCases(
     chart: string,
@@ -389,9 +389,9 @@ export class ChartRenderer {
   }
 
   /**
-   * Whether a delivery or `helmCharts` installs a chart, or a Flux or Argo CD file names its path,
-   * as an ApplicationSet does. The chart then gets values that its own cases lack. A file that
-   * names only the repository root, as with `path: ./`, does not count.
+   * Whether the repository may give a chart values that its own cases lack. Besides a delivery and
+   * `helmCharts`, any Flux or Argo CD file that names the chart's path counts, such as an
+   * ApplicationSet. A path to the repository root, such as `path: ./`, does not count.
    */
   #isInstalledByRepository(chart: string): boolean {
     return (

@@ -25,8 +25,8 @@ export function findCapabilities(catalog: KindCatalog, files: readonly string[])
     kubeVersion: `${kubernetesMinorVersion}.0`,
     apiVersions: [...new Set(builtInResources.flatMap(capabilitiesOf))],
     hasCrd,
-    // The user's cluster may have CRDs from elsewhere. So if `fail` or `required` stops a chart, it
-    // is rendered again with all the APIs that it looks up in `.Capabilities.APIVersions`.
+    // The user's cluster may have CRDs from elsewhere. So a chart that stops with `fail` or
+    // `required` is rendered again, with all the APIs that its templates look up.
     mayHaveOtherCrds: true,
   };
 }

@@ -1,8 +1,8 @@
 // Avoids a false error in a values file that is meant to be used on top of another one. For
 // example, `values-prod-eu.yaml` sets a `nodePort`, which is valid only with the `type: NodePort`
 // from `values-prod.yaml`. Each file is first rendered alone, because nothing in a chart declares
-// which files belong together. If that gives an error, Helm renders the file again on top of the
-// chart's other values files, one at a time, to see whether the error disappears.
+// which files belong together. After an error, the file is rendered again on top of each of a few
+// other files (`otherPartialFiles`), to see whether the error disappears.
 import { basename, parse } from 'node:path';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
@@ -29,10 +29,9 @@ const maxOtherFiles = 4;
 const sharedName = /[-.](?:common|base|shared|global|defaults?)\.ya?ml$/;
 
 /**
- * Returns the error, with a hint and a fact added if another values file makes it disappear.
- * Because of that fact, findings/filters.ts drops the error if the other file is named like a base,
- * such as `values-common.yaml`. Otherwise it makes the error a warning, because the other file may
- * belong to another environment.
+ * Returns the error, with a hint and one of two facts if another values file corrects it:
+ * - `fixed-by-base-values` drops the error. The other file is named like a base.
+ * - `fixed-by-other-values` makes it a warning. The file may belong to another environment.
  */
 export async function tryOnOtherValues(
   { diagnostic, written, path }: ValuesMistake,
@@ -71,8 +70,8 @@ export async function tryOnOtherValues(
 }
 
 /**
- * Whether the name of `file` says that `overridingFile` builds on it. `values-common.yaml` is a
- * base of any file, and `values-prod.yaml` is a base of `values-prod-eu.yaml`.
+ * Whether the names suggest that `overridingFile` builds on `file`. `values-common.yaml` is a base
+ * of any file, and `values-prod.yaml` is a base of `values-prod-eu.yaml`.
  */
 function isNamedLikeBase(file: string, overridingFile: string): boolean {
   if (sharedName.test(file)) return true;

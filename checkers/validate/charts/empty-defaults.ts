@@ -9,8 +9,8 @@
 // 2. Render the parent once for each of them, with a marker as the value.
 // 3. Compare the field. If it is now `values-zqempty.yaml`, the empty value is the cause.
 //
-// A case is one chart with one set of values. It is partial if an installation may add values to
-// it, as to the defaults. Only a partial case is allowed to leave a value empty.
+// An empty value is excused only if it starts in a partial case, such as a chart's defaults, to
+// which an installation may add values. With nested parents, the topmost one must be partial.
 import { basename } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -66,8 +66,8 @@ export class EmptyDefaults {
     paths: readonly FieldPath[],
   ): Promise<boolean> {
     if (owner === undefined) return false;
-    // The same path is also tried in the parent's values, because a template with `toYaml .Values`
-    // passes a value on under that path without naming it.
+    // Each of the child's paths is also tried in the parent's values. A template with
+    // `toYaml .Values` passes a value on under the same path, without naming the value.
     for (const path of paths)
       if (await this.#affects(owner, (object) => readInlineValue(object, path), [path]))
         return true;
@@ -99,8 +99,8 @@ export class EmptyDefaults {
         (object) => isVariantOf(owner, object) && addsMarker(readField(object), readField(owner)),
       );
       if (!reachesField) continue;
-      // The topmost case is partial, so a parent that is not partial must have a parent of its own.
-      // The empty value is then excused only if it comes from an empty default of that grandparent.
+      // A parent that is not partial is itself rendered by a chart, since the topmost is partial.
+      // The empty value must then come from an empty default of that grandparent.
       if (parentCase.isPartial === true || (await this.affectsValues(parentCase.owner, [path])))
         return true;
     }
@@ -149,8 +149,8 @@ const isVariantOf = (owner: KubeObject, object: Json): boolean =>
 const emptyOutputs = ['', '%!s(<nil>)'];
 
 /**
- * Whether the marker fills a gap in the original text, as in `values-.yaml`. If it replaces a text
- * instead, such as that of `default "prod"`, nothing was missing from the original.
+ * Whether the marker fills a gap, as when `values-.yaml` becomes `values-zqempty.yaml`. There was
+ * no gap if the marker replaces a text, such as the `prod` from `default "prod"`.
  */
 function addsMarker(variant: Json | undefined, original: Json | undefined): boolean {
   const text = stringOrEmpty(variant);
