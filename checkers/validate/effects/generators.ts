@@ -18,9 +18,7 @@ import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { BuiltObject } from '../kustomize/built-object.js';
 
-/**
- * The parts of a line in an env file that a shell removes, but that kustomize keeps in the value.
- */
+/** What a shell removes from the values `"a"` and `a # note`, but kustomize keeps. */
 const keptParts = [
   { pattern: /^(?:"[^"]*"|'[^']*')(?:\s+#.*)?\s*$/, name: 'the quotes', hint: 'remove them' },
   { pattern: /\s#\s/, name: 'the comment', hint: 'move it to a line of its own' },
@@ -35,6 +33,7 @@ export const checkEnvFile = (file: string, name: string): Diagnostic[] =>
   readText(file)
     .split(/\r?\n/)
     .flatMap((text, index): Diagnostic[] => {
+      // `A=b` gives `A=`, `A` and `b`.
       const [, beforeValue = '', key = '', value = ''] = /^(\s*([\w.-]+)=)(.*)/.exec(text) ?? [];
       const part = keptParts.find(({ pattern }) => pattern.test(value));
       if (part === undefined) return [];
@@ -77,13 +76,12 @@ function findStaleReferencesTo(
   const withPlainName = objects.filter((it) => kindOf(it) === kind && nameOf(it) === plainName);
   const message = `the generated ${kind} has a hash in its name, but this reference to ${quote(plainName)} gets none`;
   return objects.flatMap((referrer) => {
-    // If the referrer is in another namespace, it may mean an object that is created outside this
-    // build.
+    // A referrer in another namespace may mean an object that is created outside this build.
     if (!mayShareNamespace(referrer, generated)) return [];
     // A reference is correct if the build also has an object with the plain name.
     if (withPlainName.some((it) => mayShareNamespace(referrer, it))) return [];
-    // If the namespaces are equal, kustomize does not know the field. Otherwise only one of the two
-    // objects has a namespace, and kustomize has not linked them for that reason.
+    // With equal namespaces, the cause is a field that kustomize does not know. Otherwise, the
+    // cause is that only one of the two objects has a namespace.
     const hint =
       namespaceOf(referrer) === namespaceOf(generated)
         ? 'add this field to a nameReference under "configurations", or set disableNameSuffixHash'
@@ -95,7 +93,7 @@ function findStaleReferencesTo(
   });
 }
 
-/** Matches the end of the path of a field that names a ConfigMap or a Secret. */
+/** Matches the path of a reference, such as `spec.volumes.0.configMap.name`. */
 const referencePaths: Readonly<Record<string, RegExp>> = {
   ConfigMap: /\.configMap(?:Ref|KeyRef)?\.name$/,
   Secret: /\.(?:secret(?:Ref|KeyRef)?\.name|imagePullSecrets\.\d+\.name|secretName)$/,
@@ -115,6 +113,7 @@ function findReferences({ object }: BuiltObject, kind: string, name: string): Fi
   );
 }
 
+/** Matches the end of `settings-5g7h9k2m4c`. */
 const hashSuffix = /-[a-z\d]{10}$/;
 
 /**

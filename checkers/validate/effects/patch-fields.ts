@@ -24,9 +24,8 @@ export const listMergePatches = (layer: Layer, sources: SourceFiles): SourceFiel
       // A patch in a file or in a block scalar (`patch: |`) is a document with lines of its own, at
       // which a finding can point. A patch in a quoted string is not.
       const isWholeDocument = path.length === 0;
-      // The patch's `kind` chooses the schema. A JSON patch has no kind. If the entry has a
-      // `target`, kustomize ignores the patch's kind, which may then differ from that of the
-      // patched objects.
+      // The patch's `kind` chooses the schema, so it must be the kind of the patched objects. With
+      // a `target`, kustomize ignores the patch's kind. A JSON patch has none.
       const kind = getString(value, 'kind');
       const isKindOfTarget = target === undefined || getString(target.value, 'kind') === kind;
       return isWholeDocument && kind !== '' && isKindOfTarget;
@@ -44,8 +43,7 @@ export const patchFieldsInput = ({ document }: SourceField, name: string): Input
     const { diagnostics } = checkDocument(name, document, catalog, {
       ...options,
       completeness: 'patch',
-      // `isOverridden` drops a problem. All problems but an unknown field of a list item are
-      // dropped, because the check of the built object finds them.
+      // Only unknown fields of list items are kept. The check of the built object finds the rest.
       isOverridden: (problem, patch) => !isUnknownFieldOfListItem(problem, patch),
     });
     // Nothing is reported for a custom resource. Kustomize replaces its lists instead of merging

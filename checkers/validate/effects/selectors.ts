@@ -86,16 +86,13 @@ export function listSelectors(layer: Layer, sources: SourceFiles): Selector[] {
 }
 
 /**
- * Whether a selector's path leads to the selector itself. If `transformers` has a whole
- * configuration inline, as a string, the path leads only to that string. Such a selector has no
- * position to report, and is not checked.
+ * Whether a selector has a position to report. It has none in a transformer's configuration that is
+ * inline, as a string, because its path then leads only to that string.
  */
 const hasPosition = ({ at }: Selector): boolean =>
   memberAt(at.document.value, at.path) === at.value;
 
-/**
- * Returns the selectors of a kustomization and of all that it includes, given the build's objects.
- */
+/** Returns the selectors of a whole tree, for comparison with the objects of its build. */
 export function listUses(
   tree: Tree,
   built: readonly BuiltObject[],
@@ -194,10 +191,9 @@ function toImageUse(
 /** Returns the use of a patch's `target` or of a replacement's `select`. */
 function toTargetUse(selector: Selector, listCandidates: () => TreeObject[]): SelectorUse {
   const { type, at: target, layer } = selector;
-  // Kustomize applies the `patches` of a kustomization before its prefix, namespace and labels.
-  // With `namePrefix: a-`, the target `a-shop` thus matches nothing, although the output has
-  // `a-shop`. So if a target tests something that its own kustomization changes, such as the name
-  // here, it must match the object as it is written.
+  // A patch's target must match the written object if it tests something that its own kustomization
+  // changes. Kustomize applies `patches` before the prefix, namespace and labels. With `namePrefix:
+  // a-`, the target `a-shop` thus matches nothing, although the output has it.
   const keysChangedLater = listChangedKeys([layer]);
   const mustMatchAsWritten =
     type === 'patch' && membersOf(target).some((it) => keysChangedLater.includes(fieldNameOf(it)));

@@ -9,8 +9,8 @@
 //    is cleared of suspicion.
 // 3. The remaining suspects are reported.
 //
-// Several trees may share a selector, as through a base. It is cleared for all of them as soon as
-// it matches in one. Most runs have no suspects, and so need no further build.
+// Several trees may share a selector, as through a base. It is cleared for all of them if one tree
+// matches it or cannot judge it. Most runs have no suspects, and so need no further build.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -154,9 +154,8 @@ async function findEffective(
 ): Promise<readonly Selector[]> {
   if (selectors.length === 0) return [];
   const outputWithoutAll = await buildWithout(selectors, selected, context);
-  // The usual case is that no suspect has an effect. To confirm that without a second build,
-  // `outputWithoutAll` is compared with the run's own output. That is not done if the run built the
-  // tree for a Flux or Argo CD object, whose patches the copy lacks.
+  // Usually no suspect has an effect, and the run's own output confirms that without a second
+  // build. A delivery's output cannot be compared, because the copy lacks the delivery's patches.
   const isPlainBuild = outcome?.type === 'built' && selected.delivery === undefined;
   if (isPlainBuild && outputWithoutAll === stringifyObjects(outcome.objects)) return [];
   const fullOutput = await buildWithout([], selected, context);
@@ -203,9 +202,9 @@ function advise(
   written: string,
   choices: readonly string[],
 ): string | undefined {
-  // An object does have the written value, such as the namespace `prod`, but gets it too late:
-  // kustomize applies patches before the `namespace` of their own kustomization. This cannot be the
-  // cause for `name`, whose choices are the names before any prefix or suffix.
+  // Kustomize applies patches before the `namespace` of their own kustomization. So an object may
+  // have the written value, such as `prod`, but get it too late. `name` is exempt, because its
+  // choices have no prefix or suffix.
   if (type === 'patch' && key !== 'name' && choices.includes(written))
     return `the patch is applied before this kustomization sets the ${key}`;
   // The entry has a wrong registry or none, such as `shop` for `example.com/shop`.

@@ -31,51 +31,66 @@ import { listPatchEntries, readPatches, readReplacements } from './edits.js';
 const maxReasonLength = 300;
 
 /**
- * Matches the prefixes that kustomize adds to an error, one for each kustomization on the way to
- * the one that has failed. The group captures the directory in the last prefix.
+ * Matches the start of an error, up to the last directory that kustomize has entered. In
+ * `… couldn't make target for path '/repo/base': invalid …`, it captures `/repo/base`.
  */
 const pathPrefixes = /^.*(?:(?:accumulation of|merging from|target for) path '([^']+)': )/s;
 
 /**
- * The parts of an error that are removed. Some say nothing useful. Others quote a patch or an
- * object, which may be a Secret.
+ * The parts of an error that are removed, because they are useless or may quote a Secret. In each
+ * sample, the part between « and » is removed.
  */
 const noise: readonly RegExp[] = [
-  // These wrap the actual error.
+  // «accumulating resources: accumulation err='accumulating resources from »'a.yaml': missing …
   /^(?:error: )?(?:accumulating \w+: )?(?:accumulation err=')?(?:accumulating resources from )?/i,
+  // missing Resource metadata«': must build at directory: …»
   /': must build at directory.*/s,
-  // These quote a plugin's configuration, a patch, a generator's literals, a value or an object.
+  // «trouble configuring builtin PatchTransformer with config: `…`: »unable to parse …
   /trouble configuring builtin \w+ with config: `.*`: /s,
+  // unable to parse SM or JSON patch from [«patch: "a: b"»]
   /(?<=\[)patch: .*(?=\])/s,
+  // expected MappingNode but got ScalarNode«: node contents: abc»
   /:? node contents:.*/s,
+  // literal sources« [abc]»: invalid literal source« abc», expected key=value
   /(?<=literal sources?) .*?(?=: invalid literal|, expected key=value)/gs,
+  // cannot decode !!str« `abc`» as a !!int
   /(?<=!!\w+) `[^`]*`/g,
+  // missing metadata.name« in object {{v1 Pod} …»
   / in object (?:\{\{|map\[).*/s,
+  // «map[string]interface {}{"apiVersion":"v1", …}: »json: unsupported type: …
   /map\[string\]interface \{\}\{.*\}: (?=json: )/s,
+  // «merging from generator &{0xc0003005b0 <nil>}: »id resid.ResId{…} does not exist
   /merging from generator &\S+ \S+ /,
-  // If a patch matches no object, these repeat the ID that the error has already given.
+  // no resource matches strategic merge patch "…"«: no matches for Id …»
   /: no matches for Id .*|; failed to find unique target.*/s,
-  // This is the stack trace of a panic.
+  // panic: …« goroutine 1 [running]: …»
   /\s+goroutine \d+ .*/s,
 ];
 
 /**
- * Patterns and their replacements, for the errors that name Go's types or hide the cause. Only the
- * first pattern that matches is used.
+ * Rewrites the errors that name Go's types or hide the cause. The first match is used. Each sample
+ * is an error after `noise` has been removed.
  */
 const rewordings: readonly (readonly [RegExp, string])[] = [
+  // `… failed to run '/usr/bin/git fetch …': fatal: unable …` becomes `git fetch: unable …`.
   [/^.*failed to run '[^']* fetch [^']*': (?:fatal: )?/, 'git fetch: '],
+  // json: unsupported type: map[interface {}]interface {}
   [/^.*unsupported type: map\[interface.*/, 'a key must be a string; put it in quotes'],
+  // … unmarshal number into Go struct field Image.images.newTag of type string ($1 is `newTag`)
   [
     /^.*unmarshal (?:number|bool) into Go struct field \S*\.(\w+) of type string.*/,
     'a value of $1 must be a string; put it in quotes',
   ],
+  // … unmarshal object into Go struct field ConfigMapArgs.….literals of type string
   [/^.*unmarshal object into \S.*\.literals of type.*/, 'a literal must have the form KEY=VALUE'],
+  // … unmarshal string into Go struct field Kustomization.patches of type types.Patch
   [
     /^.*unmarshal string into .* types\.Patch\b.*/,
     'an entry of patches must be a map, such as "path: FILE"',
   ],
+  // `id resid.ResId{… Kind:"ConfigMap", …, Name:"a", …}` becomes `ConfigMap "a"`.
   [/^.*ResId\{.*Kind:"(\w+)".* Name:("[^"]*").*?\}/, '$1 $2'],
+  // unable to parse SM or JSON patch from []
   [
     /^.*unable to parse SM or JSON patch from \[\]/,
     'a patch must be a list of operations, or an object with a kind and a name',
@@ -90,7 +105,8 @@ export function explainBuildFailure(
 ): KustomizeProblem {
   const [prefixes = '', directory = tree.top.directory] = pathPrefixes.exec(error) ?? [];
   const innerError = error.slice(prefixes.length);
-  // A quoted error has its opening quote at its very start, or within the prefixes.
+  // Kustomize quotes the error of a Component, as in `accumulateDirectory: "couldn't make …"`. Some
+  // builds of kubectl quote the whole error.
   const isQuoted = prefixes.includes('"') || error.startsWith('"');
   const text = isQuoted ? unquote(innerError) : innerError;
   const failedLayer = tree.layers.find((it) => it.kustomization.directory === directory);
@@ -103,17 +119,15 @@ export function explainBuildFailure(
 }
 
 /**
- * Removes the quotes and escapes that kustomize adds to the error of a Component, and that some
- * builds of kubectl add to every error.
+ * Removes the outer quotes and the escapes: `"unknown field \"a\""` becomes `unknown field "a"`.
  */
 function unquote(text: string): string {
   const unescaped = text
     .replaceAll(/^"|(?<!\\)"$/g, '')
     .replaceAll(/\\+n/g, ' ')
     .replaceAll(/\\+(?=")/g, '');
-  // If the error was quoted twice, one closing quote is left over, because its opening quote was in
-  // the removed prefixes. An even number of quotes splits the text into an odd number of parts.
-  const hasPairedQuotes = unescaped.split('"').length % 2 === 1;
+  // An error that was quoted twice keeps a closing quote, whose opening quote was in the prefixes.
+  const hasPairedQuotes = (unescaped.match(/"/g) ?? []).length % 2 === 0;
   return hasPairedQuotes ? unescaped : unescaped.replace(/"$/, '');
 }
 
@@ -124,8 +138,8 @@ function shorten(text: string, directory: string): string {
     .replaceAll(directory + sep, '')
     .replaceAll(/\s+/g, ' ');
   const abbreviated = abbreviate(hideUrlSecrets(reword(reason)), maxReasonLength);
-  // `abbreviate` ends a long text with `...`, and may cut a word there. That word is dropped: it
-  // could be the first half of a Secret's value, and the report hides only whole values.
+  // The word before a final `...` is dropped, because `abbreviate` may have cut it. It could be
+  // half of a Secret's value, and the report hides only whole values.
   return abbreviated.replace(/\S+(?=\.{3}$)/, '');
 }
 
@@ -169,16 +183,14 @@ function findFaultyField(
   );
 }
 
-/**
- * Returns the invalid `op` or `path` of a JSON patch operation, which kustomize's error does not
- * name.
- */
+/** Returns the invalid `op` or `path` of a JSON patch operation. Kustomize names neither. */
 function findMalformedMember(operation: SourceField): SourceField | undefined {
   const operationNames = ['add', 'remove', 'replace', 'move', 'copy', 'test'];
   if (!operationNames.includes(getString(operation.value, 'op'))) return fieldAt(operation, 'op');
   return getString(operation.value, 'path').includes('/') ? undefined : fieldAt(operation, 'path');
 }
 
+/** Matches the `9000` of `9000: web`, and the `true` of `{true: a}`. */
 const nonStringKey = /(?<=^|[\s{,])(?:\d+(?:\.\d+)?|true|false)(?=:\s)/gi;
 
 /** Finds keys such as the number in `9000: web`, which kubectl accepts and kustomize rejects. */
@@ -189,11 +201,11 @@ export function findNonStringKeys(object: SourceField): SourceField[] {
   return listDescendants(object).filter(({ path }) => keys.some((key) => key === path.at(-1)));
 }
 
-/** Finds the field whose key is named in an error of Go's JSON decoder. */
+/** Finds the field that Go's JSON decoder names, such as `pth` for `unknown field "pth"`. */
 function findMentionedKey(text: string, fields: readonly SourceField[]): SourceField | undefined {
   const [, unknownKey] = /unknown field "([^"]+)"/.exec(text) ?? [];
   if (unknownKey !== undefined) return fields.findLast((it) => fieldNameOf(it) === unknownKey);
-  // For `newTag: 2`, the error says `cannot unmarshal number into Go struct field Image.newTag`.
+  // `unmarshal number into Go struct field Image.images.newTag of …` gives `number` and `newTag`.
   const [, wrongType = '', key] =
     /unmarshal (\w+) into Go struct field \S*?([^.\s]+) /.exec(text) ?? [];
   const hasWrongType = ({ value }: SourceField): boolean => jsonKind(value).startsWith(wrongType);
@@ -216,10 +228,7 @@ function findMentionedText(text: string, fields: readonly SourceField[]): Source
     .sort((a, b) => mentionedLength(b) - mentionedLength(a))[0];
 }
 
-/**
- * Finds the `metadata.name` of the object whose ID is in the error. An ID has the form
- * `Kind.version.group/name.namespace`, as in `Deployment.v1.apps/web.[noNs]`.
- */
+/** Finds the name of the object whose ID, such as `Deployment.v1.apps/web.[noNs]`, is in `text`. */
 function findMentionedObject(
   text: string,
   objects: readonly SourceField[],
@@ -233,9 +242,8 @@ function findMentionedObject(
 }
 
 /**
- * Finds an object or a patch without `metadata.name`, if the error is one that a missing name
- * causes. A Kustomization or a Component needs no name, and a document without a kind is not an
- * object.
+ * Finds the object or the patch whose missing `metadata.name` may have caused the error. A
+ * Kustomization, a Component and a document without a kind need no name.
  */
 function findNamelessObject(
   text: string,

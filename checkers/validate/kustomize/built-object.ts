@@ -26,8 +26,7 @@ export const toBuiltObject = (
   { object, document, written, isExternal = false }: RenderedManifest,
   { top }: Tree,
 ): BuiltObject => ({
-  // An object may have been changed after it was parsed from `document`. The text is then outdated,
-  // and is generated again from the object.
+  // The text is generated again if the object has changed since it was parsed from `document`.
   document: document?.value === object ? document : toDocument(object),
   object,
   origin: written ?? top.content,

@@ -6,10 +6,10 @@
 //     path: ./apps
 //     patches: [{target: {name: web}, patch: …}]
 //
-// Usually `validate` renders the delivery and checks the result. The estimate serves two cases in
-// which it cannot: a file is unsaved in an editor (`findDeliveryEdits`), or the delivery cannot be
-// rendered (`createCompletingDeliveryFinder`). If it is unclear whether a patch applies, it counts
-// as applied, so that the estimate causes no false error.
+// Usually `validate` renders the delivery and checks the result. The estimate is used instead while
+// a file is unsaved in an editor (`findDeliveryEdits`), and for a delivery that was not rendered
+// (`createCompletingDeliveryFinder`). A patch that may apply counts as applied, to avoid false
+// errors.
 import { join, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -126,9 +126,8 @@ function mayComplete(delivery: OwnerEdits, candidate: Candidate, path: string): 
   // which kustomize writes it into a reference, such as that from a webhook to its Service.
   const kind = getString(candidate.object, 'kind');
   if (setsNamespace && kind in namespacedReferences) {
-    // A ClusterRoleBinding is an exception if it is in a kustomization that Flux applies with a
-    // `targetNamespace`. tree-inputs.ts works out which of its subjects get that namespace, so the
-    // binding's other missing fields can still be reported.
+    // Flux's `targetNamespace` does not make a kustomization's ClusterRoleBinding incomplete.
+    // `isCompletedByFlux` in tree-inputs.ts drops only the missing namespaces of its subjects.
     const isBindingWithTargetNamespace =
       kind === 'ClusterRoleBinding' &&
       hasKustomization(path) &&
@@ -169,9 +168,7 @@ export function toFileOptions(
   };
 }
 
-/**
- * Returns an object's name once for each delivery, with the namespace that the delivery gives it.
- */
+/** Returns an object's name once for each delivery, in the namespace that the delivery sets. */
 export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): ObjectName[] {
   if (edits === undefined || edits.namespaces.length === 0) return [object];
   return edits.namespaces.map((it) => ({ ...object, namespace: it || object.namespace }));
@@ -239,9 +236,8 @@ class EditFinder {
   }
 
   /**
-   * Returns the patches that may change a delivery's own manifest. They come from its ancestors
-   * (the deliveries that apply that manifest, directly or indirectly), and from the kustomizations
-   * that include the delivery or an ancestor. Every such patch counts, whatever its target is.
+   * Returns the patches that may change a delivery's own manifest, whatever their targets are. They
+   * come from its ancestors, and from the kustomizations that include it or an ancestor.
    */
   #listPatchesOf(owner: SourceField): SourceField[] {
     const ancestors = this.#listAncestors(owner);
@@ -258,10 +254,7 @@ class EditFinder {
     return [...ofAncestors, ...ofKustomizations].flatMap(withNestedPatches);
   }
 
-  /**
-   * Returns the deliveries that apply a delivery's own manifest, those that apply theirs, and so
-   * on.
-   */
+  /** Returns the deliveries that apply a delivery's own manifest, directly or indirectly. */
   #listAncestors(owner: SourceField): SourceField[] {
     const listParents = (child: SourceField): SourceField[] => {
       const directories = this.#listTreesIncluding(child).map(({ top }) => top.directory);
@@ -294,9 +287,7 @@ class EditFinder {
     });
   }
 
-  /**
-   * Reads a delivery's `components`. One that is not in the repository, such as a URL, is unknown.
-   */
+  /** Reads a delivery's `components`. One outside the repository, such as a URL, is unknown. */
   #readComponents(owner: SourceField): (Tree | 'unknown')[] {
     const { index, repository } = this.#survey;
     // The path of a component is relative to the directory that the delivery applies.

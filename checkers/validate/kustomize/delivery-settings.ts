@@ -10,17 +10,15 @@ import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kub
 import { membersOf, selectFields, type SourceField } from '../../repository/files/source-files.js';
 
 /**
- * Matches the keys `patches:` and `components:` in a text. With these two settings, a delivery can
- * add any field to an object. Its other settings add only particular fields, such as labels or a
- * namespace.
+ * Matches `patches:` or `"components":`. Only these two settings let a delivery add any field to an
+ * object. The others add particular fields, such as labels or a namespace.
  */
 const patchesOrComponentsKey = /\b(?:patches|components)["']?\s*:/;
 
 /**
- * Whether an object has a template that may produce a delivery with patches or components. A
- * template cannot be parsed before it is rendered, so only its text is searched. It is the
- * `templatePatch` of an ApplicationSet or the `resourcesTemplate` of a ResourceSet. A document that
- * is not valid YAML is taken for a Helm template, and is searched as a whole.
+ * Whether an object has a template that may produce a delivery with patches or components. The
+ * templates are an ApplicationSet's `templatePatch` and a ResourceSet's `resourcesTemplate`. A
+ * document that is not valid YAML counts as a Helm template. Only a template's text is searched.
  */
 export function hasTemplatedEdits({ document, value }: SourceField): boolean {
   const templates =
@@ -36,10 +34,7 @@ export const listPaths = (object: SourceField): string[] =>
     stringOrEmpty(value),
   );
 
-/**
- * The settings that override the namespace of all objects: the first in Flux, and the second in
- * Argo CD.
- */
+/** The settings with which Flux and Argo CD, respectively, override each object's namespace. */
 export const namespaceSettings = ['targetNamespace', 'kustomize.namespace'];
 
 /** Returns the namespace that a delivery gives its objects, or an empty string if it sets none. */
@@ -49,10 +44,7 @@ export const namespaceOf = (delivery: SourceField): string =>
 /** The search skips these keys, because what is below them applies only to a Helm chart. */
 const helmKeys: ReadonlySet<string | number> = new Set(['helm', 'values', 'postRenderers']);
 
-/**
- * Returns the maps at any depth of a field, including the field itself. The maps in Helm's settings
- * are left out.
- */
+/** Returns a field's maps at any depth, including the field itself, but not Helm's settings. */
 export function listMaps(field: SourceField): SourceField[] {
   const { value, path } = field;
   if (typeof value !== 'object' || path.some((key) => helmKeys.has(key))) return [];
@@ -70,9 +62,8 @@ export function findSettings(deliveryOrPatch: SourceField, ...names: string[]): 
 }
 
 /**
- * Whether a JSON patch that changes a delivery mentions a setting, as with
- * `path: /spec/components`. `findSettings` would miss that, because the setting's name is not a key
- * there.
+ * Whether a JSON patch of a delivery mentions a setting, as with `path: /spec/components`.
+ * `findSettings` finds only keys, and would miss it.
  */
 export const isOperationOn = ({ document }: SourceField, name: string): boolean =>
   document.text.includes(`/spec/${name}`);

@@ -48,10 +48,9 @@ export interface Edit {
    */
   readonly target?: Json | undefined;
   /**
-   * Returns undefined if the edit does not apply to a field. Otherwise it returns how many keys of
-   * the field's path lead to the place that the edit changes. For `spec.ports[0].name`, a JSON
-   * patch of `/spec/ports` gives 2. A strategic merge patch starts at the top of the object, and
-   * gives 0.
+   * Returns how many keys of a field's path lead to the edit's value, or undefined if the edit does
+   * not apply. For `spec.ports[0].name`, a JSON patch of `/spec/ports` gives 2, and a strategic
+   * merge patch gives 0.
    */
   readonly match: (field: EditedField) => number | undefined;
 }
@@ -64,10 +63,7 @@ export interface ScopedEdit extends Edit {
   readonly scope: Layer['scope'];
 }
 
-/**
- * Returns the edits of a kustomization and of all that it includes, in the order in which kustomize
- * applies them.
- */
+/** Returns the edits of a whole tree, in the order in which kustomize applies them. */
 export const listEdits = (tree: Tree, sources: SourceFiles): ScopedEdit[] =>
   tree.layers.flatMap((layer) =>
     listEditsOf(layer, sources).map((edit) => ({ ...edit, scope: layer.scope })),
@@ -104,10 +100,7 @@ export const listPatchEntries = ({ kustomization, plugins }: Layer): SourceField
   ...plugins,
 ];
 
-/**
- * Whether a kustomization has a plugin whose changes `listEdits` does not know. It knows only the
- * patch and replacement transformers.
- */
+/** Whether a kustomization has a plugin other than a patch or a replacement transformer. */
 export const hasOpaquePlugin = ({ plugins }: Layer): boolean =>
   plugins.some(({ value }) => !/^(?:Patch|Replacement)/.test(getString(value, 'kind')));
 
@@ -175,9 +168,8 @@ export function readInline(field: SourceField): SourceField[] {
 }
 
 /**
- * Finds where a block scalar starts in its document. It returns the index of the first line after
- * the field's key at which `outerLines` repeats `stringLines`, apart from indentation. There is no
- * such line for a quoted string, for example.
+ * Returns the index in `outerLines` at which a block scalar starts, or undefined for a quoted
+ * string. It searches for `stringLines` below the field's key, and ignores indentation.
  */
 function findBlockStart(
   { document, path }: SourceField,
@@ -248,7 +240,7 @@ function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: Target
   return [{ type: 'merge', at: patch, target, match }];
 }
 
-/** Escapes a name, because the `name` of a target is a regular expression. */
+/** Escapes `a.b` as `a\.b`, because the `name` of a target is a regular expression. */
 const toLiteralPattern = (name: string): string => name.replaceAll(/\W/g, '\\$&');
 
 /**
@@ -319,16 +311,13 @@ function startsWithKeys({ object, path }: EditedField, keys: readonly string[]):
   return keys.length <= path.length && keys.every(matchesAt);
 }
 
-// These two match a prefix and a suffix that are allowed in the name of any kind.
+// These match the affixes that the name of any kind allows, such as `prod-` and `-v2`.
 const validPrefix = /^(?:[a-z][a-z\d-]*)?$/;
 const validSuffix = /^(?:[a-z\d-]*[a-z\d])?$/;
 /** The keys of the maps to which kustomize may add a label. */
 const labelMaps = ['labels', 'matchLabels', 'selector'];
 
-/**
- * Returns the edits for a kustomization's namespace, name prefix and suffix, labels and
- * annotations.
- */
+/** Returns the edits for a kustomization's namespace, name affixes, labels and annotations. */
 function listMetadataEdits(content: SourceField): Edit[] {
   const namespaces = selectFields(content, 'namespace').filter(({ value }) => value !== '');
   return [

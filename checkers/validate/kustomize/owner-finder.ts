@@ -50,8 +50,7 @@ export class OwnerFinder {
 
   #toSearchedPath(path: string): SearchedPath {
     const { gitOps } = this.#survey;
-    // The answers are cached, because the objects of different clusters mostly name the same
-    // directories.
+    // The answers are cached, because different clusters mostly name the same directories.
     const answers = new Map<string, boolean>();
     return {
       // An object's directory is relative to the root of its source. That is the repository root,
@@ -87,8 +86,7 @@ export class OwnerFinder {
    * Whether an object's source may be the repository that is being checked. Flux names the source
    * in `sourceRef`, and Argo CD in `repoURL`. The source's URL is compared with the git remotes.
    * @param relativePath The directory that the object applies, or `*` if that is unknown. It
-   *   matters only in a checkout without remotes, where any URL is accepted unless the directory is
-   *   the root.
+   *   matters only in a checkout without remotes. There, any URL is accepted, except for the root.
    */
   #mayHaveLocalSource(object: SourceField, relativePath: string): boolean {
     const checkout = (this.#checkout ??= new Checkout(this.#survey.repository.root));

@@ -46,8 +46,8 @@ import { ambiguousScalar } from './tree-outcome.js';
 /** The cached edits of a tree, with the answers that were computed from them. */
 interface TreeEdits {
   /**
-   * An editor's unsaved text of the tree's files, except for resources, which hold no edits. If it
-   * changes, `edits` is outdated.
+   * The cache key: an editor's unsaved text of the tree's files. Resources hold no edits, and are
+   * left out.
    */
   readonly unsavedText: string;
   readonly edits: readonly ScopedEdit[];
@@ -89,8 +89,8 @@ export class Placement {
   /** Finds the resource file or the edit that sets a field of a built object. */
   trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
     const field = { ...toCandidate(object, origin, this.#tree), path };
-    // An edit hardly ever changes `kind`, so that field is traced to the object's own file. This
-    // avoids reading the edits for each `missing-schema` warning, which is reported at `kind`.
+    // `kind` is always traced to the object's own file, because an edit hardly ever changes it.
+    // Otherwise each `missing-schema` warning, which is reported at `kind`, would load the edits.
     if (path[0] === 'kind') return traceField(field, origin, []);
     // An object from `helmCharts` is in no file of the tree, so any of the tree's edits may apply.
     const edits = this.#tree.roles.has(origin.file)
@@ -111,9 +111,9 @@ export class Placement {
     const { object, document } = builtObject;
     const { path } = problem;
     const { at, depth, isFixable } = this.#findSource(problem, builtObject);
-    // If `spec.template` is missing, `at` is only `spec`, so the rest of the problem's path is
-    // appended. That is skipped if the rest starts with a list index, because the index may mean
-    // another item in the source than in the output.
+    // The keys that the source lacks are appended: for a missing `spec.template`, `at` is only
+    // `spec`. They are omitted if the first is a list index, which may mean another item in the
+    // source.
     const pathInSource =
       typeof path[depth] === 'number' ? at.path : [...at.path, ...path.slice(depth)];
     const sourceLocator = this.#locatorOf(at.file, at.document);
@@ -127,8 +127,8 @@ export class Placement {
       },
       { object, path: [] },
     );
-    // A JSON patch of a Secret has no `kind: Secret`, so the source's locator would not hide the
-    // values in it. Such a diagnostic gets no excerpt and no fixes.
+    // A diagnostic in a JSON patch of a Secret gets no excerpt and no fixes. The patch has no
+    // `kind: Secret`, so the source's locator would not hide its values.
     const builtLocator = this.#locatorOf(at.file, document);
     const wouldRevealSecret = builtLocator.holdsSecret && !sourceLocator.holdsSecret;
     const offeredFixes = fixes
@@ -152,8 +152,7 @@ export class Placement {
     const { object } = builtObject;
     const { path } = problem;
     const trace = this.trace(builtObject, path);
-    // A setting of the Flux or Argo CD object, such as `targetNamespace`, overrides the tree's
-    // files.
+    // A delivery's setting, such as `targetNamespace`, overrides the tree's files.
     const deliverySetting = this.#delivery?.findCause(problem, object, trace);
     if (deliverySetting !== undefined)
       return { at: deliverySetting, depth: path.length, isFixable: false };
@@ -171,8 +170,9 @@ export class Placement {
   }
 
   /**
-   * Traces the second field of a problem, such as the first of two duplicates. That field is
-   * dropped unless it is written in `document`, because a diagnostic shows only one document.
+   * Traces the related field of a problem, such as the first of two duplicates. It returns
+   * undefined if the related field is outside `document`, because a diagnostic shows only one
+   * document.
    */
   #traceRelated(
     { related }: Problem,
@@ -221,10 +221,7 @@ export class Placement {
     );
   }
 
-  /**
-   * Whether the problem is a missing selector or label, which a setting like `commonLabels` may
-   * add.
-   */
+  /** Whether a setting like `commonLabels` may add the selector or the label that is missing. */
   mayBeSuppliedByLabels({ path, code }: Problem, object: JsonObject, file: string): boolean {
     const isAbsent = code === 'missing-field' || isEmpty(memberAt(object, path) ?? null);
     return (

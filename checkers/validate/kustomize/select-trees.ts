@@ -82,8 +82,8 @@ export interface Selection {
    */
   readonly unlistedFluxFiles: ReadonlySet<string>;
   /**
-   * The top directories of the repositories that have a selected tree, but of which the user has
-   * selected only a part. The run still loads the CRDs in the other parts.
+   * The root directories of the repositories that are only partly selected, and have a selected
+   * tree. The run still loads the CRDs in their other parts.
    */
   readonly partlyCheckedRepositories: ReadonlySet<string>;
 }
@@ -128,9 +128,9 @@ function findAffectedTrees(
   index: KustomizationIndex,
 ): Tree[] {
   const includingTrees = new Set(files.flatMap((file) => index.treesByFile.get(file) ?? []));
-  // After `git mv a.yaml b.yaml`, a pre-commit hook passes only b.yaml, while the kustomization
-  // still lists a.yaml. To report that, an unlisted file also selects the nearest kustomization
-  // above it, if that kustomization is broken.
+  // An unlisted file selects the nearest kustomization above it, if that kustomization is broken.
+  // After `git mv a.yaml b.yaml`, a pre-commit hook passes only b.yaml, and the stale entry a.yaml
+  // must still be reported.
   const aboveUnlisted = new Set(unlisted.map((file) => index.findDirectoryAround(file)));
   const isBrokenAboveUnlisted = (tree: Tree): boolean =>
     listBrokenDirectories(tree).some((directory) => aboveUnlisted.has(directory));
@@ -147,8 +147,8 @@ function toSelectedTree(
   const deliveryEdits = isWithoutPrograms
     ? findDeliveryEdits(directory, survey, index.sources)
     : undefined;
-  // `findCompletingDelivery` tells only whether a delivery may patch an object at all. It is not
-  // needed if `deliveryEdits` has all edits, because those show which fields are patched.
+  // If all edits are known, they show which fields are patched. The coarser
+  // `findCompletingDelivery`, which judges whole objects, is then left out.
   const areAllEditsKnown = deliveryEdits?.hasUnknownEdits === false;
   return {
     tree,
@@ -238,6 +238,7 @@ const listBrokenDirectories = ({ mistakes, layers }: Tree): string[] => [
 ];
 
 // The next three patterns match a path that is relative to the nearest kustomization.
+/** Matches `patches/a.yaml`. */
 const patchesDirectory = /(?:^|[\\/])patches[\\/]/i;
 /** Matches `patch-a.yaml` or `a_patch.yaml` beside the kustomization. */
 const patchFileName = /^patch(?:es)?[._-][^\\/]*$|^[^\\/]*[._-]patch(?:es)?\.\w+$/i;
@@ -259,16 +260,14 @@ function isEvidentPatch(file: string, index: KustomizationIndex): boolean {
   const documents = sources.documentsOf(file);
   if (documents.some(({ document }) => patchDirective.test(document.text))) return true;
 
-  // A file name alone proves nothing: `os-patch.yaml` may be a complete CronJob that patches an
-  // operating system. The file must also be a JSON patch, or there must be an object that it could
-  // patch.
+  // A file name alone proves nothing: `os-patch.yaml` may be a complete CronJob. The file must also
+  // be a JSON patch, or have a possible target.
   const trees = index.listTrees();
   const hasPatchName = patchFileName.test(path);
   const isJsonPatch = documents.every(({ value }) => Array.isArray(value));
   if (hasPatchName && (isJsonPatch || hasUnknownObjects(directory, trees))) return true;
 
-  // A broken kustomization counts as a sign too, because it may be meant to list the file as a
-  // patch.
+  // A broken kustomization is a sign too, because it may be meant to list the file as a patch.
   const mayBePatch =
     hasPatchName ||
     patchWordInPath.test(path) ||
@@ -298,9 +297,8 @@ const kindAndNameOf = ({ value }: SourceField): string =>
   `${getString(value, 'kind')}/${getString(value, 'metadata', 'name')}`;
 
 /**
- * Returns the top kustomization file of each tree, for `Input.deployedAs`. The run uses that list
- * to recognize the inputs that no cluster deploys. The list is empty if a tree is an argument of
- * `-k`, because the user applies that tree by hand, so it must not count as undeployed.
+ * Returns the top kustomization file of each tree, for `Input.deployedAs`. The list is empty if a
+ * tree is an argument of `-k`. The user applies such a tree by hand, so it is never undeployed.
  */
 export const listTops = (trees: readonly SelectedTree[]): string[] =>
   trees.some((it) => it.requestedAs !== undefined) ? [] : trees.map(({ tree }) => tree.top.file);

@@ -83,8 +83,8 @@ export function isSelected(candidate: Candidate, target: Json | undefined): bool
       ),
     );
   const name = getString(object, 'metadata', 'name');
-  // If `web` becomes `eu-web` in a base and `prod-eu-web` in the output, a target may also name it
-  // `eu-web`. To detect that, the target's name is read as plain text, without its backslashes.
+  // A target may use an intermediate name, such as `eu-web` between `web` and `prod-eu-web`. For
+  // this test, the target's name is read as plain text, without its backslashes.
   const literalName = getString(target, 'name').replaceAll('\\', '');
   const isIntermediateName = name.includes(literalName) && literalName.includes(writtenName);
   const { group, version } = parseApiVersion(getString(object, 'apiVersion'));
@@ -115,11 +115,9 @@ export function mayBeSelected(
   // The name is a regular expression. It is plain if it matches only itself, as `my\-db` does.
   const name = getString(target, 'name').replaceAll('\\-', '-');
   const isPlainName = /^[\w-]+$/.test(name);
-  // Two fields are compared even if they are in `changedKeys`:
-  // - `namespace`, because the candidate lists every namespace that it may get.
-  // - A plain `name` such as `db`, if no prefix or suffix can turn the written name, `web`, into
-  //   it.
+  // No prefix or suffix turns the written name `web` into `db`, so such a name is always compared.
   const isUnrelatedName = isPlainName && !name.includes(candidate.writtenName);
+  // `namespace` is always compared too, because the candidate lists each one that it may get.
   const ignoredKeys = changedKeys.filter(
     (key) => key !== 'namespace' && !(key === 'name' && isUnrelatedName),
   );
@@ -135,8 +133,8 @@ export function mayBeSelected(
 export function withVariablesAsWildcards(target: Json | undefined): Json | undefined {
   if (!isJsonObject(target)) return target;
   const entries = Object.entries(target).map(([key, value]) => {
-    // For a patch without a target, edits.ts makes one from the patch's escaped name, such as
-    // `web\-\$\{ENV\}`. The variable is recognized only without those escapes.
+    // The escapes in `\$\{ENV\}` are removed, so that the variable is recognized. edits.ts adds
+    // them when it makes a target from the name of a patch.
     const unescaped = getString(target, key).replaceAll(/\\(?=[${}])/g, '');
     const [prefix = '', ...textsAfterVariables] = unescaped.split(variable);
     const suffix = textsAfterVariables.at(-1);

@@ -8,7 +8,8 @@
 //   prod/image.yaml   spec: {containers: [{name: web, image: 5}]}         depth 4
 //   prod/env.yaml     spec: {containers: [{name: web, env: [...]}]}       depth 3
 //
-// The last source that sets the field is blamed, which is prod/image.yaml.
+// The last source that sets the built value, 5, is blamed: prod/image.yaml. A missing field has
+// other rules, which are in `findCauseOfAbsence`.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
@@ -56,9 +57,8 @@ function findSetter({ object, path }: EditedField, traces: readonly Trace[]): Tr
 }
 
 /**
- * Returns the source that has removed a missing field, or else the source that has introduced the
- * field's parent. So a missing image is reported where the container is defined, and not in a patch
- * that only adds an environment variable to the container.
+ * Returns the source that has removed a missing field, or else the source of the field's parent. So
+ * a missing image is reported where the container is defined, and not in a patch of its `env`.
  */
 function findCauseOfAbsence(
   { object, path }: EditedField,
@@ -104,9 +104,7 @@ const hasPatchDirective = (value: Json | undefined): boolean =>
     ? value.some((item) => memberAt(item, ['$patch']) === 'replace')
     : memberAt(value, ['$patch']) !== undefined;
 
-/**
- * A JSON patch removes a field with `op: remove`, and a strategic merge patch with the value null.
- */
+/** A JSON patch removes a field with `op: remove`, and a strategic merge patch with null. */
 const isRemoval = ({ edit, at }: Trace): boolean => edit.type === 'remove' || at.value === null;
 
 /** Returns how much of a field's path an edit has, or undefined if the edit does not apply to it. */
@@ -114,7 +112,7 @@ function traceEdit(edit: Edit, field: EditedField): Trace | undefined {
   const { object, path } = field;
   const startDepth = edit.match(field);
   if (startDepth === undefined) return undefined;
-  // An edit addresses a list item with a path such as `/spec/containers/0`.
+  // This is true for an edit with a path such as `/spec/containers/0`.
   const addressesItem = typeof path[startDepth - 1] === 'number';
   // After a list item is removed, its index refers to the next item, which the edit did not touch.
   if (edit.type === 'remove' && addressesItem) return undefined;

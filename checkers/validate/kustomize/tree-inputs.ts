@@ -4,15 +4,14 @@
 //
 // 1. If the tree was built, each object of the output is an input. Its problems are reported in the
 //    resource file or the patch that causes them.
-// 2. Each file of the tree is an input. If a build covers the file's objects, only its YAML text is
-//    checked. Otherwise, as when the tree has a remote base, the file gets a "standalone check" of
-//    its objects as they are written. That check leaves out the problems that an edit may cure: a
-//    base may lack an image if a patch adds one.
+// 2. Each file of the tree is an input. A resource or a patch that a build does not cover gets a
+//    "standalone check" of its objects as they are written. Problems that an edit may cure are left
+//    out: a base may lack an image if a patch adds one. Data files are skipped. Of any other file,
+//    only the YAML text is checked.
 // 3. Each finding about the kustomizations themselves, such as a missing file, is an input.
 //
-// A delivery is a Flux or Argo CD object that applies a tree, and may add patches of its own. It is
-// called a "completing delivery" of an object if it was not rendered, and its patches may add the
-// fields that the object lacks.
+// A "completing delivery" is a Flux or Argo CD object that was not rendered, and whose patches may
+// add the fields that an object lacks.
 import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -61,7 +60,7 @@ interface CheckedTree extends SelectedTree {
   /** Knows the tree's edits, and finds the line at which to report a problem. */
   readonly placement: Placement;
   /** The directory of its top kustomization, as the report names it. */
-  readonly name: string;
+  readonly rootName: string;
 }
 
 /**
@@ -137,18 +136,15 @@ export class TreeInputs {
       checked.requestedAs !== undefined || this.#givenNames.has(checked.tree.top.file);
     return [...this.#usesByFile].flatMap(([file, uses]) => {
       const use = uses.find(isSelected);
-      return use === undefined ? [] : this.#nameOf(file, use.checked);
+      return use === undefined ? [] : this.#fileNameOf(file, use.checked);
     });
   }
 
-  #nameOf(file: string, { index }: SelectedTree): string {
+  #fileNameOf(file: string, { index }: SelectedTree): string {
     return this.#givenNames.get(file) ?? displayNameOf(file, index.repository);
   }
 
-  /**
-   * Adds an input that belongs to these trees. With `deployedAs`, the run later tells whether any
-   * cluster deploys the input.
-   */
+  /** Adds an input of these trees. `deployedAs` lets the run tell whether a cluster deploys it. */
   #add(original: Input, trees: readonly CheckedTree[]): void {
     const input = { deployedAs: listTops(trees), ...original };
     this.inputs.push(input);
@@ -157,10 +153,10 @@ export class TreeInputs {
 
   #addTree(selected: SelectedTree, outcome: TreeOutcome): void {
     const { tree } = selected;
-    const nameOf = (file: string): string => this.#nameOf(file, selected);
-    const name = dirname(nameOf(tree.top.file)).split(sep).join('/');
+    const nameOf = (file: string): string => this.#fileNameOf(file, selected);
+    const rootName = dirname(nameOf(tree.top.file)).split(sep).join('/');
     const placement = new Placement(selected, nameOf);
-    const checked: CheckedTree = { ...selected, outcome, placement, name };
+    const checked: CheckedTree = { ...selected, outcome, placement, rootName };
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
     if (outcome.type === 'built') this.#addBuild(outcome.objects, checked);
     this.#addEnvFiles(checked);
@@ -168,32 +164,29 @@ export class TreeInputs {
     this.#addTreeProblems(checked);
   }
 
-  /**
-   * A tree that cannot be built usually gets a warning. For an argument of `-k`, it fails the run.
-   */
+  /** Fails the run if an argument of `-k` needs a missing program, or kubectl cannot build it. */
   #addArgumentErrors({ requestedAs, tree, outcome }: CheckedTree): void {
     if (requestedAs === undefined) return;
     if (outcome.type === 'no-program') this.errors.push(describeMissingProgram(requestedAs));
-    // With `-k`, only a blocker on which `kubectl apply -k` fails too, such as `helmCharts`,
-    // counts.
+    // A remote base does not count, because `kubectl apply -k` fetches it. `helmCharts` does.
     const blocker = tree.buildBlockers.find(({ failsPlainBuild }) => failsPlainBuild === true);
     if (blocker !== undefined)
       this.errors.push(`cannot build ${requestedAs}, because ${blocker.reason}`);
   }
 
   #addTreeProblems(checked: CheckedTree): void {
-    const { tree, outcome, name } = checked;
-    const nameOf = (file: string): string => this.#nameOf(file, checked);
+    const { tree, outcome, rootName } = checked;
+    const nameOf = (file: string): string => this.#fileNameOf(file, checked);
     // If one of the tree's files has an error such as broken YAML, the report shows that error
     // instead of the failed build.
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
     for (const problem of listBuildProblems(checked, outcome)) {
       const diagnostic = placeProblem(problem, nameOf);
-      const input = findingInput(diagnostic, name);
+      const input = findingInput(diagnostic, rootName);
       this.#add(outcome.type === 'failed' ? { ...input, explainedBy } : input, [checked]);
     }
     for (const problem of listRestrictions(checked))
-      this.#add(findingInput(placeProblem(problem, nameOf), name), [checked]);
+      this.#add(findingInput(placeProblem(problem, nameOf), rootName), [checked]);
   }
 
   /**
@@ -202,15 +195,15 @@ export class TreeInputs {
    * merge key in a patch.
    */
   #addBuild(objects: readonly BuiltObject[], checked: CheckedTree): void {
-    const { tree, index, placement, name } = checked;
+    const { tree, index, placement, rootName } = checked;
     for (const object of objects) this.#add(this.#builtInput(object, checked), [checked]);
     for (const { referrer, problem } of findStaleReferences(objects)) {
       const diagnostic = placement.atBuiltField(problem, [], referrer);
-      this.#add(findingInput(diagnostic, name), [checked]);
+      this.#add(findingInput(diagnostic, rootName), [checked]);
     }
     for (const layer of tree.layers.filter((it) => this.#isFirstVisit('patches', it)))
       for (const patch of listMergePatches(layer, index.sources))
-        this.#add(patchFieldsInput(patch, this.#nameOf(patch.file, checked)), [checked]);
+        this.#add(patchFieldsInput(patch, this.#fileNameOf(patch.file, checked)), [checked]);
   }
 
   /** Adds the warnings about quotes and comments in the env files of a tree's generators. */
@@ -222,13 +215,11 @@ export class TreeInputs {
         ...listEnvFiles(it, 'secretGenerator'),
       ]);
     for (const file of files)
-      for (const diagnostic of checkEnvFile(file, this.#nameOf(file, checked)))
-        this.#add(findingInput(diagnostic, checked.name), [checked]);
+      for (const diagnostic of checkEnvFile(file, this.#fileNameOf(file, checked)))
+        this.#add(findingInput(diagnostic, checked.rootName), [checked]);
   }
 
-  /**
-   * Returns true once for each check and kustomization, so that a shared base is checked only once.
-   */
+  /** Returns true once for each check and kustomization, so a shared base is checked only once. */
   #isFirstVisit(check: 'patches' | 'envs', { kustomization }: Layer): boolean {
     const key = `${check} ${kustomization.file}`;
     const isFirst = !this.#finishedChecks.has(key);
@@ -244,7 +235,7 @@ export class TreeInputs {
     const trees = (this.#usesByFile.get(problem.at.file) ?? []).map(({ checked }) => checked);
     const [first] = trees;
     if (first === undefined) return;
-    const diagnostic = placeProblem(problem, (file) => this.#nameOf(file, first));
+    const diagnostic = placeProblem(problem, (file) => this.#fileNameOf(file, first));
     this.#add(findingInput(diagnostic, undefined), trees);
   }
 
@@ -263,12 +254,12 @@ export class TreeInputs {
     const cacheKey = [applying.isServerSide, applying.needsNamespace, document.text].join();
     const locate: FileOptions['locate'] = (problem, { fixes = [] }) =>
       withPlaceholderFact(problem, placement.atBuiltField(problem, fixes, built));
-    const name = this.#nameOf(origin.file, checked);
+    const name = this.#fileNameOf(origin.file, checked);
     return {
       name,
       role: mayBeCompleted ? 'incomplete' : 'complete',
       ...(mayBeCompleted && { completingDelivery, incompleteReason: unrenderedDeliveryReason }),
-      root: checked.name,
+      root: checked.rootName,
       // An object from a remote base has no position in the repository, so its text identifies it.
       objectId: isExternal
         ? document.text
@@ -278,10 +269,9 @@ export class TreeInputs {
       check: (catalog, options) => {
         const known = this.#validObjects.get(cacheKey);
         if (known !== undefined) return known;
-        // If the repository has several copies of a CRD, the catalog uses the copy that is nearest
-        // to the checked file. Passing the top kustomization as that file selects this tree's own
-        // copy.
-        const top = this.#nameOf(tree.top.file, checked);
+        // The top kustomization is passed as the checked file, to select this tree's copy of a CRD.
+        // Of several copies, the catalog uses the one nearest to the checked file.
+        const top = this.#fileNameOf(tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
           ...applying,
@@ -304,15 +294,11 @@ export class TreeInputs {
     };
   }
 
-  /**
-   * Adds the input for a file of the trees. If any of them was not built, the file's objects are
-   * checked as they are written. Otherwise the builds cover them, and only the file's text is
-   * checked.
-   */
+  /** Adds the input for a file: a standalone check, a skipped data file or a check of the text. */
   #addFile(file: string, uses: readonly FileUse[]): void {
     const [first] = uses;
     if (first === undefined) return;
-    const name = this.#nameOf(file, first.checked);
+    const name = this.#fileNameOf(file, first.checked);
     const trees = uses.map(({ checked }) => checked);
     const unbuilt = uses.filter(isUnbuiltUse);
     const check = chooseStandaloneCheck(file, unbuilt);
@@ -323,8 +309,7 @@ export class TreeInputs {
         deployedAs: listTops(check.trees),
         completingDelivery: findFirstCompletingDelivery(file, check),
         incompleteReason: explainIncomplete(check.trees[0] ?? first.checked),
-        // Without a build, an editor estimates the prefixes and the namespaces that the objects
-        // get.
+        // An editor that has postponed the build estimates the objects' final names.
         listBuiltNames: (written) =>
           trees.flatMap((it) =>
             isPostponed(it) ? it.placement.listBuiltNames(written, file) : written,
@@ -346,9 +331,9 @@ export class TreeInputs {
 const isBuiltOrListed = ({ type }: TreeOutcome): boolean => type === 'built' || type === 'listed';
 
 /**
- * Whether an object is valid, and an equal object of another tree would be valid too. That is not
- * certain for a custom resource, an object with variables or a role binding, because trees may
- * differ in their CRDs, their variables and the namespace that they give a binding's subjects.
+ * Whether an object is valid, and an equal object of another tree would be valid too. Custom
+ * resources, objects with variables and role bindings never qualify. Trees may differ in their
+ * CRDs, their variables and the namespace that they give a binding's subjects.
  */
 function isValidInEveryRoot({ object }: BuiltObject, result: FileResult): boolean {
   const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
@@ -395,14 +380,13 @@ function chooseStandaloneCheck(
   return checks.find(({ trees }) => trees.length > 0);
 }
 
-/** A file must be valid in each of its trees, so a problem is left out only if all may cure it. */
+/** Leaves out a problem only if every tree may cure it, because the file must be valid in each. */
 function standaloneOptions(file: string, { completeness, trees }: StandaloneCheck): FileOptions {
   const isOverridden: FileOptions['isOverridden'] = (problem, object) =>
     trees.every((checked) => mayBeCured(problem, object, file, checked));
   const isComplete: FileOptions['isComplete'] = (object) =>
     completeness === 'partial' && trees.some((checked) => isCompleteObject(checked, object, file));
-  // A delivery's own demands, such as Flux's that each object has a namespace, are checked only for
-  // a complete file.
+  // Only a complete file must meet a delivery's demands, such as Flux's for a namespace.
   const applying = completeness === 'complete' && applyingOf(trees);
   return { completeness, isComplete, isListed: true, isOverridden, ...applying };
 }
@@ -427,8 +411,7 @@ function mayBeCured(
 function isCompleteObject(checked: CheckedTree, object: JsonObject, file: string): boolean {
   if (hasCompleteFiles(checked) && findCompletingDeliveryOf(object, file, checked) === undefined)
     return true;
-  // An editor that has postponed the build looks at each object instead of the whole tree. An
-  // object is complete if no edit targets it.
+  // If an editor has postponed the build, an object is also complete if no edit targets it.
   return isPostponedWithKnownEdits(checked) && !checked.placement.mayComplete(object, file);
 }
 
@@ -459,9 +442,8 @@ const isCompleteFile = (checked: CheckedTree, file: string): boolean =>
   hasCompleteFiles(checked) && listCompletingDeliveries(checked, file).length === 0;
 
 /**
- * Whether no known edit adds fields to a tree's objects, so that each file must be valid as it is
- * written. That cannot be said of a Component, whose objects the including kustomization may patch,
- * or of a tree whose delivery has failed to build.
+ * Whether no known edit adds fields to a tree's objects. A Component never qualifies, because the
+ * including kustomization may patch it. Nor does a tree whose delivery has failed to build.
  */
 const hasCompleteFiles = ({ tree, outcome, deliveryEdits }: CheckedTree): boolean =>
   !tree.top.isComponent &&
@@ -498,9 +480,8 @@ const isPostponedWithKnownEdits = (checked: CheckedTree): boolean =>
   checked.deliveryEdits?.hasUnknownEdits !== true;
 
 /**
- * Whether the problem is a subject without a namespace in a role binding, and the `targetNamespace`
- * of a Flux Kustomization will fill that namespace in. Flux does so if the subject is named
- * `default`, or is a ServiceAccount of the same build.
+ * Whether Flux's `targetNamespace` will fill in the missing namespace of a binding's subject. Flux
+ * does so if the subject is named `default`, or is a ServiceAccount of the same build.
  */
 function isCompletedByFlux(
   { code, path }: Problem,
@@ -524,10 +505,9 @@ function isCompletedByFlux(
 }
 
 /**
- * Whether a binding's subject has kept its name although the top kustomization has a prefix or a
- * suffix. With `namePrefix: prod-`, kustomize renames the subject `web` to `prod-web` if it refers
- * to a ServiceAccount of the build. A subject that is still `web` was not linked to one, so it will
- * not get a namespace either. The subject `default` gets a namespace without such a link.
+ * Whether kustomize has evidently not linked a binding's subject to a ServiceAccount of the build.
+ * Such a subject gets no namespace, unless it is named `default`. The evidence is an unchanged
+ * name: with `namePrefix: prod-`, a linked subject `web` would have become `prod-web`.
  */
 function isUnresolvedSubject(
   { path }: Problem,
@@ -543,9 +523,8 @@ function isUnresolvedSubject(
 }
 
 /**
- * Returns an input that checks only a file's YAML text, and not its objects. A repeated key is a
- * warning. A syntax error is reported only if a tree with the file was not built, because otherwise
- * kustomize has accepted the file.
+ * Returns an input that checks only a file's YAML text. A repeated key is a warning. A syntax error
+ * is reported only if `isInUnbuiltTree`, because otherwise kustomize has accepted the file.
  */
 function textInput(
   name: string,

@@ -1,9 +1,9 @@
 // Runs kustomize on each tree (a kustomization with all that it includes) that a run has selected,
 // and returns the outcome of each: its objects, its error, or the reason why it was not built.
 //
-// Kustomize does not run if the build cannot work or is not safe, as with a missing file or a
-// remote base. It also does not run for a tree that only lists files, as in `resources: [a.yaml]`,
-// and perhaps sets a `namespace`. Checking those files directly is faster, with the same result.
+// Kustomize does not run for a tree with a mistake, such as a missing file. Without `-k`, it does
+// not run for a remote base either. A tree that only lists files, as in `resources: [a.yaml]`, is
+// checked directly if that gives the same verdict (`canSkipBuild`).
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -75,8 +75,8 @@ export async function findOutcomes(
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
-  // If several trees share a mistake, the report has the message of the first tree. Builds finish
-  // in any order, so the given order is restored to keep the report the same in each run.
+  // The given order is restored, because builds finish in any order. The order matters if trees
+  // share a mistake: the report has the message of the first tree.
   return new Map([...outcomes].sort(([a], [b]) => selected.indexOf(a) - selected.indexOf(b)));
 }
 
@@ -91,10 +91,7 @@ async function buildRoot(tree: Tree, context: BuildContext): Promise<TreeOutcome
   }
 }
 
-/**
- * Returns the outcome of a tree for which kustomize need not or must not run. It returns undefined
- * if the tree must be built.
- */
+/** Returns the outcome of a tree that kustomize need not or must not build, or else undefined. */
 function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefined {
   const { tree, index, requestedAs } = selected;
   const isArgumentOfK = requestedAs !== undefined;
@@ -115,9 +112,8 @@ function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefine
 }
 
 /**
- * Whether a kustomization or the configuration of a plugin has a YAML syntax error. Kustomize
- * accepts some files that our parser rejects. It must not run on those, because we could not read
- * the paths in them, which may lead out of the repository.
+ * Whether a kustomization or a plugin's configuration has a YAML syntax error. Kustomize may accept
+ * the file, but must not run: its paths are unchecked, and may lead out of the repository.
  */
 const hasUnparsableSettings = ({ roles }: Tree, sources: SourceFiles): boolean =>
   [...roles].some(
@@ -134,8 +130,8 @@ export const addsNoFields = ({ layers }: Tree): boolean =>
   layers.every(({ kustomization }) => hasOnlyFields(kustomization, 'needsNoBuild', 'keepsObjects'));
 
 /**
- * Matches a scalar that a build changes: `yes` is a boolean for kubectl but a string for kustomize,
- * and a date such as `2024-01-31` becomes a timestamp.
+ * Matches a line with a scalar that a build changes. In `a: yes`, kubectl reads a boolean but
+ * kustomize a string. In `a: 2024-01-31`, kustomize turns the date into a timestamp.
  */
 export const ambiguousScalar =
   /(?:[:-][ \t]|[[,])[ \t]*(?:y|n|yes|no|on|off|\d{4}-\d\d?-\d\d?)[ \t]*(?:[#,\]}]|$)/im;
@@ -144,8 +140,8 @@ export const ambiguousScalar =
 const validNamespace = /^(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?)?$/;
 
 /**
- * Whether checking the files of a tree that only lists them gives the same verdict as checking its
- * build. That is not so if kustomize would fail, or would change an object in a way that matters.
+ * Whether a tree that only lists files has the same verdict without a build. The build is needed if
+ * kustomize may fail, or may change whether an object is valid.
  */
 function canSkipBuild({ layers, resources }: Tree, sources: SourceFiles): boolean {
   const kustomizations = layers.map(({ kustomization }) => kustomization.content);

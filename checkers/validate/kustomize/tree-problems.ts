@@ -1,7 +1,5 @@
-// Lists the problems of the kustomization files themselves, as opposed to those of the objects that
-// they build: a missing file, a failed build, a remote base that prevents the build, or a file that
-// kustomize's load restrictor refuses. Each function takes one tree, which is a kustomization with
-// all that it includes, and returns problems at entries such as `resources[2]`.
+// Lists the problems of the kustomization files themselves, such as a missing file, a failed build
+// or a remote base. Each is reported at an entry such as `resources[2]`.
 import { quote } from '../../../client/diagnostics/wording.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import { noProgramReason } from '../../repository/kustomize/program.js';
@@ -39,8 +37,8 @@ function toNotBuiltWarning(blocker: BuildBlocker): KustomizeProblem {
     isAtKey: true,
     severity: 'warning',
     code: 'not-built',
-    // For `helmCharts`, `reason` says that Helm is needed. `validate` can run Helm, so
-    // `downloadReason`, which says that a chart must be downloaded, is more accurate.
+    // `downloadReason` is more accurate for `helmCharts`. There, `reason` says that Helm is needed,
+    // but `validate` can run Helm and only lacks the chart.
     message: `not built, because ${downloadReason ?? reason}`,
     hint:
       intendedPath === undefined
@@ -51,9 +49,8 @@ function toNotBuiltWarning(blocker: BuildBlocker): KustomizeProblem {
 
 /**
  * Reports each file that a kustomization lists from outside its own directory, such as
- * `../shared/pod.yaml`. Kustomize refuses such a file by default. That is only a warning, because
- * the user may build with --load-restrictor. It is an error with `validate -k`, which stands for
- * `kubectl apply -k`.
+ * `../shared/pod.yaml`. The finding is a warning, because the user may build with
+ * --load-restrictor. With `-k`, which stands for `kubectl apply -k`, it is an error.
  */
 export function listRestrictions({
   tree,
