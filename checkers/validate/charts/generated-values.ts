@@ -1,8 +1,7 @@
-// Many templates print nothing with a chart's defaults, as one inside
-// `{{ if .Values.ingress.enabled }}` does. To check them, --all-templates renders the chart with
-// made-up values. This file chooses those values. It goes through the defaults that are false, zero
-// or empty, and looks each key up in a table of samples. The result is a list of edits, such as
-// `ingress.enabled=true`.
+// Chooses the made-up values with which --all-templates renders a chart. They reach the templates
+// that print nothing by default, such as one inside `{{ if .Values.ingress.enabled }}`. Each key
+// whose default is false, zero, empty or absent is looked up in a table of samples. The result is a
+// list of edits, such as `ingress.enabled=true`.
 //
 // There are two rounds, so that the safer edits are tried first. Round 1 sets well-known keys such
 // as `enabled` and `tolerations`. Round 2 sets most other booleans, numbers and names.
@@ -33,7 +32,7 @@ interface Sample {
   readonly round: Round;
   /** Matches the last key of the paths to which the sample applies. */
   readonly key: RegExp;
-  /** The sample. It replaces only a default of the same type that is false, zero or empty. */
+  /** The value to set. `canReplace` decides which defaults it may replace. */
   readonly value: Json;
   /**
    * Whether to set the key only if a template copies it with `toYaml`. Otherwise the chart may
@@ -74,7 +73,8 @@ const samples: readonly Sample[] = [
   { round: 1, key: /^(extra)?volumes$/i, value: [{ name, emptyDir: {} }], needsCopy: true },
   { round: 1, key: /^(extra)?volumeMounts$/i, value: [{ name, mountPath: '/a' }], needsCopy: true },
   { round: 1, key: /(extra|init)Containers$/i, value: [{ name, image: name }], needsCopy: true },
-  // Keys such as `existingSecret: false` are left alone, because they expect a name and not `true`.
+  // Matches `debug`, but not `existingSecret` or `storageClass`, which expect a name and not
+  // `true`.
   { round: 2, key: /^(?!existing|.*(name|class)$)/i, value: true },
   { round: 2, key: /./, value: 1 },
   { round: 2, key: /(name|secret)$/i, value: name },
@@ -133,8 +133,8 @@ function listDependencyPaths(chart: string): FieldPath[] {
 }
 
 /**
- * Returns a null default for each path that the values lack, although they have its parent map. A
- * template may copy an optional key that values.yaml has only in a comment.
+ * Makes up a null default for each optional key, such as one that values.yaml has only in a
+ * comment. A path counts as optional if it has no value, but its parent is a map.
  */
 function listAbsent(paths: readonly FieldPath[], values: CaseValues): Omit<ChartValue, 'locate'>[] {
   return uniqueBy(paths, String)
@@ -143,7 +143,7 @@ function listAbsent(paths: readonly FieldPath[], values: CaseValues): Omit<Chart
     .map((path) => ({ path, value: null, isDefault: true }));
 }
 
-/** Whether a key is no list index, and has no character such as `,` that --set would interpret. */
+/** Whether --set can address a key: true for `example.com/a`, false for `a,b` and a list index. */
 const isPlainKey = (key: string | number): key is string =>
   typeof key === 'string' && /^\w[\w./-]*$/.test(key);
 

@@ -103,8 +103,8 @@ export function explainHelmFailure(
     };
 
   const templates = new TemplateFiles(run.chart);
-  const [, template = '', reason = ''] = badOutput.exec(text) ?? [];
-  const file = templates.locate(template)?.file;
+  const [, templateName = '', reason = ''] = badOutput.exec(text) ?? [];
+  const file = templates.locate(templateName)?.file;
   if (reason !== '' && file !== undefined)
     return { type: 'bad-output', file: realPathOf(file), message: toMessage(reason) };
   if (text.startsWith("values don't meet")) return explainSchemaFailure(text, values);
@@ -115,18 +115,18 @@ export function explainHelmFailure(
 }
 
 /**
- * Returns the template line that an error names, unless the template is inside an archive. Of
- * several positions, the last is the innermost helper (named template), where the action has
- * failed. For a deliberate failure, which is a call of `fail` or `required`, the first is used.
- * Helm gives only one position then, and any other is part of the chart's own message.
+ * Returns the template line that an error names, or undefined for a template in an archive.
+ * - Usually that is the error's last position, which is in the innermost helper.
+ * - For a deliberate failure (a call of `fail` or `required`), it is the first position. Any later
+ *   one is part of the chart's own message.
  */
 function findFailedLine(text: string, templates: TemplateFiles): TemplateLine | undefined {
   const positions = [...text.matchAll(templatePosition)];
   const [, name = '', lineNumber] =
     (text.includes(deliberateFailure) ? positions[0] : positions.at(-1)) ?? [];
-  const position = templates.locate(name);
-  if (name === '' || !isTemplateFile(position)) return undefined;
-  const template = new TemplateText(realPathOf(position.file), readText(position.file));
+  const located = templates.locate(name);
+  if (name === '' || !isTemplateFile(located)) return undefined;
+  const template = new TemplateText(realPathOf(located.file), readText(located.file));
   return template.at(Number(lineNumber));
 }
 
@@ -161,7 +161,8 @@ function parseSchemaComplaints(text: string, values: CaseValues): SchemaComplain
   return Array.from(text.matchAll(schemaComplaint), ([, pointer, dotted = '', reason = '']) => {
     const keys =
       pointer?.split('/').slice(1) ?? dotted.replace('(root)', '').split('.').filter(Boolean);
-    // For a key that the schema does not allow, Helm gives the path of the map that has the key.
+    // For `additional properties 'tga' not allowed`, Helm's path ends at the map, so `tga` is
+    // added.
     const forbiddenKey = /additional propert\w+ '?([^\s',]+)/i.exec(reason)?.[1];
     const path: FieldPath = [
       ...keys.map((key) => (/^\d+$/.test(key) ? Number(key) : key)),
@@ -214,8 +215,8 @@ export function missesBuiltInObject(error: string, values?: CaseValues): boolean
   const [, memberOfNil, memberOfOtherType = ''] = failedMember.exec(error) ?? [];
   if (memberOfNil === undefined) return builtInObjects.includes(memberOfOtherType);
 
-  // For `.Releas.Name`, the keys are `Releas` and `Name`. Helm names `Name` as the member that it
-  // could not read, so the key before that one is nil.
+  // For `.Releas.Name`, `keys` is `['Releas', 'Name']`. Helm reports `Name` as `memberOfNil`, so
+  // `nilKey` is the key before it, `Releas`.
   const chain = /^\$?((?:\.\w+)+)$/.exec(failedActionOf(error))?.[1];
   const keys = chain?.split('.').slice(1) ?? [];
   const nilIndex = keys.lastIndexOf(memberOfNil) - 1;
@@ -240,12 +241,13 @@ const failedActionOf = (error: string): string => failedAction.exec(error)?.[1] 
  * helpers and values.
  */
 export function mayNeedOtherChart(error: string, chart: string): boolean {
-  // By convention, a helper's name starts with that of its chart, so the chart `web` must define
-  // `web.labels` itself.
+  // The chart `web` must define `web.labels` itself, because by convention a helper's name starts
+  // with the name of its chart.
   if (unknownHelper.test(error)) return !error.includes(`template "${basename(chart)}.`);
   if (!missingInTemplate.test(error) || missesBuiltInObject(error)) return false;
-  // Another chart can supply `global`, the values below its own name, and with `import-values` any
-  // value. If the action does not start with `.Values`, the missing value could be any of these.
+  // `topKey` is `redis` for `.Values.redis.port`, and unknown for an action such as `$db.port`.
+  // Another chart can supply `global`, the values below its name, or any value with
+  // `import-values`.
   const [, topKey] = /^\$?\.values\.(\w+)/i.exec(failedActionOf(error)) ?? [];
   if (topKey === undefined || topKey === 'global') return true;
   return dependenciesOf(chart).some((it) => it.importsValues || topKey === (it.alias || it.name));
@@ -264,7 +266,8 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   const paths = values.listPathsIn(`${failedActionOf(text)} ${textOf(line)}`, line.template);
   const isDeliberate = text.includes(deliberateFailure);
   const isMissing = isDeliberate || missingInTemplate.test(reason);
-  // `lookup` finds nothing without a cluster. If the line reads no value, that is the likely cause.
+  // If the line reads no value, the likely cause is a `lookup`, which finds nothing without a
+  // cluster.
   const usesLookup = line.template.lines.some((it) => /\{\{.*\blookup\b/.test(it));
   if (usesLookup && isMissing && paths.length === 0)
     return notRendered('it looks up objects in a cluster');
@@ -277,8 +280,8 @@ function explainTemplateFailure(text: string, line: TemplateLine, values: CaseVa
   // The first suspect is a value of the wrong type, such as `image: nginx` for `.Values.image.tag`.
   const retyped = paths.map((path) => values.findRetyped(path)).find((it) => it !== undefined);
   if (retyped !== undefined) {
-    // A null usually is a value that is left unset. But a key with nothing below it, such as
-    // `image:`, is a mistake if it deletes a whole map of the defaults.
+    // A null, such as `image:` with nothing below it, counts as a value that was not given. The
+    // exception is a null that deletes a non-empty map of the defaults, which is a mistake.
     const defaultValue = values.find(retyped.path, { isDefault: true })?.value;
     const deletesMap = isJsonObject(defaultValue) && !isEmpty(defaultValue);
     const lacksValue = isMissing && retyped.value === null && !deletesMap;
@@ -316,8 +319,8 @@ function withCaller(failure: Failure, text: string): Failure {
 }
 
 /**
- * Decides where the typo is if, for example, a template reads `image` and the values have `imgae`.
- * It is in the values if the template reads `image` more than once, and never `imgae`.
+ * Whether a typo is in the values rather than in the template. If the values have `imgae`, they are
+ * at fault when the template reads `image` more than once, and never reads `imgae`.
  */
 function isTypoInValues(value: ChartValue, template: TemplateText, values: CaseValues): boolean {
   const readPaths = template.lines.flatMap((it) => values.listPathsIn(it, template));

@@ -29,13 +29,13 @@ import {
   type TemplateLine,
 } from './template-text.js';
 
-/** Captures the index of the template and the line number. */
+/** Captures the template's index and the line number: 3 and 12 in `zq3x12qz`. */
 const marker = /zq(\d+)x(\d+)qz/;
 const markers = new RegExp(marker, 'g');
 
 /**
- * Matches the indentation and the dashes before a key. The pattern is for `TemplateText.literals`,
- * in which each character of an action is `\0`, so the key may also be an action.
+ * Matches the indentation and the dashes before a key: `  - ` in `  - name: web`. The key may be an
+ * action, whose characters are `\0` in `TemplateText.literals`.
  */
 const beforeKey = /^ *(?:- +)*(?=(?:[\w./-]|\0)+:(?:[ \0]|$))/;
 
@@ -128,9 +128,9 @@ export class MarkedChart {
 }
 
 /**
- * Turns a path in the copy into the form of Helm's `# Source:` lines, which starts with a chart
- * name. A dependency that was added to the chart for the rendering is in a directory such as
- * `charts/redis-added-0`, whose suffix is removed.
+ * Turns a path in the copy into the form of Helm's `# Source:` lines. For example,
+ * `charts/redis-added-0/templates/a.yaml` becomes `chart/charts/redis/templates/a.yaml`. A
+ * directory has the `-added-` suffix if its dependency was added to the chart for the rendering.
  */
 function toSourceName(pathInCopy: string): string {
   const portablePath = pathInCopy.split(sep).join('/');
@@ -191,17 +191,17 @@ export function findOutputLine(
   return nearest === undefined ? undefined : { document, index: nearest };
 }
 
-/** Matches a line with an action that can print whole lines, or a list item with any action. */
+/** Matches a line that can print several lines, such as `{{ toYaml . }}` or `- {{ . }}`. */
 const insertingAction = /\{\{.*\b(?:toYaml|toJson|include|template|tpl|n?indent)\b|^\s*- .*\{\{/;
 
 /**
  * Returns the action that has inserted a line of the output, such as a `toYaml` or an `include`.
  *
- * The markers around the line narrow the search. If the nearest marker above is from line 10 of a
- * template, and that template's next marker is from line 14, the action is in lines 10 to 13. If
- * those lines have no fitting action, the search goes on with the nearest marker above that is from
- * another template or helper. If the line has a marker itself, as one from a helper does, the
- * search skips that helper or template and looks for the `include` in its caller.
+ * The markers around the output line narrow the search. If they are from lines 10 and 14 of one
+ * body (a template or a helper), the action is in lines 10 to 13. If none is found there, the
+ * search goes on with the nearest marker above that is from another body.
+ *
+ * If the output line has a marker itself, its own body is skipped, to find the caller's `include`.
  */
 export function findInsertingAction({ document, index }: OutputLine): TemplateLine | undefined {
   const { sources, lines } = document;
@@ -212,7 +212,7 @@ export function findInsertingAction({ document, index }: OutputLine): TemplateLi
     visited.push(keyAbove);
     const keyBelow = sources.slice(index).find((it) => isInSameBody(keyAbove, it));
     const actions = listActionsBetween(keyAbove, keyBelow);
-    // If there are several actions, the one whose `nindent` fits the inserted lines is preferred.
+    // Of several actions, the best has an `nindent` equal to the least indentation of the output.
     const indents = lines
       .slice(above + 1, index + 1)
       .filter((it) => it.trim() !== '')
@@ -228,8 +228,8 @@ const isInSameBody = (a: TemplateLine, b: TemplateLine | undefined): boolean =>
   a.template === b?.template && a.template.helperOf(a.line) === b.template.helperOf(b.line);
 
 /**
- * Returns the inserting actions from `start` up to the line before `end`. The search runs to the
- * end of the template or helper if `end` is missing, or is not below `start`, as in a `range`.
+ * Returns the inserting actions from `start` up to the line before `end`. Without a later `end`, it
+ * searches the rest of the body. `end` can be an earlier line when a `range` repeats.
  */
 function listActionsBetween(start: TemplateLine, end: TemplateLine | undefined): TemplateLine[] {
   const { template } = start;

@@ -3,9 +3,7 @@
 // dependency, or a shorter release name. For example, `image: ":1.0"` is no mistake if the defaults
 // leave `image.repository` empty for the chart's user to set.
 //
-// A case is one chart with one set of values. It is partial if an installation may add values to
-// it, as to a chart's defaults. The callers leave out a mistake that is explained here, or report
-// the case as not checked.
+// The callers leave out a mistake that is explained here, or report the case as not checked.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
@@ -34,8 +32,8 @@ const isGivenItem = ({ isDefault, path, value }: ChartValue): boolean =>
   !isEmpty(value);
 
 /**
- * Whether a mistake comes from a value that may be supplied by another values file, or by a
- * dependency or parent chart without which the case was rendered (`lacksChart`).
+ * Whether further values may correct a mistake. They can come from another values file
+ * (`isPartial`), or from a dependency or parent chart that the rendering lacks (`lacksChart`).
  */
 export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase): boolean {
   const { isPartial = false, lacksChart = false, hasUnknownValues = false } = chartCase;
@@ -43,13 +41,13 @@ export function needsFurtherValues({ input, value }: Cause, chartCase: ChartCase
   const isFromEmptyValue = input === 'empty';
   if (isFromEmptyValue) return isPartial || lacksChart;
   if (!isPartial || value === undefined) return false;
-  // The value is not empty, but may still be meant to be replaced. If other cases check the chart
-  // (`isOptional`), a default such as `port: 0` is taken to mean that each of them sets a port.
+  // Three kinds of non-empty values are expected to be replaced too. The first is a zero, such as
+  // `port: 0`, if other cases check the chart (`isOptional`).
   const isUnsetNumber = value.value === 0 && chartCase.isOptional === true;
-  // A default may never be used if the repository installs the chart with values that `validate`
-  // does not know, as through an ApplicationSet.
+  // The second is any default, if the chart is also installed with unknown values, as by an
+  // ApplicationSet.
   const mayBeOverridden = hasUnknownValues && value.isDefault;
-  // A dummy is a text such as `CHANGE_ME`.
+  // The third is a dummy text such as `CHANGE_ME`.
   return isUnsetNumber || mayBeOverridden || dummyValue.test(stringOrEmpty(value.value));
 }
 
@@ -72,8 +70,9 @@ export function needsSubstitution(
 }
 
 /**
- * Whether a name is too long only because the chart was rendered as the release `release-name`. The
- * object is checked again without that prefix, to see whether the field becomes valid.
+ * Whether a field is too long only because of the made-up release name. The object is checked again
+ * with a text such as `release-name-web` shortened to `web`, to see whether the field becomes
+ * valid.
  */
 export function dependsOnReleaseName(
   { code, field }: Diagnostic,
@@ -107,17 +106,16 @@ export function findMissingDependency(
 }
 
 /**
- * Returns the paths of the values that may have caused an error. If another chart renders the
- * case's Application, empty-defaults.ts then tests whether these values come from an empty default
- * of that chart, as `host: .example.com` may come from `host: {{ .Values.name }}.example.com`.
+ * Returns the paths of the values that may have caused an error. empty-defaults.ts tests whether
+ * they come from an empty default of the chart that renders the case's Application. For example,
+ * `host: .example.com` may come from `host: {{ .Values.name }}.example.com`.
  */
 export function listCausingPaths(
   { value, input, line }: Cause,
   { written, problem }: OutputMistake,
   values: CaseValues,
 ): FieldPath[] {
-  // `value` is the value at fault, if one was found. It is ignored for an unknown field, whose key
-  // is wrong whatever the value is.
+  // The key of an unknown field is wrong whatever the value is.
   if (value !== undefined && problem?.code !== 'unknown-field') return [value.path];
   if (input !== 'empty' || line === undefined) return [];
   const namedPaths = values.listPathsIn(textOf(line), line.template);

@@ -3,7 +3,8 @@
 // `{{- toYaml .Values.resources | nindent 12 }}`. The search narrows the values down in steps:
 //
 // 1. It takes the values that equal the content, `1.2Gi`, and have a fitting key, here `memory`.
-// 2. It keeps those at or below a path that the line reads, here `resources`.
+// 2. It keeps those at or below a path that the line reads, here `resources`. For an action such as
+//    `toYaml`, this step is skipped if it would leave no value.
 // 3. If several remain, the keys above them decide: `limits.memory` fits, and `requests.memory`
 //    does not.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -35,7 +36,7 @@ export function findPrintedValue(
   const hasFittingKey = ({ path }: ChartValue): boolean => {
     const key = path.at(-1);
     const isListItem = typeof key === 'number';
-    // A list item has no key to compare, and a value whose whole path the line reads needs none.
+    // A list item has no key to compare. A value that the line names in full fits under any key.
     if (isListItem || readPaths.some((it) => isSamePath(path, it))) return true;
     // An action that inserts whole lines, such as `toYaml`, copies the key along with its value.
     // Any other action must name the key, as `{{ .size }}` does.
@@ -51,8 +52,7 @@ export function findPrintedValue(
   const closest = narrowByParentKeys(candidates, field.path);
   const parents = new Set(closest.map(({ path }) => parentOf(path).join('.')));
   if (parents.size > 1) return undefined;
-  // Several values with one parent are usually equal items of a list. The warning is then about a
-  // duplicate, which is the later item.
+  // Several values with one parent are usually equal list items, and the last is the duplicate.
   return closest.at(-1);
 }
 
@@ -69,8 +69,8 @@ function isInReplacedList({ path }: ChartValue, values: CaseValues): boolean {
 }
 
 /**
- * Compares the paths of the values with that of the field from the end, starting at the parent key,
- * until at most one value is left.
+ * Keeps the values whose parent key equals the field's parent key. While several values remain, it
+ * does the same with the next key above.
  */
 function narrowByParentKeys(values: ChartValue[], fieldPath: FieldPath): ChartValue[] {
   let remaining = values;
@@ -79,7 +79,7 @@ function narrowByParentKeys(values: ChartValue[], fieldPath: FieldPath): ChartVa
   return remaining;
 }
 
-/** A template may quote a number, or print a string without quotes. */
+/** Compares scalars as text, because a template may print the number 80 as "80", or the reverse. */
 const isPrintedAs = (value: Json, printed: Json | undefined): boolean =>
   typeof value === 'object' || typeof printed === 'object'
     ? equalJson(value, printed)

@@ -44,8 +44,8 @@ export function placeInRepository(input: Input, chartCase: ChartCase, deps: Plac
     if (isInUserFile) return { ...diagnostic, through: undefined };
     const { facts } = withFact(diagnostic, 'in-pulled-chart');
     const mistake = { code, message, hint, facts };
-    // Only an entry of `helmCharts` has a `tree`. Its finding names the kustomization without a
-    // line, even if a Flux or Argo CD object (the `owner`) deploys that kustomization.
+    // The finding for an entry of `helmCharts`, which has a `tree`, names the kustomization without
+    // a line. That holds even if an `owner` deploys the kustomization.
     if (owner === undefined || tree !== undefined)
       return { ...mistake, file: declaringFile, severity, object, field };
     const [chartFieldPath = ['spec']] = findPaths(owner['spec'], ['spec'], (_, path) =>

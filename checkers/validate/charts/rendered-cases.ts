@@ -1,5 +1,5 @@
-// Keeps what is needed to trace a mistake back to its cause, for each case (one chart with one set
-// of values) that Helm has rendered: the case's values, and the places where they are written.
+// Remembers the values of each case that Helm has rendered, and finds where they are written. That
+// is needed to trace a mistake in the output back to its cause.
 //
 // A value may be written in another chart. In an Argo CD app of apps, a parent chart renders the
 // Application that owns the case, and passes some of its own values on. So the value `memory` of
@@ -44,9 +44,7 @@ export class RenderedCases {
     return run && this.#cases.get(run);
   }
 
-  /**
-   * Returns a case's `ChartPlacement`, which holds its values and finds the causes of its errors.
-   */
+  /** Returns the object that holds a case's values and finds the causes of its errors. */
   placementOf(chartCase: ChartCase): ChartPlacement {
     const { run } = chartCase;
     return getOrCompute(this.#placements, run, () => {
@@ -65,9 +63,9 @@ export class RenderedCases {
   }
 
   /**
-   * Returns where a value of a case is written. If the value has no place of its own, because a
-   * parent chart has rendered the case's Application, the search continues in the parent's values.
-   * It does not enter a downloaded parent, which the user cannot edit.
+   * Returns where a value of a case is written. If no file has the value, the search continues in
+   * the values of the parent chart that has rendered the case's Application. A downloaded parent is
+   * not searched, because the user cannot edit it.
    */
   locateValue(value: ChartValue, { owner }: ChartCase): SourceField | undefined {
     const at = value.locate();
@@ -94,9 +92,10 @@ export class RenderedCases {
 }
 
 /**
- * Returns the value of a parent chart that has been passed on as a child chart's value. It has the
- * same content, and its path ends with the child's path, as `apps[3].values.memory` does for
- * `memory`. If several values fit, the name of the child's Application must tell them apart.
+ * Returns the parent chart's value from which a child chart's value comes. Both have the same
+ * content, and the parent's path ends with the child's, as `apps[3].values.memory` does for
+ * `memory`. If several values fit, exactly one must be in the entry of the child's Application
+ * (`ownerName`).
  */
 function findPassedValue(
   { path, value }: ChartValue,
@@ -106,7 +105,7 @@ function findPassedValue(
   const fitting = parentValues
     .list()
     .filter((it) => equalJson(it.value, value) && isSamePath(it.path.slice(-path.length), path));
-  // The entry of the Application `web` is either `apps.web`, or has `name: web` as `apps[3]` may.
+  // The entry of the Application `web` has the key `web`, or is a map with `name: web`.
   const isOwnerEntry = (entryPath: FieldPath): boolean =>
     entryPath.at(-1) === ownerName ||
     parentValues.find([...entryPath, 'name'])?.value === ownerName;

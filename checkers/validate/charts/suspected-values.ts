@@ -20,16 +20,13 @@ import type { ChartValue } from './case-values.js';
 import { listValuePaths } from './template-text.js';
 
 /**
- * The points that a value scores for each sign that it is the cause. It gets one more for each key
- * that its path and the field's path share at their ends.
+ * The points that a value scores for each sign that it is the cause. `countSharedKeys` adds more.
  */
 const points = {
   equalContent: 6,
-  /**
-   * The value is a part of the field's string, and is not valid in a name: `My_App` in `My_App-db`.
-   */
+  /** The field contains the value, which is not valid in a name: `My_App` in `My_App-db`. */
   invalidPartOfString: 3,
-  /** The value is a map, and the field has all its keys. */
+  /** The value is a map, and the field has every key of that map. */
   partOfMap: 2,
   /** The line reads the value or one of its ancestors, as in `.Values.image`. */
   readByLine: 4,
@@ -62,17 +59,18 @@ export function listSuspects(
   values: readonly ChartValue[],
   { text: lineText, isInserted }: FaultyLine,
 ): ChartValue[] {
-  // If the field is missing, the values are compared with the map that lacks it.
+  // `fieldPath` leads to the faulty field, or to its nearest existing ancestor if the field is
+  // missing.
   const lastExistingIndex = problem.path.findLastIndex(
     (_, end) => memberAt(object, problem.path.slice(0, end + 1)) !== undefined,
   );
   const fieldPath = problem.path.slice(0, lastExistingIndex + 1);
   const content = memberAt(object, fieldPath);
-  // No value is at fault if the template has misspelled the key, or has left out `quote`. Both are
-  // possible only if the key is literal text, and not printed by an action such as `toYaml`.
-  const isKeyInTemplate =
+  // No value is at fault if the template has misspelled the key, or has left out `quote`. Neither
+  // applies to a field that an action such as `toYaml` has inserted.
+  const hasMisspelledKey =
     problem.code === 'unknown-field' && lineText.includes(`${String(fieldPath.at(-1))}:`);
-  if (!isInserted && (isKeyInTemplate || needsQuotes(problem))) return [];
+  if (!isInserted && (hasMisspelledKey || needsQuotes(problem))) return [];
 
   const scoreOf = ({ path, value }: ChartValue): number => {
     const resemblance = resemblanceOf(value, content, problem);
@@ -108,8 +106,8 @@ function resemblanceOf(value: Json, content: Json | undefined, { code }: Problem
   if (typeof value === 'object' || typeof content === 'object')
     return value === '' && content === null ? points.equalContent : 0;
   const text = String(value);
-  // If the number 80 has become the string "80" and that is the wrong type, the mistake is the
-  // template's `quote` and not the value.
+  // A number or a boolean is not blamed for a wrong type. If 80 is printed as "80", the template's
+  // `quote` is at fault.
   if (text === String(content))
     return code === 'wrong-type' && typeof value !== 'string' ? 0 : points.equalContent;
   return text !== '' && String(content).includes(text) && mayBreakName(text)

@@ -1,11 +1,9 @@
-// Recognizes errors in Helm's output that a template causes whatever the values are, so that they
-// are reported at the right line of the template, and not at a value. There are three:
+// Recognizes errors in Helm's output that a template causes whatever the values are. They are
+// reported at a line of the template, and not at a value. There are three:
 //
 // - `indent` where `nindent` is needed, as in `{{- toYaml . | indent 4 }}`
 // - an `nindent` with the wrong width
 // - text in a helper (a named template) that makes a name invalid, as in `printf "%s_db"`
-//
-// An action is Go's term for `{{ … }}`.
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { mayBreakName } from '../deployed/delivery-causes.js';
@@ -19,8 +17,8 @@ const indentAfterTrim = /^\s*\{\{-(?:.*[|(])? *indent\b/;
 const indentAfterText = /^[^{]+\{\{(?:.*[|(])? *indent\b/;
 
 /**
- * Finds an `indent` whose output does not begin at the start of a line, so that its first line gets
- * another indentation than the rest. No other width would correct that.
+ * Finds an `indent` whose output starts in the middle of a line. The first line of that output then
+ * gets another indentation than the rest, whatever the width is.
  *
  * The argument is the template line of a syntax error. The line below it is searched too, because
  * `{{-` there appends the output to the faulty line.
@@ -60,9 +58,8 @@ export function isMisindented(
     const isListItem = faultyText.trimStart().startsWith('- ');
     return isListItem ? width < column : width <= column;
   }
-  // The key above has a value, so the action may be meant to add siblings at any level. The width
-  // is blamed only if the YAML is broken, or if the field is indented less than that key and the
-  // check suggests moving it.
+  // The key above has a value, so the action may be meant to add keys at any level. Blaming the
+  // width needs a further sign: broken YAML, or a field left of that key with a suggested move.
   const isSyntaxError = problem === undefined;
   const belongsElsewhere = problem?.changes?.[0]?.type === 'move';
   return isSyntaxError || (width < column && belongsElsewhere);
@@ -70,7 +67,7 @@ export function isMisindented(
 
 interface KeyAbove {
   readonly column: number;
-  /** Whether the key has no value of its own, as `labels:`, so that the action supplies it. */
+  /** Whether the key has no value of its own, as `labels:`, so the action prints the value. */
   readonly opensBlock: boolean;
 }
 
@@ -80,7 +77,7 @@ function findKeyAbove({ template, line: actionLine }: TemplateLine): KeyAbove {
   while (keyLine > 0 && template.hasOnlyActions(keyLine)) keyLine--;
   // In `literals`, each character of an action is `\0`.
   const literal = (template.literals[keyLine - 1] ?? '').replaceAll('\0', ' ').trimEnd();
-  // Without its action, `name: {{ .name }}` also ends with a colon, although it has a value.
+  // `literal` also ends with a colon for `name: {{ .name }}`, although that key has a value.
   const hasOtherAction = keyLine !== actionLine && textOf(template.at(keyLine)).includes('{{');
   return {
     column: /^[ -]*/.exec(literal)?.[0].length ?? 0,
@@ -89,8 +86,8 @@ function findKeyAbove({ template, line: actionLine }: TemplateLine): KeyAbove {
 }
 
 /**
- * Returns the line whose own text makes a field invalid as a name. That is `line` itself, or a line
- * of a helper that it includes.
+ * Returns the line whose fixed text makes a field invalid as a name. The search covers `line` and
+ * the helpers that `line` includes.
  * @param content The content of the faulty field, such as `web_db`.
  */
 export function findCausingHelper(
@@ -117,7 +114,10 @@ function withIncludedLines(line: TemplateLine, templates: readonly TemplateText[
   return lines;
 }
 
-/** Captures a string argument that ends up in the output, such as the format of `printf`. */
+/**
+ * Captures a string that ends up in the output: `%s_db` in `printf "%s_db"`, `_` in
+ * `replace "-" "_"`.
+ */
 const printedArgument = /(?:printf|print|default|replace "[^"]*") +"([^"]*)"/g;
 
 /**

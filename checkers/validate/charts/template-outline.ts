@@ -8,9 +8,9 @@
 //     {{- toYaml .Values.x | nindent 2 }}   type: NodePort
 //
 // To trace `port: 80`, the search matches its ancestors in turn: `spec:`, `ports:`, the list item,
-// and then the line itself. An action (`{{ … }}`) matches any text. No template line matches
-// `type: NodePort`, so that line is attributed to the `toYaml`. This file calls such an action,
-// which prints whole lines, an insertion.
+// and then the line itself. A template line is compared only up to its first action. No template
+// line matches `type: NodePort`, so that line is attributed to the `toYaml`. This file calls such
+// an action, which prints whole lines, an insertion.
 //
 // The search evaluates no condition, so it may choose the wrong one of two similar `if` branches.
 import { maxBy } from '../../../runtime/collections.js';
@@ -63,7 +63,9 @@ const maxIncludes = 200;
 /** Deeper levels rarely help to choose between two lines, and comparing them takes time. */
 const maxComparedDepth = 6;
 
-/** Matches an action that prints something, unlike a condition, a comment or an assignment. */
+/**
+ * Matches an action that prints: `{{ .a }}`, but not `{{ if .a }}`, `{{ $a := 1 }}` or a comment.
+ */
 const printingAction = /\{\{(?!-?\s*(?:(?:if|else|end|with|range|define)\b|\/\*|\$\w* *:?=))/;
 
 export class TemplateOutline {
@@ -106,8 +108,8 @@ function outlineTemplate(template: TemplateText, findHelper: HelperFinder): Temp
   function addAction(line: TemplateLine, indent: number): void {
     if (!printingAction.test(textOf(line))) return;
     const helperLines = followInclude(line);
-    // The action is an insertion if it includes no helper. The same holds if the helper has no
-    // literal text, as one that only calls `toYaml`, because then the calling line is more useful.
+    // The action is an insertion unless it includes a helper with literal text. For a helper that
+    // only calls `toYaml`, the calling line is the more useful one to report.
     if (helperLines.every(hasOnlyActions)) outline.addInsertion(indent, line);
     else for (const each of helperLines) addLine(each, indent);
   }
@@ -135,10 +137,10 @@ function traceLine(
   templateNodes: readonly TemplateNode[],
   parent?: TemplateNode,
 ): PrintingLine | undefined {
-  // The last node that starts at or before the wanted line is that line, or contains it.
+  // The last of `siblings` is the wanted line itself, or one of its ancestors.
   const siblings = outputNodes.filter(({ line }) => line <= index);
   const lineOrAncestor = siblings.at(-1);
-  // If no child starts at or before the wanted line, the parent is that line.
+  // If all nodes start below the wanted line, their parent is the wanted line.
   if (lineOrAncestor === undefined) return parent && { line: parent.line, isInserted: false };
   const match = matchLast(siblings, templateNodes);
   // A child that the template lacks is attributed to an action on the parent's line.
@@ -150,9 +152,9 @@ function traceLine(
 const isInsertion = ({ text }: OutlineNode<unknown>): boolean => text === actionMask;
 
 /**
- * Returns the template node that has printed the last of some sibling nodes of the output. The
- * earlier siblings are matched first, and each uses up the template nodes up to its match.
- * Otherwise a repeated key or item would be traced to the line of its first occurrence.
+ * Returns the template node that has printed the last of `siblings`. The siblings are matched in
+ * order, and each search starts after the previous match. Otherwise a repeated key or item would be
+ * traced to the line of its first occurrence.
  */
 function matchLast(
   siblings: readonly OutputNode[],
@@ -235,8 +237,9 @@ class OutlineBuilder<Line> {
   }
 
   /**
-   * Adds an action that prints whole lines. If the action has the same indentation as an empty key
-   * such as `env:` right above it, or as an item of the current list, it is taken to print items.
+   * Adds an action that prints whole lines. The lines are taken for list items in two cases:
+   * `indent` is the column of an empty key right above, such as `env:`, or of the current list's
+   * dashes.
    */
   addInsertion(indent: number, line: Line): void {
     const last = this.#open.at(-1);

@@ -1,13 +1,16 @@
 // A rough, line-based reader of the Go templates in a Helm chart. It does not parse or evaluate
-// them. It only tells literal text from actions (Go's term for `{{ … }}`), and finds helpers (the
-// named templates of `define`) and the values that a line reads. That is enough to find the line of
-// a mistake. Whether an object is valid is always decided from Helm's real output.
+// them. It only tells literal text from actions (`{{ … }}`), and finds helpers and the values that
+// a line reads. That is enough to find the line of a mistake. Whether an object is valid is always
+// decided from Helm's real output.
 import { join } from 'node:path';
 import type { FieldPath } from '../../../client/diagnostics/problem.js';
 import { readText } from '../../repository/files/source-files.js';
 import { listChartFiles } from '../../repository/helm/chart-files.js';
 
-/** Returns the templates of a chart and of its unpacked subcharts, relative to its directory. */
+/**
+ * Returns a chart's templates as relative paths, such as `templates/a.yaml` or
+ * `charts/db/templates/b.yaml`.
+ */
 export const listTemplates = (chart: string): string[] =>
   listChartFiles(chart).filter((file) => /^(?:charts[\\/][^\\/]+[\\/])*templates[\\/]/.test(file));
 
@@ -27,7 +30,6 @@ export const textOf = ({ template, line }: TemplateLine): string => template.lin
 export const indentOf = (text: string): number => /^ */.exec(text)?.[0].length ?? 0;
 
 export class TemplateText {
-  /** The real path of the user's file. */
   readonly file: string;
   readonly text: string;
   readonly lines: readonly string[];
@@ -55,9 +57,8 @@ export class TemplateText {
   }
 
   /**
-   * Identifies the helper that a line belongs to, by the line number of its `define`. The result is
-   * 0 above the file's first helper. `end` is not tracked, so a helper lasts until the next
-   * `define`.
+   * Identifies a line's helper by the line number of the nearest `define` at or above the line, or
+   * returns 0 if there is none. `end` is not tracked, so a helper lasts until the next `define`.
    */
   helperOf(line: number): number {
     return this.lines.slice(0, line).findLastIndex((text) => defineAction.test(text)) + 1;

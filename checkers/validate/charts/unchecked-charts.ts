@@ -1,10 +1,9 @@
 // Tells the user about a chart that could not be checked, or only in part, as when it needs values
-// or lacks a dependency. The chart is listed under "Not checked" in the report. A chart of the
-// user's repository also gets a warning at its Chart.yaml, such as
-// `the chart web was not checked, because it needs values`.
+// or lacks a dependency. The report lists it under "Not checked":
 //
-// A case is one chart with one set of values. For a downloaded chart, the list names the delivery
-// instead, which is the HelmRelease or the Application that installs the chart.
+// - A local chart is listed by its path. If the user has named the chart, its Chart.yaml also gets
+//   a warning, such as `the chart web was not checked, because it needs values`.
+// - A downloaded chart is listed by the name of its case, such as the HelmRelease that installs it.
 import { dirname, join, relative } from 'node:path';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
@@ -52,9 +51,9 @@ export class UncheckedCharts {
   }
 
   /**
-   * Lists a chart as not checked, and adds the warning. If Chart.yaml names a dependency or a
-   * version that its chart repository lacks, an error at that entry (`reason.position`) is reported
-   * instead.
+   * Lists a chart as not checked, and adds the warning. The exception is a dependency or version
+   * that its chart repository lacks, which is an error at its entry in Chart.yaml
+   * (`reason.position`).
    */
   addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
     if (reason instanceof NotPublished && reason.position !== undefined) {
@@ -70,9 +69,9 @@ export class UncheckedCharts {
   }
 
   /**
-   * Handles an error that is no mistake: another chart renders the case's Application or
-   * HelmRelease, and leaves a value in it empty for the user to set. The case is listed as not
-   * checked, and the returned error has a fact that keeps it from being reported.
+   * Lists a case as not checked, and returns `error` with a fact that hides it. This is for a case
+   * whose Application or HelmRelease is rendered by another chart. That chart has left a value
+   * empty for the user to set, so the error is no mistake.
    */
   recordEmptyDefault(chartCase: ChartCase, error: Diagnostic): Diagnostic {
     const reason = new NotRendered('it needs a value that is empty in the chart that renders it');
@@ -93,7 +92,7 @@ export class UncheckedCharts {
       return [];
     }
     const needsValues = reason instanceof NeedsValues;
-    // Defaults that need values are not listed if other cases check the chart.
+    // A case that needs values is not listed if other cases check the chart.
     if (needsValues && request.isOptional === true) return [];
     const suffix = needsValues && request.name !== undefined ? ` with ${request.name}` : '';
     const name = (portableNameOf(chart) || '.') + suffix;

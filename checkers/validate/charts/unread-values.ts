@@ -1,9 +1,9 @@
 // Warns about misspelled keys in the values that the user gives to a chart. Helm silently ignores
 // `replicaCont: 3`, so this reports `no template reads replicaCont`, with the hint
-// `did you mean "replicaCount"?`. A key is reported if all of this holds:
+// `did you mean "replicaCount"?`. A key is reported only if all of this holds:
 //
 // 1. The chart's defaults lack the key, but have a similar one that the user has not set.
-// 2. No template names the key.
+// 2. No template or values file refers to the key.
 // 3. Helm's output stays the same when the key gets another value.
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -42,8 +42,7 @@ export async function findUnreadValues(
 
   const changesOutput = async (path: FieldPath): Promise<boolean> => {
     const changed = await runHelmTemplate(values.withValue(path, probe), context);
-    // The outputs are compared only by length, because generated passwords differ in each
-    // rendering.
+    // The texts cannot be compared for equality, because generated passwords differ each time.
     return changed.stdout.length !== stdout.length || changed.stdout.includes(probe);
   };
   const warnings: Diagnostic[] = [];
@@ -51,9 +50,9 @@ export async function findUnreadValues(
     const { path } = value;
     const at = value.locate();
     if (at === undefined || (await changesOutput(path))) continue;
-    // A correct key has no effect either if its template is disabled, as `ingress.enabled: false`
-    // disables the one with `toYaml .Values.ingress.annotations`. So if a template may read the key
-    // without naming it, the key is reported only if the suggested spelling does have an effect.
+    // If a template may read the key without naming it, the suggested spelling must have an effect.
+    // Otherwise the key may be correct, and its template only disabled. For example,
+    // `ingress.enabled: false` disables a `toYaml .Values.ingress.annotations`.
     const intendedPath = [...parentOf(path), intendedKey];
     if (usage.mayReadUnnamed(path) && !(await changesOutput(intendedPath))) continue;
     warnings.push(toWarning(path, intendedKey, at, selected.nameOf));
@@ -107,8 +106,8 @@ function toWarning(path: FieldPath, intended: string, at: SourceField, nameOf: N
     undefined,
     nameOf,
   );
-  // The line is not quoted in the report, because the value of a misspelled key such as `pasword`
-  // would not be recognized as a credential and hidden.
+  // The report must not quote the line. A misspelled key such as `pasword` is not recognized as a
+  // credential, so its value would be shown.
   return { ...warning, excerpt: undefined };
 }
 

@@ -42,10 +42,9 @@ const isMeantToPrintObjects = (path: string, chart: string): boolean =>
   roleInChart({ path, chart, text: readText(path) }) === 'template';
 
 /**
- * Returns the archives in `charts/` whose dependency has a `condition` in Chart.yaml. Other
- * archives are left out, because one that produces no object is often a library chart, which has
- * nothing to check. The archive is not opened, so this also leaves out a subchart that only `tags`
- * disable, or whose values turn off all of its templates.
+ * Returns the archives in `charts/` whose dependency has a `condition` in Chart.yaml. Without a
+ * condition, an archive that produces no object is often a library chart, which has nothing to
+ * check. This rule misses a subchart that is disabled only by `tags` or by its own values.
  */
 function listConditionalArchives(chart: string): string[] {
   // A `file://` dependency has a `directory`, whose templates are listed one by one instead.

@@ -49,8 +49,8 @@ export async function findValuesFiles(
   const listMatches = async (pattern: string): Promise<string[]> =>
     (await expandPathPattern(isAbsolute(pattern) ? pattern : join(chart, pattern))).filter(isFile);
   const isInRepository = (file: string): boolean => !leadsOut(survey.repository.root, file);
-  // Only the flag --each-values may name a file outside the repository. The settings file may not,
-  // because a pull request could change that file to read other files on the CI machine.
+  // Only the flag --each-values may name a file outside the repository. Otherwise a pull request
+  // could edit the settings file to read any file on the CI machine.
   // `run.bounds.eachValues` is set only if the patterns come from the settings file.
   const isFromFlag = run.bounds?.eachValues === undefined;
   const requested: string[] = [];

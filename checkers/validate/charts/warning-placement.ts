@@ -6,9 +6,9 @@
 // 2. printed-value.ts finds the value that this line has printed, if a value can be the cause.
 // 3. The warning is reported at that value, or else at the template line.
 //
-// For an error, chart-placement.ts does the same more exactly, by rendering the chart again. That
-// would be too slow here. Users fix errors soon but often leave warnings, so every run may have to
-// place a warning in each of a hundred renderings. This file only reads templates and values.
+// This file only reads templates and values. For an error, chart-placement.ts renders the chart
+// again, which is more exact. That would be too slow for warnings, because users often leave them
+// unfixed, and every run may have to place one in each of a hundred renderings.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -61,8 +61,8 @@ export class WarningPlacement {
       at === undefined
         ? atTemplate(warning, file, line, nameOf)
         : { ...atValue(warning, mistake.problem, at, document, nameOf), through };
-    // If the warning is now in a values file or a helper, this fact lets the user still select,
-    // ignore and exclude it by the path of the object's template.
+    // The warning may now be in a values file or a helper. With this fact, the user can still
+    // select, ignore and exclude the warning by the path of the object's template.
     return placed.file === nameOf(file) ? placed : withFact(placed, 'placed-outside-template');
   }
 
@@ -73,9 +73,8 @@ export class WarningPlacement {
     catalog: KindCatalog,
   ): ChartValue | undefined {
     if (problem === undefined) return undefined;
-    // `isInserted` means that an action such as `toYaml` has printed the key too. Otherwise the key
-    // is literal text, and a value is at fault only if the line has an action and the warning is
-    // about the field's content.
+    // Unless an action such as `toYaml` has inserted the field, its key is literal text. A value
+    // can then cause only a warning about the content, and only through an action.
     if (!printing.isInserted) {
       const hasAction = textOf(printing.line).includes('{{');
       if (!hasAction || concernsKey(problem, written, catalog)) return undefined;
@@ -94,15 +93,15 @@ function concernsKey(
   { value: object = null }: SourceField,
   catalog: KindCatalog,
 ): boolean {
-  // This code is about content, such as a node port outside the default range.
+  // `cluster-dependent` is about content, such as a node port outside the default range.
   if (problem.code === 'cluster-dependent') return false;
   // Apart from `server-warning`, the remaining codes are about presence, as `dropped-field` is.
   if (problem.code !== 'server-warning') return true;
   const value = memberAt(object, problem.path) ?? null;
   // A map, a list or a null is not tested, and its warning is taken to be about the key.
   if (typeof value === 'object') return true;
-  // A `server-warning` can be about either, so the object is checked again with other content in
-  // the field. A string is replaced by "1", which is valid as a name, a label and a quantity.
+  // A `server-warning` is about the key if it remains when the field gets other content. A string
+  // is replaced by "1", which is valid as a name, a label and a quantity.
   const changed = toDocument(withValueAt(object, problem.path, otherThan(value, '1')));
   return checkDocument('', changed, catalog, {}).diagnostics.some(
     ({ message }) => message === problem.message,
