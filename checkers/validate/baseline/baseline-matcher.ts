@@ -1,29 +1,28 @@
-// Decides which findings the baseline accepts. Findings are grouped by their entry name, which is
-// the file, code, severity, object and field (see entry.ts). Each group then looks for an entry:
+// Decides which findings the baseline accepts. Findings are grouped by their entry ID (see entry.ts).
+// Each group then looks for an entry:
 //
-// 1. The entry with the group's own name.
-// 2. An entry that names another file, from which the object has moved (see move-finder.ts).
-// 3. Steps 1 and 2 again, under the "legacy" name that earlier versions of frontdesk would write.
+// 1. The entry with the group's ID. A warning may also use the entry of the same error.
+// 2. An entry for another file, from which the object has moved (see move-finder.ts).
+// 3. Steps 1 and 2 again, under the "legacy" ID that earlier versions of frontdesk would write.
 //
 // An entry accepts its findings unless they exceed its counts. For example, an entry with `count: 1`
 // accepts `imag` in one container of a Pod, and nothing once a second container has that typo too.
 //
-// A run may select only some files, as a pre-commit hook does. To reach the same verdict as a run on
-// the whole repository, it also counts the findings in unselected files that use up the same
-// entries.
+// A run on a few files, as in a pre-commit hook, must reach the same verdict as a run on all files.
+// It therefore also counts the findings in unselected files that use up the same entries.
 import { getOrCompute } from '../../../runtime/collections.js';
 import type { Inputs } from '../collect-inputs.js';
 import { asInTemplate, listFindings, type Finding } from '../findings/finding.js';
 import type { Results } from '../input.js';
 import type { Baseline } from './baseline-file.js';
-import { EntryNamer } from './entry-namer.js';
+import { EntryIds } from './entry-ids.js';
 import {
   countFindings,
   exceeds,
   keyOf,
   type Counts,
   type Entry,
-  type EntryName,
+  type EntryId,
   type FindingGroup,
 } from './entry.js';
 import type { Evidence } from './evidence.js';
@@ -48,9 +47,9 @@ export interface Comparison {
   readonly matches: ReadonlyMap<Entry, Match>;
 }
 
-/** How one version of frontdesk turns findings into the name and the counts of an entry. */
+/** How one version of frontdesk turns findings into the ID and the counts of an entry. */
 interface EntryFormat {
-  readonly nameOf: (finding: Finding) => EntryName;
+  readonly idOf: (finding: Finding) => EntryId;
   readonly count: typeof countFindings;
 }
 
@@ -67,7 +66,7 @@ export interface MatcherContext {
 export class BaselineMatcher {
   readonly #baseline: Baseline;
   readonly #context: MatcherContext;
-  readonly #namer: EntryNamer;
+  readonly #ids: EntryIds;
   readonly #currentFormat: EntryFormat;
   /**
    * Earlier versions recorded a chart's warning at its template, even if a line of a values file
@@ -76,13 +75,13 @@ export class BaselineMatcher {
   readonly #legacyFormat: EntryFormat;
 
   constructor(baseline: Baseline, context: MatcherContext) {
-    const namer = new EntryNamer(baseline, context.inputs);
+    const ids = new EntryIds(baseline, context.inputs);
     this.#baseline = baseline;
     this.#context = context;
-    this.#namer = namer;
-    this.#currentFormat = { nameOf: (it) => namer.nameOf(it), count: countFindings };
+    this.#ids = ids;
+    this.#currentFormat = { idOf: (it) => ids.idOf(it), count: countFindings };
     this.#legacyFormat = {
-      nameOf: (it) => namer.legacyNameOf(asInTemplate(it)),
+      idOf: (it) => ids.legacyIdOf(asInTemplate(it)),
       count: countLegacyFindings,
     };
   }
@@ -106,24 +105,23 @@ export class BaselineMatcher {
 
   /** Returns the entries that would accept exactly these findings. */
   toEntries(findings: readonly Finding[]): Entry[] {
-    const nameOf = (it: Finding): EntryName => this.#namer.redact(this.#namer.nameOf(it));
-    const groups = groupByName(findings, { nameOf, count: countFindings });
-    return groups.map(({ name, counts }) => ({ ...name, ...counts }));
+    const idOf = (it: Finding): EntryId => this.#ids.redact(this.#ids.idOf(it));
+    const groups = groupById(findings, { idOf, count: countFindings });
+    return groups.map(({ id, counts }) => ({ ...id, ...counts }));
   }
 
   /**
-   * Returns the same errors as the reported ones, from builds that this run has not selected.
+   * Returns the errors of unselected builds that have the ID of a reported error.
    *
-   * Suppose that an entry with `builds: 2` accepts an error in a base of two overlays. A run on
-   * only a new, third overlay would count one build and pass, unless it counts the other two as
-   * well.
+   * Suppose that an entry with `builds: 2` accepts an error in a base of two overlays. Without these
+   * errors, a run on only a new, third overlay would count one build and pass.
    */
   #listErrorsOfOtherBuilds(reported: readonly Finding[]): Finding[] {
     const unselected = this.#context.evidence?.unselectedFindings ?? [];
     if (unselected.length === 0) return [];
-    const reportedKeys = new Set(reported.map((it) => keyOf(this.#namer.nameOf(it))));
+    const reportedKeys = new Set(reported.map((it) => keyOf(this.#ids.idOf(it))));
     return unselected.filter(
-      (it) => it.diagnostic.severity === 'error' && reportedKeys.has(keyOf(this.#namer.nameOf(it))),
+      (it) => it.diagnostic.severity === 'error' && reportedKeys.has(keyOf(this.#ids.idOf(it))),
     );
   }
 
@@ -131,16 +129,16 @@ export class BaselineMatcher {
    * Returns the warnings in a chart's templates that a run on only its values file does not report.
    *
    * Suppose that the baseline accepts `memory: 1.2Gi` in `templates/pod.yaml`, and the user adds
-   * `memory: 1.3Gi` to `values.yaml`. In the legacy format, the new warning has the name of the
+   * `memory: 1.3Gi` to `values.yaml`. In the legacy format, the new warning has the ID of the
    * template's entry. It would be accepted, unless the template's own warning uses up that entry.
    */
   #listUnselectedTemplateWarnings(reported: readonly Finding[]): Finding[] {
     const { inputs, results } = this.#context;
-    // These are the entries of templates that a reported warning would claim by its legacy name.
+    // These are the entries of templates that a reported warning would claim by its legacy ID.
     const contestedKeys = new Set(
       reported
         .filter(isOutsideTemplate)
-        .map((it) => keyOf(this.#legacyFormat.nameOf(it)))
+        .map((it) => keyOf(this.#legacyFormat.idOf(it)))
         .filter((key) => this.#baseline.entries.has(key)),
     );
     if (contestedKeys.size === 0) return [];
@@ -151,8 +149,7 @@ export class BaselineMatcher {
     ]);
     return listFindings(results).filter(
       (it) =>
-        !filesWithReportedWarnings.has(fileOf(it)) &&
-        contestedKeys.has(keyOf(this.#namer.nameOf(it))),
+        !filesWithReportedWarnings.has(fileOf(it)) && contestedKeys.has(keyOf(this.#ids.idOf(it))),
     );
   }
 
@@ -169,23 +166,22 @@ export class BaselineMatcher {
       matches.set(entry, {
         findings: combined,
         counts: earlier === undefined ? group.counts : format.count(entry, combined),
-        hasMoved: earlier?.hasMoved === true || group.name.file !== entry.file,
+        hasMoved: earlier?.hasMoved === true || group.id.file !== entry.file,
       });
     };
     const withoutEntry: FindingGroup[] = [];
-    const groups = groupByName(findings, format);
+    const groups = groupById(findings, format);
     for (const group of groups) {
-      const entry = this.#findOwnEntry(group);
+      const entry = this.#findEntryById(group);
       if (entry !== undefined) addMatch(group, entry);
-      else withoutEntry.push({ ...group, name: this.#namer.redact(group.name) });
+      else withoutEntry.push({ ...group, id: this.#ids.redact(group.id) });
     }
     if (withoutEntry.length === 0) return [];
 
     const { inputs, evidence } = this.#context;
     const moves = findMoves(
-      // The groups of unselected files come first, so that they win a tie. A pre-commit hook
-      // selects the changed files, so an unselected file is probably the original, and a selected
-      // one a copy.
+      // Unselected files come first, so that they win a tie. A pre-commit hook selects the changed
+      // files, so an unselected file is probably the original, and a selected one a copy.
       [...this.#listCompetingGroups(groups, format), ...withoutEntry],
       [...this.#baseline.entries.values()].filter((it) => !matches.has(it)),
       {
@@ -200,26 +196,25 @@ export class BaselineMatcher {
   }
 
   /**
-   * Returns the findings in unselected files that have no entry. Such a file may be the one to
-   * which an entry's object has really moved.
+   * Returns the groups of unselected findings that have no entry. They compete with `ownGroups` for
+   * entries, because an entry's object may really have moved to an unselected file.
    */
   #listCompetingGroups(ownGroups: readonly FindingGroup[], format: EntryFormat): FindingGroup[] {
-    // A check of unselected files may repeat a finding of this run, which must not compete with
-    // itself.
+    // A group must not compete with itself, and a check of unselected files may find it again.
     const ownKeys = new Set(ownGroups.map(({ key }) => key));
-    return groupByName(this.#context.evidence?.unselectedFindings ?? [], format).filter(
-      (group) => !ownKeys.has(group.key) && this.#findOwnEntry(group) === undefined,
+    return groupById(this.#context.evidence?.unselectedFindings ?? [], format).filter(
+      (group) => !ownKeys.has(group.key) && this.#findEntryById(group) === undefined,
     );
   }
 
-  #findOwnEntry({ key, name }: FindingGroup): Entry | undefined {
+  #findEntryById({ key, id }: FindingGroup): Entry | undefined {
     const { entries } = this.#baseline;
     const exact = entries.get(key);
     if (exact !== undefined) return exact;
-    // An entry has `<hidden>` where the finding's name has the value of a Secret.
-    const redacted = this.#namer.redact(name);
-    // An error becomes a warning when no cluster deploys its file any more. That is no new mistake,
-    // so the entry of an error also accepts the warning.
+    // An entry has `<hidden>` where the finding's ID has the value of a Secret.
+    const redacted = this.#ids.redact(id);
+    // The entry of an error also accepts the same mistake as a warning. An error becomes a warning
+    // when no cluster deploys its file any more.
     return entries.get(keyOf(redacted)) ?? entries.get(keyOf({ ...redacted, severity: 'error' }));
   }
 }
@@ -236,27 +231,27 @@ const isOutsideTemplate = ({ facts }: Finding): boolean =>
  * For example, one template line prints `0.2Gi` from one values file and `0.3Gi` from another. By
  * line, that would be one mistake, and the entry for `0.2Gi` would accept `0.3Gi` too.
  */
-function countLegacyFindings(name: EntryName, findings: readonly Finding[]): Counts {
-  const counts = countFindings(name, findings);
+function countLegacyFindings(id: EntryId, findings: readonly Finding[]): Counts {
+  const counts = countFindings(id, findings);
   if (counts.count === 1 || !findings.some(isOutsideTemplate)) return counts;
   // Findings without a position are told apart by their messages.
   const withoutLines = findings.map(asInTemplate).map((finding) => {
     const { range: _, ...diagnostic } = finding.diagnostic;
     return { ...finding, diagnostic };
   });
-  return countFindings(name, withoutLines);
+  return countFindings(id, withoutLines);
 }
 
-function groupByName(allFindings: readonly Finding[], format: EntryFormat): FindingGroup[] {
-  const byKey = new Map<string, { name: EntryName; findings: Finding[] }>();
+function groupById(allFindings: readonly Finding[], format: EntryFormat): FindingGroup[] {
+  const byKey = new Map<string, { id: EntryId; findings: Finding[] }>();
   for (const finding of allFindings) {
-    const name = format.nameOf(finding);
-    getOrCompute(byKey, keyOf(name), () => ({ name, findings: [] })).findings.push(finding);
+    const id = format.idOf(finding);
+    getOrCompute(byKey, keyOf(id), () => ({ id, findings: [] })).findings.push(finding);
   }
-  return Array.from(byKey, ([key, { name, findings }]) => ({
+  return Array.from(byKey, ([key, { id, findings }]) => ({
     key,
-    name,
+    id,
     findings,
-    counts: format.count(name, findings),
+    counts: format.count(id, findings),
   }));
 }

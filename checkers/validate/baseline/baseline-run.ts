@@ -62,9 +62,8 @@ export class BaselineRun {
   }
 
   /**
-   * Returns the findings that are accepted. A run may call this again for the warnings that it
-   * hides, so that the baseline records those too. One call does not use up an entry's count for
-   * the next.
+   * Returns the accepted findings. A run may call this again to record its hidden warnings too.
+   * Each call compares with the entries' full counts.
    */
   accept(findings: readonly Finding[]): ReadonlySet<Finding> {
     const comparison = this.#matcher.compare(findings);
@@ -82,13 +81,7 @@ export class BaselineRun {
     );
   }
 
-  /**
-   * Returns the matches that a look at unselected files or at git's history could still disprove:
-   *
-   * - `moved`: the finding is in another file than its entry names, and that file may be a copy.
-   * - `shared`: the error is in an unselected file, such as the base of a selected overlay. Other
-   *   overlays may already use up the entry's `builds`.
-   */
+  /** Returns the matches that unselected files or git's history could disprove (see evidence.ts). */
   listTentativeMatches(): TentativeMatch[] {
     const { repositories } = this.#context.inputs;
     const selected = new Set(repositories.flatMap(({ selectedFiles }) => selectedFiles));
@@ -103,7 +96,7 @@ export class BaselineRun {
     return tentative;
   }
 
-  /** If a finding is reported because its entry's count was exceeded, adds that count to its hint. */
+  /** Adds the accepted count to the hint of a finding whose entry is `exceeded`. */
   withAcceptedCount(finding: Finding): Finding {
     const advice = this.#advice.get(finding);
     return advice === undefined ? finding : withAdvice(finding, advice);
@@ -180,8 +173,7 @@ export class BaselineRun {
   #mayBeHiddenByNewError(entry: Entry): boolean {
     if (this.#context.acceptsAll || entry.file === undefined) return false;
     this.#newErrors ??= this.listNew().filter(({ diagnostic }) => isError(diagnostic));
-    // A `server-warning` is one that the API server would send. It sends none for a rejected
-    // object.
+    // A new error may hide a `server-warning`: the API server sends none for a rejected object.
     const isAboutSameKind = ({ diagnostic }: Finding): boolean =>
       diagnostic.object?.kind === kindOf(entry);
     if (entry.code === 'server-warning' && this.#newErrors.some(isAboutSameKind)) return true;

@@ -2,7 +2,7 @@
 // a missing finding mean that the mistake was fixed, so that --prune-baseline may drop the entry.
 //
 // For example, `validate web.yaml` says nothing about the entries of `db.yaml`, and a run in which
-// Helm fails says nothing about the entries of that chart. Dropping them would fail the next run.
+// Helm fails says nothing about the entries of that chart. Dropping those would fail the next run.
 import { basename, dirname, join, resolve } from 'node:path';
 import { isYamlOrJson } from '../../repository/files/find-files.js';
 import { isInside, withParents } from '../../repository/files/root.js';
@@ -75,9 +75,8 @@ export class CheckedScope {
   #mayHaveMissedObjects(): boolean {
     const { settings, directories } = this.#run;
     const { uncheckedPaths, hasUnrenderedSource } = this.#incomplete;
-    // The `exclude` of a settings file applies to every run, but --exclude hides files that the next
-    // run may check. `directories.exclude` is the settings file's directory, and unset for the
-    // flag.
+    // Only --exclude hides files that the next run may check: a settings file applies to every run.
+    // `directories.exclude` is set only if the patterns come from a settings file.
     const hasExcludeFlag = settings.exclude.length > 0 && directories.exclude === undefined;
     return (
       hasExcludeFlag || settings.skip.length > 0 || uncheckedPaths.size > 0 || hasUnrenderedSource
@@ -153,8 +152,7 @@ function findIncompleteChecks(
   for (const [{ name, role, completingDelivery }, { unknownKinds }] of results) {
     // A template is an input of its own only if Helm has not rendered it.
     if (role === 'chart-template') uncheckedPaths.add(realPathOf(name));
-    // `completingDelivery` is a Flux or Argo CD object that patches this file, but was not
-    // rendered.
+    // `completingDelivery` is an unrendered Flux or Argo CD object that may patch this file.
     if (completingDelivery !== undefined) unrenderedFiles.add(realPathOf(name));
     for (const { kind } of unknownKinds) kindsWithoutSchema.add(kind);
   }

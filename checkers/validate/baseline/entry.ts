@@ -1,6 +1,6 @@
-// An `Entry` is one line of the baseline, the file of accepted findings. It has a name, which says
-// what the mistake is, and counts, which say how often it is accepted. The name has no line number or
-// message, so that it stays the same when the file is edited. This file compares and counts entries.
+// An `Entry` is one line of the baseline, the file of accepted findings. Its fields `count` and
+// `builds` say how often a mistake is accepted. The other fields are its ID, which says what the
+// mistake is. The ID has no line number or message, so it survives unrelated edits.
 import { existsSync } from 'node:fs';
 import { groupByMistake, type Finding } from '../findings/finding.js';
 import { realPathOf } from '../survey.js';
@@ -13,7 +13,7 @@ export interface Entry {
    */
   readonly file?: string | undefined;
   readonly code: DiagnosticCode;
-  /** A warning may become an error once a cluster deploys its file, and is then a new finding. */
+  /** An accepted warning is reported again if it becomes an error, as when its file is deployed. */
   readonly severity: Diagnostic['severity'];
   /** `KIND/NAME`, or `KIND` in a chart, or `APIVERSION/KIND` for a kind without a schema. */
   readonly object?: string | undefined;
@@ -23,7 +23,7 @@ export interface Entry {
    * Whether only --all-templates finds the mistake, because the chart's values disable its lines.
    */
   readonly allTemplates?: boolean | undefined;
-  /** The number of mistakes with this name, such as 2 for the same typo in two containers. */
+  /** The number of mistakes with this ID, such as 2 for the same typo in two containers. */
   readonly count: number;
   /**
    * The number of builds that an error breaks, if there are several. A build is a kustomize root,
@@ -33,12 +33,12 @@ export interface Entry {
 }
 
 export type Counts = Pick<Entry, 'count' | 'builds'>;
-export type EntryName = Omit<Entry, keyof Counts>;
+export type EntryId = Omit<Entry, keyof Counts>;
 
-/** The findings that have the same name, and therefore belong to one entry. */
+/** The findings that have the same ID, and therefore belong to one entry. */
 export interface FindingGroup {
-  readonly name: EntryName;
-  /** The result of `keyOf(name)`. */
+  readonly id: EntryId;
+  /** The result of `keyOf(id)`. */
   readonly key: string;
   readonly findings: readonly Finding[];
   readonly counts: Counts;
@@ -47,12 +47,12 @@ export interface FindingGroup {
 export const exceeds = (counts: Counts, limit: Counts): boolean =>
   counts.count > limit.count || (counts.builds ?? 1) > (limit.builds ?? 1);
 
-/** Returns `Service` for the object `Service/web`. */
-export const kindOf = ({ object = '' }: EntryName): string => object.replace(/\/.*/s, '');
+/** Returns `Service` for `Service/web`. Do not pass the `APIVERSION/KIND` of `missing-schema`. */
+export const kindOf = ({ object = '' }: EntryId): string => object.replace(/\/.*/s, '');
 
 /**
- * Whether the entry's object is `KIND/NAME`. An entry for a chart's output has only a kind, and an
- * entry for a failed build has no object at all.
+ * Whether the entry's object is `KIND/NAME`, and not a chart's `KIND` or absent, as for a failed
+ * build. Do not pass a `missing-schema` entry, whose `APIVERSION/KIND` has a slash too.
  */
 export const hasObjectName = ({ object = '' }: Pick<Entry, 'object'>): boolean =>
   object.includes('/');
@@ -68,16 +68,11 @@ const toCounts = (count: number, builds: number): Counts => ({
   builds: builds > 1 ? builds : undefined,
 });
 
-/**
- * Returns a string that identifies an entry. It starts with the file, by which entries are sorted.
- */
-export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryName): string =>
+/** Returns an ID as a string. The file comes first, because the baseline is sorted by this key. */
+export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryId): string =>
   [file, object, field, code, severity, allTemplates === true].join('\0');
 
-/**
- * Indexes entries by `keyOf`. If two have the same name, as after a git merge, the higher counts
- * apply.
- */
+/** Indexes entries by `keyOf`. A git merge may repeat an ID, which then gets the higher counts. */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {
   const byKey = new Map<string, Entry>();
   for (const entry of entries) {
@@ -92,12 +87,11 @@ const maxCounts = (a: Counts, b: Counts): Counts =>
   toCounts(Math.max(a.count, b.count), Math.max(a.builds ?? 1, b.builds ?? 1));
 
 /** Counts the findings of one entry. A kind without a schema counts once, however many objects have it. */
-export function countFindings({ file, severity }: EntryName, findings: readonly Finding[]): Counts {
+export function countFindings({ file, severity }: EntryId, findings: readonly Finding[]): Counts {
   const isMissingSchema = file === undefined;
   if (isMissingSchema || findings.length === 1) return toCounts(1, 1);
   const builds = new Set(findings.map(({ input }) => input.root ?? input.chartCase));
   // Three overlays that find the same typo in their base are one mistake in three builds. Builds
-  // count only for an error, because each further build with an error is one more failed
-  // deployment.
+  // count only for an error, because each of them is then a failed deployment.
   return toCounts(groupByMistake(findings).length, severity === 'error' ? builds.size : 1);
 }

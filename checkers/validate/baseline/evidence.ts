@@ -1,11 +1,10 @@
-// A run's own findings do not always show whether a baseline entry applies, above all if the run
-// selects only the changed files, as a pre-commit hook does.
+// Gathers facts that decide whether a baseline entry applies, if a run's own findings cannot. That
+// is common in a run on only the changed files, as in a pre-commit hook.
 //
 // For example, one commit moves a faulty `a.yaml` to `b.yaml`, and the next copies it to `c.yaml`.
 // The hook checks only `c.yaml`, which looks like the new place of the entry of `a.yaml`. Such a match
-// is "tentative". `gatherEvidence` finds `b.yaml` and checks it too. The run then matches again:
-// `b.yaml` gets the entry, and `c.yaml` fails. A run without a tentative match does none of this
-// work.
+// is "tentative", and only such a match needs evidence. `gatherEvidence` finds `b.yaml` and checks it
+// too. The run then matches again: `b.yaml` gets the entry, and `c.yaml` fails.
 import { basename } from 'node:path';
 import { listYamlFiles } from '../../repository/files/find-files.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -46,14 +45,14 @@ export async function gatherEvidence(
   checkFiles: FileChecker,
 ): Promise<Evidence> {
   const moves = matches.filter(({ reason }) => reason === 'moved');
-  // An object's name identifies it in any file. Only an entry without one, such as that of a failed
-  // build, needs git's history to tell a moved file from an unrelated one.
+  // Only an entry without an object name, as for a failed build, needs git's history to tell a moved
+  // file from an unrelated one.
   const needsHistory = inputs.host.mayRunGit && moves.some(({ entry }) => !hasObjectName(entry));
   const { listFilesAtLastChange } = await import('../../repository/programs/git.js');
   const earlierFiles = new Set(
     needsHistory ? await listFilesAtLastChange(baseline.directory, basename(baseline.file)) : [],
   );
-  // `repositories` has those that a named path is in. The directory of -k (--kustomize) adds none.
+  // Each named path adds its repository to `repositories`, but -k (--kustomize) does not.
   const hasOnlyKustomizeFlag = inputs.repositories.length === 0;
   const unselectedFindings = hasOnlyKustomizeFlag
     ? await checkUnbuiltFiles(moves, baseline, inputs, checkFiles)
@@ -73,8 +72,8 @@ const listUnselectedFiles = ({ repositories }: Inputs): string[] =>
  * Looks for copies of moved objects in the files that a run with -k has not built.
  *
  * Findings in the built files are left out. Suppose that a base has two overlays, so that its entry
- * has `builds: 2`. `-k base` builds the base itself. With the overlays, it would count three builds
- * and fail.
+ * has `builds: 2`. `-k base` builds the base itself. Adding the findings of the overlays
+ * would make three builds, and the run would fail.
  */
 async function checkUnbuiltFiles(
   moves: readonly TentativeMatch[],
@@ -84,11 +83,11 @@ async function checkUnbuiltFiles(
 ): Promise<readonly Finding[]> {
   if (moves.length === 0) return [];
   const builtFiles = new Set(inputs.selectedNames.map(realPathOf));
-  const isOutside = (file: string): boolean => !builtFiles.has(realPathOf(file));
+  const isUnbuilt = (file: string): boolean => !builtFiles.has(realPathOf(file));
   const start = pathNameOf(baseline.directory) || '.';
   const files = await listYamlFiles(start, inputs.isExcluded, inputs.host.mayRunGit);
-  const findings = await checkRelatedFiles(moves, files.filter(isOutside), inputs, checkFiles);
-  return findings.filter(({ diagnostic }) => isOutside(diagnostic.file));
+  const findings = await checkRelatedFiles(moves, files.filter(isUnbuilt), inputs, checkFiles);
+  return findings.filter(({ diagnostic }) => isUnbuilt(diagnostic.file));
 }
 
 /** Checks those unselected files that may have the same mistake as one of the matches. */
@@ -114,9 +113,9 @@ async function checkRelatedFiles(
 }
 
 /**
- * Returns a cheap test of whether a file may be another copy of a moved one. If the entry names an
- * object, the file must have that object. Otherwise it must have the same base name as the entry's
- * file or the finding's, and contain the finding's line.
+ * Returns a cheap test of whether a file may be another copy of a moved one. If the entry has an
+ * object name, the file must define that object. Otherwise the file must contain the faulty line, and
+ * have the base name of the entry's file or of the finding's file.
  */
 function createSimilarityTest(
   { entry, finding: { diagnostic } }: TentativeMatch,

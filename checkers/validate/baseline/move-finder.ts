@@ -1,5 +1,5 @@
 // Lets a baseline entry follow its object to another file, as after `git mv` or after a file was
-// split. It gets the findings that have no entry and the entries that have no finding, and pairs them.
+// split. `findMoves` pairs the findings that have no entry with the entries that have no finding.
 //
 // For example, the baseline accepts a typo of the Service `web` in both `k8s/dev/web.yaml` and
 // `k8s/prod/web.yaml`, and the user renames `k8s` to `deploy`:
@@ -9,8 +9,8 @@
 // 3. Similar paths are paired first, so `deploy/dev/web.yaml` gets the entry of `k8s/dev/web.yaml`.
 // 4. Each pairing uses up the entry's count, so a third copy of the Service gets no entry, and fails.
 //
-// An entry is "nameless" if it has no object name. That is so for a chart's output, of which only the
-// kind is recorded, and for a failed build. Such an entry fits many files, so it has stricter rules.
+// A "nameless" entry has no object name, so it fits many files and has stricter rules. Examples are
+// the entries for a chart's output, which record only a kind, and those for a failed build.
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../../runtime/collections.js';
 import { isInWorkTree } from '../../repository/files/root.js';
@@ -24,7 +24,7 @@ import {
   keyOf,
   kindOf,
   type Entry,
-  type EntryName,
+  type EntryId,
   type FindingGroup,
 } from './entry.js';
 import { identifyObject } from './written-objects.js';
@@ -47,7 +47,7 @@ interface Candidate {
 /** One way in which an object can move. A finding fits an entry if both have the same `keptPart`. */
 interface MoveType {
   /** Returns what this type of move leaves unchanged, such as the name of the file. */
-  readonly keptPart: (name: EntryName, context: MoveContext) => string | undefined;
+  readonly keptPart: (id: EntryId, context: MoveContext) => string | undefined;
   readonly allowsNamelessEntry: boolean;
 }
 
@@ -77,8 +77,8 @@ export function findMoves(
 ): Map<FindingGroup, Entry> {
   const entriesByMistake = groupBy(unusedEntries.filter(isInFile), mistakeKeyOf);
   const groupsByMistake = groupBy(
-    groups.filter(({ name }) => isInFile(name)),
-    ({ name }) => mistakeKeyOf(name),
+    groups.filter(({ id }) => isInFile(id)),
+    ({ id }) => mistakeKeyOf(id),
   );
   const moves = new Map<FindingGroup, Entry>();
   for (const [mistake, groupsOfMistake] of groupsByMistake) {
@@ -92,11 +92,10 @@ export function findMoves(
 }
 
 /** Neither standard input nor a kind without a schema has a file that could move. */
-const isInFile = ({ file }: EntryName): boolean => file !== undefined && file !== stdinName;
+const isInFile = ({ file }: EntryId): boolean => file !== undefined && file !== stdinName;
 
 /** Returns a key that is equal for the same mistake in any file, as an error or as a warning. */
-const mistakeKeyOf = (name: EntryName): string =>
-  keyOf({ ...name, file: undefined, severity: 'error' });
+const mistakeKeyOf = (id: EntryId): string => keyOf({ ...id, file: undefined, severity: 'error' });
 
 /** Whether the entry's file certainly no longer has the object. The run need not have checked it. */
 function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
@@ -104,8 +103,7 @@ function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
   if (isGone(path)) return true;
   const { host, repositories } = context.inputs;
   // A pull request can put any path into the baseline, so no file outside the repository is read.
-  // The baseline's directory is allowed too, because a run with only --kustomize has no
-  // `repositories`.
+  // The baseline's directory is a root too, because a run with only -k has no `repositories`.
   const roots = [context.baselineDirectory, ...repositories.map((it) => it.repository.root)];
   const mayRead = roots.some((root) => isInWorkTree(root, path));
   // An entry without an object, as for a failed build, stays with its file while that exists.
@@ -119,8 +117,9 @@ function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
   return objects.every((object) => object !== undefined && object !== entry.object);
 }
 
-/** Whether a template cannot render a kind. With `kind: {{ .Values.kind }}`, it could render any. */
+/** Whether a template has `kind:` lines, and each of them spells out another kind than `kind`. */
 function hasOnlyOtherKinds(template: string, kind: string): boolean {
+  // `kind: Service` gives `Service`, and `kind: {{ .Values.kind }}` gives an empty string.
   const literalKinds = Array.from(template.matchAll(/^kind: *["']?(\w*)/gm), ([, word]) => word);
   return literalKinds.length > 0 && literalKinds.every((it) => it !== '' && it !== kind);
 }
@@ -139,8 +138,8 @@ function pairBySimilarPath(
     if (isNameless && !allowsNamelessEntry) continue;
     const candidatesByKeptPart = groupBy(candidates, ({ entry }) => keptPart(entry, context));
     for (const group of groups.filter((it) => !pairs.has(it))) {
-      const fitting = (candidatesByKeptPart.get(keptPart(group.name, context)) ?? []).filter(
-        ({ entry }) => mayFollow(entry, group.name, context),
+      const fitting = (candidatesByKeptPart.get(keptPart(group.id, context)) ?? []).filter(
+        ({ entry }) => mayFollow(entry, group.id, context),
       );
       const chosen = chooseByCount(fitting, group.counts.count);
       if (chosen === undefined) continue;
@@ -152,18 +151,18 @@ function pairBySimilarPath(
 }
 
 /** Whether an entry may go to a finding of the same mistake in another file. */
-function mayFollow(entry: Entry, finding: EntryName, context: MoveContext): boolean {
+function mayFollow(entry: Entry, findingId: EntryId, context: MoveContext): boolean {
   // An accepted warning that has become an error is a new finding.
-  if (entry.severity === 'warning' && finding.severity === 'error') return false;
+  if (entry.severity === 'warning' && findingId.severity === 'error') return false;
   if (hasObjectName(entry)) return true;
-  // Deleting `old/kustomization.yaml` and breaking `web/kustomization.yaml` looks like a move, because
-  // the file names are equal. It is not one if git shows that both files have existed side by side,
-  // unless they share a chart or a directory, where one may have been merged into the other.
+  // A nameless entry does not move between files that git shows to have existed side by side.
+  // Otherwise, deleting `old/kustomization.yaml` and breaking `web/kustomization.yaml` would pass as
+  // a move. Files of one chart or directory are exempt, because they may have been merged.
   const haveCoexisted =
     context.earlierFiles.has(pathOf(entry, context)) &&
-    context.earlierFiles.has(pathOf(finding, context));
+    context.earlierFiles.has(pathOf(findingId, context));
   return (
-    !haveCoexisted || chartOrDirectoryOf(entry, context) === chartOrDirectoryOf(finding, context)
+    !haveCoexisted || chartOrDirectoryOf(entry, context) === chartOrDirectoryOf(findingId, context)
   );
 }
 
@@ -182,10 +181,10 @@ const chooseByCount = (
   candidates.find(({ entry, remainingCount }) => remainingCount === entry.count);
 
 /** Returns the nearest chart around a file, or else the file's directory. */
-function chartOrDirectoryOf(name: EntryName, context: MoveContext): string {
-  const directory = dirname(pathOf(name, context));
+function chartOrDirectoryOf(id: EntryId, context: MoveContext): string {
+  const directory = dirname(pathOf(id, context));
   return listChartsAround(directory)[0] ?? directory;
 }
 
-const pathOf = ({ file = '' }: EntryName, { baselineDirectory }: MoveContext): string =>
+const pathOf = ({ file = '' }: EntryId, { baselineDirectory }: MoveContext): string =>
   resolve(baselineDirectory, file);

@@ -29,9 +29,10 @@ export function identifyObject({ value, document }: SourceField): string | undef
   return kind && name ? `${kind}/${name}` : undefined;
 }
 
+/** Captures `Service` from `kind: "Service"`. */
 const kindLine = /^kind: +["']?(\w+)/m;
 /**
- * Matches `name:` within 100 lines below `metadata:`, and has the name in group 2. Group 1 is the
- * indentation of the first field. `name:` must have the same, which rules out a label called `name`.
+ * Captures `web` in group 2 from `metadata:\n  name: web`, with up to 100 lines in between. Group 1
+ * is the indentation of metadata's fields, which rules out a more deeply indented label `name`.
  */
 const nameInMetadata = /^metadata: *\n(?=( +))(?: .*\n){0,100}?\1name: +["']?([\w.:-]+)/m;

@@ -1,9 +1,9 @@
-// Gives a finding the name under which the baseline records it. The name must survive unrelated
-// edits, so it has no line, message or list index. For example, an unknown field at web.yaml:12 gets
+// Computes the ID under which the baseline records a finding (see entry.ts). For example, an unknown
+// field at web.yaml:12 gets
 //
 //   {file: web.yaml, code: unknown-field, severity: error, object: Pod/web, field: spec.containers[].imag}
 //
-// The baseline is committed, so a name must also be free of the values of Secrets: see `redact`.
+// The baseline is committed, so `redact` keeps the values of Secrets out of its IDs.
 import { hiddenValue } from '../../../client/diagnostics/locator.js';
 import { getOrCompute } from '../../../runtime/collections.js';
 import { matchesParts } from '../../repository/clusters/gitops-files.js';
@@ -13,15 +13,15 @@ import type { Finding } from '../findings/finding.js';
 import { qualifiedKindOf, stdinName } from '../input.js';
 import { realPathOf } from '../survey.js';
 import type { Baseline } from './baseline-file.js';
-import { keyOf, type Entry, type EntryName } from './entry.js';
+import { keyOf, type Entry, type EntryId } from './entry.js';
 import { findDocumentOf, identifyObject } from './written-objects.js';
 
-export class EntryNamer {
+export class EntryIds {
   readonly #directory: string;
   readonly #inputs: Inputs;
   /** The entries that have `<hidden>` in place of the value of a Secret. */
   readonly #redactedEntries: readonly Entry[];
-  /** Caches each file's path relative to the baseline, because resolving links is slow. */
+  /** Maps a diagnostic's `file` to an entry's `file`. It is a cache, because resolving links is slow. */
   readonly #entryFilesByReportName = new Map([[stdinName, stdinName]]);
 
   constructor({ directory, entries }: Baseline, inputs: Inputs) {
@@ -33,7 +33,7 @@ export class EntryNamer {
   }
 
   /** The result may contain the value of a Secret, so it must pass `redact` before it is written. */
-  nameOf(finding: Finding): EntryName {
+  idOf(finding: Finding): EntryId {
     const { file, code, severity, object, field } = finding.diagnostic;
     // A kind without a schema is reported once, in the first file that has it. Which file that is
     // depends on the run, so the entry has none.
@@ -55,28 +55,27 @@ export class EntryNamer {
   }
 
   /**
-   * Returns the name that earlier versions of frontdesk wrote. They recorded no object for a syntax
+   * Returns the ID that earlier versions of frontdesk wrote. They recorded no object for a syntax
    * error or a repeated key, whose diagnostics name none.
    */
-  legacyNameOf(finding: Finding): EntryName {
-    const name = this.nameOf(finding);
-    return finding.diagnostic.object === undefined ? { ...name, object: undefined } : name;
+  legacyIdOf(finding: Finding): EntryId {
+    const id = this.idOf(finding);
+    return finding.diagnostic.object === undefined ? { ...id, object: undefined } : id;
   }
 
   /**
    * Replaces the values of Secrets with `<hidden>`. Flux can substitute such a value for `${KEY}` in
-   * an object's name or in a key, from where it would get into the entry's `object` or `field`.
+   * an object's name or in a map key. The value would then appear in `object` or `field`.
    */
-  redact(name: EntryName): EntryName {
-    // A run on a few files may not have read the Secret, and so cannot recognize its value. An
-    // existing entry then shows what to hide: `Pod/web-<hidden>` fits `Pod/web-s3cret`, and
-    // replaces it.
+  redact(id: EntryId): EntryId {
+    // Existing entries also show what to hide, because a run on a few files may not have read the
+    // Secret. For example, an entry for `Pod/web-<hidden>` gives `Pod/web-s3cret` that spelling.
     const redactedEntry = this.#redactedEntries.find(
-      (it) => it.file === name.file && matchesParts(keyOf(name), keyOf(it).split(hiddenValue)),
+      (it) => it.file === id.file && matchesParts(keyOf(id), keyOf(it).split(hiddenValue)),
     );
-    const { object, field } = redactedEntry ?? name;
+    const { object, field } = redactedEntry ?? id;
     const { redact } = this.#inputs.secrets;
-    return { ...name, object: object && redact(object), field: field && redact(field) };
+    return { ...id, object: object && redact(object), field: field && redact(field) };
   }
 
   /**
