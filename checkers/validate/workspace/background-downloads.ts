@@ -1,9 +1,8 @@
 // Downloads schemas in the background, so that a slow server delays no diagnostic in the editor.
 //
 // The first `get` of a URL starts the download and rejects at once, so the check goes on without that
-// schema. When the download ends, it calls `onResult`, and the editor checks the open files again.
-// This time, `get` returns the result. A download continues when the check that started it is
-// canceled.
+// schema. When the download ends, `onResult` makes the editor check the open files again. This time,
+// `get` returns the result. Canceling a check does not abort its downloads.
 import { systemClock, type Clock } from '../../../runtime/clock.js';
 import { download } from '../../../runtime/net/download.js';
 import { DownloadPendingError, isOutage } from '../download-cache.js';
@@ -32,9 +31,7 @@ export class BackgroundDownloads {
     this.#clock = clock;
   }
 
-  /**
-   * Returns a recent result at once, or starts a download and rejects with DownloadPendingError.
-   */
+  /** Returns a recent result, or else starts a download and rejects without waiting for it. */
   get(url: string): Promise<Buffer> {
     const last = this.#results.get(url);
     if (last !== undefined && this.#clock.monotonic() - last.endedAtMs < maxResultAgeMs)

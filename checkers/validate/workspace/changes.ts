@@ -10,10 +10,10 @@ import type { Survey } from '../host.js';
 /** `existence` means that a file was created or deleted. */
 export type DiskChange = 'content' | 'existence';
 
-/** Matches the names of manifests and kustomizations, and of the ignore files of git and Flux. */
+/** Matches manifests such as `web.yaml`, kustomizations, and the ignore files of git and Flux. */
 const searchedName = /\.(?:ya?ml|json)$|^(?:Kustomization|\.gitignore|\.sourceignore)$/i;
 
-/** An instance caches the patterns of `.gitignore` files, so it must be replaced when one changes. */
+/** Replace an instance when a `.gitignore` changes, because the patterns are cached. */
 export class SearchFilter {
   readonly #ignoresByDirectory = new LRUCache<string, (name: string) => boolean>({
     max: 100,

@@ -1,7 +1,6 @@
 // Turns the report of `validate` into the result that the language server shows for an open file.
-// An editor checks files by their absolute paths. Here, each path is made relative to the editor's
-// folder, also inside messages, so that they read as on the command line: `base/web.yaml` instead of
-// `/home/me/shop/base/web.yaml`.
+// Paths become relative to the check's working directory, also inside messages, so that they read as
+// on the command line: `base/web.yaml` instead of `/home/me/shop/base/web.yaml`.
 import { isAbsolute, sep } from 'node:path';
 import { portablePath } from '../../repository/files/root.js';
 import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.js';
@@ -51,9 +50,7 @@ function withShortNames(diagnostic: Diagnostic): Diagnostic {
   };
 }
 
-/**
- * Makes a path relative. Names that are no paths, such as `HelmRelease shop/web`, stay as they are.
- */
+/** Makes an absolute path relative. Other names, such as `HelmRelease shop/web`, are unchanged. */
 const shortenName = (name: string): string =>
   isAbsolute(name) ? portablePath(workingDirectory(), name) || '.' : name;
 

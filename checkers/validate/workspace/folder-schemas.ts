@@ -12,10 +12,7 @@ import type { LoadProblems } from '../load-schemas.js';
 import type { Run } from '../prepare-run.js';
 import { loadNamedSchemas, type LoadResult } from '../run.js';
 
-/**
- * Matches the group of an `apiVersion`. A false match, as in a comment, only loads a CRD
- * needlessly.
- */
+/** Captures `a.io` from `apiVersion: a.io/v1`. A false match only loads a CRD needlessly. */
 const usedGroup = /\bapiVersion["']?\s*:\s*["']?([\w.-]+)\//g;
 
 export class FolderSchemas {
@@ -45,9 +42,8 @@ export class FolderSchemas {
   /**
    * Loads the schemas for one check, and returns the problems of all loads so far.
    * @param unknown The kinds for which the check has found no schema.
-   * @param text The checked file. The CRDs of all its custom API groups are loaded, even for a
-   *   known kind: the folder may have several copies of a CRD, and the one nearest to the file
-   *   applies.
+   * @param text The checked file. The CRDs of all its custom API groups are loaded, even for a known
+   *   kind. The folder may have several copies of a CRD, and the file needs the nearest one.
    */
   async load(unknown: readonly KindName[], text: string): Promise<LoadResult> {
     const usedGroups = Array.from(text.matchAll(usedGroup), ([, group = '']) => group);

@@ -1,9 +1,6 @@
 // Lists the checks that were skipped for an editor's open file, with one message for each, such as
 // "the chart is not rendered while this file is unsaved". The command prints such gaps under "Not
 // checked". An editor needs them too, because a file without diagnostics looks correct.
-//
-// In the messages, a "delivery" is a Flux or Argo CD object with what it applies, and a "root" is a
-// kustomization that no other includes.
 import { dirname, resolve } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -13,7 +10,6 @@ import { isInside } from '../../repository/files/root.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { FileRole } from '../file-roles.js';
-import type { Input } from '../input.js';
 import type { ValidateReport, UncheckedFile } from '../types.js';
 
 interface CheckedFile {
@@ -29,6 +25,13 @@ interface CheckedFile {
   readonly isTrusted: boolean;
 }
 
+interface SkippedCheck {
+  /** The start of the message, such as "the chart is not rendered". */
+  readonly check: string;
+  /** The end of the message with its separator, such as " while this file is unsaved". */
+  readonly reason: string;
+}
+
 const messagesByCause: Readonly<Record<UncheckedFile['cause'], string>> = {
   template: 'documents with template syntax are not checked, because this file is preprocessed',
   placeholder: 'values with a placeholder are not checked, because this file is preprocessed',
@@ -36,7 +39,7 @@ const messagesByCause: Readonly<Record<UncheckedFile['cause'], string>> = {
 };
 
 export function listSkippedChecks(checked: CheckedFile): string[] {
-  if (checked.inputs.isExcluded(checked.file) || hasErrorThatStopsBuild(checked)) return [];
+  if (checked.inputs.isExcluded(checked.file) || hasErrorAndSkippedBuild(checked)) return [];
   const { uncheckedFiles = [] } = checked.report;
   return [
     ...uncheckedFiles
@@ -78,14 +81,14 @@ function listSkippedRenderings(checked: CheckedFile): string[] {
     .map(({ name, reason }) => `${name} is not rendered, because ${reason}`);
   if (notRendered.length > 0) return notRendered;
   const skipped = findSkippedCheck(checked);
-  return skipped === undefined ? [] : [skipped + describeReason(checked)];
+  return skipped === undefined ? [] : [skipped.check + skipped.reason];
 }
 
 /**
- * Whether the file has an error, and a `not-built` warning already says that a build was skipped. A
- * further message would only repeat that warning.
+ * Whether the file has an error, and the report has a `not-built` warning for any file. No skipped
+ * check is listed then, not even one that is unrelated to the build, such as a missing schema.
  */
-const hasErrorThatStopsBuild = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
+const hasErrorAndSkippedBuild = ({ file, report: { diagnostics } }: CheckedFile): boolean =>
   diagnostics.some(({ code }) => code === 'not-built') &&
   diagnostics.some((it) => it.file === file && it.severity === 'error');
 
@@ -94,74 +97,79 @@ const isInChart = (file: string, chartFile: string): boolean =>
   chartFile.endsWith('Chart.yaml') && isInside(dirname(chartFile), file);
 
 /**
- * Returns the first half of a message, for only the broadest check that was skipped. If a chart is
- * not rendered, for example, the user need not be told that its template is not checked either.
+ * Returns only the broadest check that was skipped. If a chart is not rendered, for example, the
+ * user need not be told that its template is not checked either.
  */
-function findSkippedCheck({
-  file,
-  role,
-  inputs,
-  report,
-  isUnsaved,
-  isTrusted,
-}: CheckedFile): string | undefined {
-  // Helm and kustomize read the disk, so they do not run for unsaved text.
-  const isWithoutPrograms = isUnsaved || !isTrusted;
+function findSkippedCheck(checked: CheckedFile): SkippedCheck | undefined {
+  const { file, role, inputs, report } = checked;
+  const noProgramsReason = explainNoPrograms(checked);
+  // These are the file's roles in kustomizations whose build the editor has put off.
+  const unbuiltRoles = inputs.trees.listPostponedRoles(file);
+  const unbuiltReason = noProgramsReason ?? ' while a file of its root is unsaved';
+  // A reason that lies in the editor's state takes precedence over any other.
+  const editorReason = unbuiltRoles.length > 0 ? unbuiltReason : noProgramsReason;
+  const because = (cause: string): string => editorReason ?? `, because ${cause}`;
+
   const isPartOfChart =
     role === 'chart-template' || role === 'chart-values' || file.endsWith('Chart.yaml');
-  if (isPartOfChart && isWithoutPrograms) return 'the chart is not rendered';
-  if (report.unrenderedTemplates?.includes(file) === true) return 'this template is not checked';
-  if (inputs.unusedValuesFiles.includes(file)) return 'these values are not checked';
-  // These are the file's roles in kustomizations whose build the editor has put off. A resource is
-  // still checked as it is written, but a patch or a generator's data means little without the
-  // build.
-  const unbuiltRoles = inputs.trees.listPostponedRoles(file);
-  if (unbuiltRoles.some((it) => it !== 'resource')) return 'the kustomization is not built';
+  if (isPartOfChart && noProgramsReason !== undefined)
+    return { check: 'the chart is not rendered', reason: noProgramsReason };
+  if (report.unrenderedTemplates?.includes(file) === true)
+    return { check: 'this template is not checked', reason: because('no case enables it') };
+  if (inputs.unusedValuesFiles.includes(file))
+    return {
+      check: 'these values are not checked',
+      reason: because('the setting eachValues omits them'),
+    };
+  // A resource is still checked as written, but a patch or a generator's data needs the build.
+  if (unbuiltRoles.some((it) => it !== 'resource'))
+    return { check: 'the kustomization is not built', reason: unbuiltReason };
   // `releases` has the files that define a Flux HelmRelease.
   const isDelivery = inputs.repositories.some(
     ({ gitOps }) => gitOps.deliveries.has(file) || gitOps.releases.has(file),
   );
-  if (isDelivery && isWithoutPrograms) return 'the delivery is not rendered';
+  if (isDelivery && noProgramsReason !== undefined)
+    return { check: 'the delivery is not rendered', reason: noProgramsReason };
+
+  const ownInputs = inputs.all.filter((it) => it.name === file);
   // An error in a value is not reported if a patch that was not applied may replace that value.
-  const hidesErrors = inputs.all.some(
-    (it) => it.name === file && it.hasOverriddenErrors?.() === true,
+  const hidesErrors = ownInputs.some((it) => it.hasOverriddenErrors?.() === true);
+  // An `incomplete` file was checked for missing fields after all if no patch targets its objects.
+  const incomplete = ownInputs.find(
+    (it) => it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
   );
-  if (findIncompleteInput(file, inputs) !== undefined)
-    return `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`;
-  if (hidesErrors && unbuiltRoles.length > 0) return 'errors in overridden values are not reported';
+  if (incomplete !== undefined)
+    return {
+      check: `missing fields ${hidesErrors ? 'and errors in overridden values ' : ''}are not reported`,
+      reason: because(incomplete.incompleteReason ?? unrenderedDelivery),
+    };
+  if (hidesErrors && unbuiltRoles.length > 0)
+    return { check: 'errors in overridden values are not reported', reason: unbuiltReason };
   // `unknownValues` counts the values that have a Flux variable, or that SOPS has encrypted.
-  if (report.counts.unknownValues > 0 && (isWithoutPrograms || hasUnrenderedDelivery(file, inputs)))
-    return 'values with ${NAME} or ENC[...] are not checked';
+  if (
+    report.counts.unknownValues > 0 &&
+    (noProgramsReason !== undefined || hasUnrenderedDelivery(file, inputs))
+  )
+    return {
+      check: 'values with ${NAME} or ENC[...] are not checked',
+      reason: because(unrenderedDelivery),
+    };
   return undefined;
 }
 
+const unrenderedDelivery = 'the delivery of this file is not rendered';
+
+/** Returns why Helm and kustomize may not run. They read the disk, so they cannot see unsaved text. */
+function explainNoPrograms({ isTrusted, isUnsaved }: CheckedFile): string | undefined {
+  if (!isTrusted) return ', because the workspace is not trusted';
+  return isUnsaved ? ' while this file is unsaved' : undefined;
+}
+
 /**
- * Whether the file is below the `path` of a delivery that was not rendered, so that `${NAME}` has
- * no value. `includesRoot: false` leaves out deliveries with `path: ./`, below which every file
- * lies.
+ * Whether the file is below the `path` of an unrendered delivery, so that `${NAME}` has no value.
+ * `includesRoot: false` leaves out deliveries with `path: ./`, which would match every file.
  */
 const hasUnrenderedDelivery = (file: string, { repositories, deployed }: Inputs): boolean =>
   repositories.some(
     ({ gitOps }) => gitOps.listFilesNaming(file, { includesRoot: false }).length > 0,
   ) && !deployed.some((it) => it.hasRendered(file));
-
-/**
- * Returns the file's input if its objects may lack fields that an unapplied patch would add.
- * `hasOnlyCompleteObjects` tells if no patch turned out to target any of them.
- */
-const findIncompleteInput = (file: string, { all }: Inputs): Input | undefined =>
-  all.find(
-    (it) => it.name === file && it.role === 'incomplete' && it.hasOnlyCompleteObjects?.() !== true,
-  );
-
-/** Returns the end of the message, which says why the check was skipped. */
-function describeReason({ file, inputs, report, isUnsaved, isTrusted }: CheckedFile): string {
-  if (!isTrusted) return ', because the workspace is not trusted';
-  if (isUnsaved) return ' while this file is unsaved';
-  if (inputs.trees.listPostponedRoles(file).length > 0)
-    return ' while a file of its root is unsaved';
-  if (inputs.unusedValuesFiles.includes(file)) return ', because the setting eachValues omits them';
-  if (report.unrenderedTemplates?.includes(file) === true) return ', because no case enables it';
-  const reason = findIncompleteInput(file, inputs)?.incompleteReason;
-  return `, because ${reason ?? 'the delivery of this file is not rendered'}`;
-}

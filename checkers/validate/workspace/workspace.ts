@@ -1,5 +1,5 @@
-// Runs `validate` on the files that an editor has open. The results are those of `validate
-// --ignore-missing-schemas` in the file's folder, with unsaved text in place of the disk's.
+// Runs `validate --ignore-missing-schemas` on the files that an editor has open, with unsaved text in
+// place of the disk's.
 //
 // The language server passes each new text to `update`, and then asks for up to two checks:
 //
@@ -7,9 +7,10 @@
 // - `checkRoots` follows for a saved file. It also builds the kustomizations and renders the charts
 //   and the Flux or Argo CD objects that use the file.
 //
-// A file's "folder" is the nearest git repository around it, or the nearest directory that the
-// editor has opened. The settings, kustomizations and CRDs of each folder are cached until
-// `refresh`.
+// Two directories matter for a file, and they may differ:
+//
+// - Its "folder" (`#findFolder`) decides which settings, baseline and CRDs apply.
+// - Its "working directory" (`#workingDirectoryOf`) is where the reported paths start.
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
@@ -57,6 +58,14 @@ export interface OpenFile {
 /** `file` stands for `checkAlone`, and `roots` for `checkRoots`. */
 type CheckScope = 'file' | 'roots';
 
+/** How an editor's text relates to the disk. */
+type BufferState =
+  | 'saved'
+  /** The user has edited the text, which is checked in place of the disk's. */
+  | 'unsaved'
+  /** Only the disk has changed, as after `git pull`, so the disk's newer text is checked. */
+  | 'stale';
+
 /** The settings, kustomizations and schemas of one folder, which are kept until `refresh`. */
 interface Folder {
   readonly run: Run;
@@ -64,16 +73,11 @@ interface Folder {
   readonly schemas: FolderSchemas;
   /** The files and directories that the setting `crds` names. */
   readonly crdPaths: PathSet;
-  /**
-   * The errors in the settings file or the baseline. Checks go on without the faulty file.
-   */
+  /** The errors in the settings file or the baseline. Checks go on without the faulty file. */
   readonly configErrors: readonly Diagnostic[];
 }
 
-/**
- * The caller must run one check at a time, because the checks of a folder share its catalog of
- * kinds.
- */
+/** The caller must run one check at a time, because a folder's checks share its catalog of kinds. */
 export class Workspace {
   readonly #isTrusted: boolean;
   readonly #builds = new BuildCache();
@@ -81,11 +85,11 @@ export class Workspace {
   /** The editor's text of each open file. */
   readonly #texts = new Map<string, string>();
   readonly #unsavedTexts = new Map<string, string>();
-  /** The files whose text has been compared with the disk since the last `refresh`. */
+  /** Lets `update` skip the disk for unchanged text, until `refresh` says that the disk changed. */
   readonly #comparedFiles = new Set<string>();
   readonly #documentCaches = new Map<string, DocumentCache>();
   readonly #startDirectory = process.cwd();
-  #editorFolders: readonly string[] = [];
+  #editorDirectories: readonly string[] = [];
   #folders = new Map<string, Folder>();
   #foldersByFile = new Map<string, Folder>();
   #searchFilter = new SearchFilter();
@@ -103,14 +107,13 @@ export class Workspace {
 
   /** Takes the real paths of the directories that the editor has opened. */
   setFolders(directories: readonly string[]): void {
-    this.#editorFolders = directories;
+    this.#editorDirectories = directories;
     this.refresh();
   }
 
   /** Forgets the settings, the kustomizations and the CRDs, because the disk may have changed. */
   refresh(): void {
-    // The maps are replaced and not cleared, so that a running check cannot put stale data into
-    // them.
+    // A running check may still write to the old maps, so they are replaced and not cleared.
     this.#folders = new Map();
     this.#foldersByFile = new Map();
     this.#searchFilter = new SearchFilter();
@@ -125,18 +128,15 @@ export class Workspace {
     this.#texts.set(file, text);
     if (previous === undefined) this.#documentCaches.set(file, new DocumentCache());
     const isUnchanged = text === previous;
-    const equalsDisk = isOnDisk(file, text);
-    // After `git pull`, an unmodified buffer may differ from the disk until the editor reloads it.
-    // Such a buffer does not count as unsaved, so the disk's newer text is checked.
-    const isStaleBuffer = !equalsDisk && isUnchanged && !this.isUnsaved(file) && existsSync(file);
-    if (equalsDisk || isStaleBuffer) this.#unsavedTexts.delete(file);
-    else this.#unsavedTexts.set(file, text);
+    // The text of a deleted file counts as edited, because the disk has no newer one.
+    const isEdited = !isUnchanged || this.isUnsaved(file) || !existsSync(file);
+    const state = classifyBuffer({ file, text }, isEdited);
+    if (state === 'unsaved') this.#unsavedTexts.set(file, text);
+    else this.#unsavedTexts.delete(file);
     if (isUnchanged) return { affectsOthers: false };
-    // New text that equals the disk's may come from `git checkout`, which can have changed any
-    // file.
-    const mayFollowCheckout = !this.isUnsaved(file);
+    // New text that is already saved may come from `git checkout`, which can change any file.
     const invalidatesFolders =
-      mayFollowCheckout || isKustomizationFile(file) || [text, previous ?? ''].some(mentionsCrd);
+      state === 'saved' || isKustomizationFile(file) || [text, previous ?? ''].some(mentionsCrd);
     if (invalidatesFolders) this.refresh();
     // A file that was only opened is no reason to check the others again.
     const wasAlreadyOpen = previous !== undefined;
@@ -160,13 +160,11 @@ export class Workspace {
     return { affectsOthers: wasUnsaved };
   }
 
-  /**
-   * Whether a change on the disk can change a diagnostic. Most do not, such as a compiler's output.
-   */
+  /** Whether a change on the disk can change a diagnostic. A compiler's output usually cannot. */
   dependsOn(path: string, change: DiskChange): boolean {
     if (this.#texts.has(path)) return true;
     const affectsSearch = (): boolean => this.#searchFilter.isAffected(path, change);
-    if (runInDirectory(this.#directoryOf(path), affectsSearch)) return true;
+    if (runInDirectory(this.#workingDirectoryOf(path), affectsSearch)) return true;
     // The setting `crds`, a chart or a kustomization may also read a file that no search finds.
     return [...this.#folders.values()].some(
       ({ crdPaths, host }) =>
@@ -179,24 +177,23 @@ export class Workspace {
     return this.#unsavedTexts.has(file);
   }
 
-  /**
-   * Checks only the file itself. If a kustomization lists it as a patch, it is checked as a patch.
-   */
+  /** Checks only the file itself. A file that a kustomization lists as a patch is checked as one. */
   checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
-    return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'file', signal));
+    return runInDirectory(this.#workingDirectoryOf(open.file), () =>
+      this.#check(open, 'file', signal),
+    );
   }
 
-  /**
-   * Checks the builds and renderings that use the file. A diagnostic may be in another file.
-   */
+  /** Checks the builds and renderings that use the file. A diagnostic may be in another file. */
   checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
-    return runInDirectory(this.#directoryOf(open.file), () => this.#check(open, 'roots', signal));
+    return runInDirectory(this.#workingDirectoryOf(open.file), () =>
+      this.#check(open, 'roots', signal),
+    );
   }
 
   async #check(open: OpenFile, scope: CheckScope, signal: AbortSignal): Promise<FileReport> {
-    const { file, text } = open;
-    // If `refresh` replaces the map during the `await`, the outdated folder must go into the old
-    // map.
+    const { file } = open;
+    // The map is read before the `await`, so that a `refresh` meanwhile discards this folder too.
     const foldersByFile = this.#foldersByFile;
     const folder = foldersByFile.get(file) ?? (await this.#findFolder(file));
     foldersByFile.set(file, folder);
@@ -212,8 +209,7 @@ export class Workspace {
     const ownInputs = inputs.all.filter(({ name }) => resolve(name) === file);
     const all = scope === 'file' ? ownInputs : inputs.all;
     const result = await reportOnInputs({ ...inputs, all }, open, folder, options);
-    // The disk's text was checked, but the editor has not reloaded it yet, as after `git pull`.
-    const isStaleBuffer = !isUnsaved && !isOnDisk(file, text);
+    const state = classifyBuffer(open, isUnsaved);
     // For a saved file, `checkRoots` follows at once, so `checkAlone` lists nothing as skipped.
     const skipped =
       scope === 'file' && !isUnsaved
@@ -228,13 +224,13 @@ export class Workspace {
             isUnsaved,
             isTrusted: this.#isTrusted,
           });
-    return toFileReport(isStaleBuffer ? withoutFixes(result) : result, skipped);
+    return toFileReport(state === 'stale' ? withoutFixes(result) : result, skipped);
   }
 
   /**
    * Returns why a kustomization must not be built now, or undefined to build it. Kustomize reads the
-   * disk, so the build waits while any file that it includes is unsaved. `roles` has a key for each
-   * such file.
+   * disk, so the build waits while any file that it includes is unsaved. The keys of `roles` are the
+   * included files.
    */
   #postpone({ roles }: Tree, scope: CheckScope): TreeOutcome | undefined {
     if (!this.#isTrusted) return { type: 'untrusted' };
@@ -243,24 +239,25 @@ export class Workspace {
   }
 
   /** Returns the directory in which the user would run `validate` for a path. */
-  #directoryOf(path: string): string {
+  #workingDirectoryOf(path: string): string {
     return (
-      this.#editorFolders.find((it) => isInside(it, path)) ??
+      this.#editorDirectories.find((it) => isInside(it, path)) ??
       findRepositoryRoot(dirname(path)) ??
       this.#startDirectory
     );
   }
 
-  /** Returns the file's folder, which is cached once for each settings file that applies in it. */
+  /** A file's folder is the innermost of its git repository and the editor's directories around it. */
   async #findFolder(file: string): Promise<Folder> {
     const repositoryRoot = findRepositoryRoot(dirname(file));
-    const [directory] = this.#editorFolders
+    const [directory] = this.#editorDirectories
       .concat(repositoryRoot ?? [])
       .filter((it) => isInside(it, file))
       .sort((a, b) => b.length - a.length);
-    // A .frontdesk.yaml at or above the folder wins over one that is nearer to the file.
+    // A settings file at or above the folder wins, as it does for `validate .` in that folder.
     const settingsFile =
       findNearestFile(directory ?? dirname(file)) ?? findNearestFile(dirname(file));
+    // Without such a file, subdirectories may have different settings, each with its own `Folder`.
     const key = JSON.stringify([directory, settingsFile]);
     const folders = this.#folders;
     const folder = folders.get(key) ?? (await this.#loadFolder(file, directory, settingsFile));
@@ -269,8 +266,8 @@ export class Workspace {
   }
 
   /**
-   * @param directory It is undefined for a file outside every repository and editor's folder. No CRDs
-   *   are searched for then, because the file's own directory may be a huge home directory.
+   * @param directory It is undefined if the file has no folder. No CRDs are searched for then,
+   *   because the file's own directory may be a huge home directory.
    */
   async #loadFolder(
     file: string,
@@ -307,11 +304,12 @@ export class Workspace {
   }
 }
 
-/** Whether the disk has this text, apart from line endings, which an editor may normalize. */
-function isOnDisk(file: string, text: string): boolean {
+function classifyBuffer({ file, text }: OpenFile, isEdited: boolean): BufferState {
+  // An editor may change line endings, so they do not count as a difference.
   const normalize = (content: string): string =>
     content.replaceAll('\r\n', '\n').replace(/\n$/, '');
-  return existsSync(file) && normalize(readText(file)) === normalize(text);
+  if (existsSync(file) && normalize(readText(file)) === normalize(text)) return 'saved';
+  return isEdited ? 'unsaved' : 'stale';
 }
 
 type CollectOptions = Pick<InputOptions, 'postpone' | 'builds' | 'isWithoutPrograms' | 'signal'>;
@@ -333,9 +331,8 @@ async function reportOnInputs(
   const { signal } = options;
   const loadSchemas = (unknown: readonly KindName[]): Promise<LoadResult> =>
     schemas.load(unknown, text);
-  // If an accepted finding is now in another file, further files are checked to tell a move from a
-  // copy. They get the open file's options, so a keystroke or an untrusted workspace starts no
-  // build for them.
+  // The baseline checks further files to tell a moved object from a copy. Those checks use the same
+  // `options`, so a keystroke or an untrusted workspace starts no build.
   const checkFiles: FileChecker = async (files) => {
     const others = await collectInputsOf(files, folder, options);
     return (await reportOn(others, { ...run, baseline: undefined }, loadSchemas, signal)).findings;
@@ -348,10 +345,7 @@ async function reportOnInputs(
   };
 }
 
-/**
- * Removes the fixes. Their positions refer to the disk's text, so they would damage an outdated
- * buffer.
- */
+/** Removes the fixes, whose positions refer to the disk's text and would damage a stale buffer. */
 const withoutFixes = (result: ValidateReport): ValidateReport => ({
   ...result,
   diagnostics: result.diagnostics.map((it) => ({ ...it, fixes: undefined })),
