@@ -166,8 +166,9 @@ function listRunErrors(
  * Makes a baseline from `validate .` work for a pre-commit hook too. The hook names a chart's
  * files, so it reports warnings such as `missing-schema` that `validate .` hides in charts.
  *
- * The hidden warnings go through the filters again, as if each chart had been named. Only the side
- * effect matters: the filter `baseline` records each finding that reaches it.
+ * The hidden warnings go through the filters again, as if each chart had been named. They stay out
+ * of the report, but the filter `baseline` records them. --write-baseline therefore saves them, and
+ * --prune-baseline keeps their entries.
  */
 function matchUnrequestedWarnings({ endedBy }: Decisions, runFacts: RunFacts): void {
   const asRequested = endedBy('unrequested-chart').map((finding) => ({
@@ -230,13 +231,12 @@ function describeUnusedSettings(
   const ignoreWarnings = unusedIgnores.map(
     ({ text }) => `the ignore pattern ${text} matches nothing`,
   );
-  // Only a whole run warns about all patterns, because a pattern may be meant for unselected files.
-  // A run is whole if a named path contains the base directory of `ignore`. That is the settings
-  // file's directory, or the working directory for the flag --ignore.
+  // A pattern may be meant for unselected files. It is therefore reported as unused only if the run
+  // covers the whole directory to which it is relative.
   const isWholeRun = settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
   if (isWholeRun) return [...valuesWarnings, ...ignoreWarnings];
-  // A glob of the flag --each-values must match in any run, because it is meant for the paths on
-  // the same command line. Only options from the settings file have `bounds`.
+  // A glob of the flag --each-values is always reported, because it is meant for the paths on the
+  // same command line. `bounds` has an entry only for an option that comes from the settings file.
   const areGlobsFromFlag = bounds?.eachValues === undefined;
   return areGlobsFromFlag ? valuesWarnings : [];
 }

@@ -44,7 +44,9 @@ export const validateOptionTable = {
     ...repeatable('GLOB', 'Files to leave out, as a pattern of .gitignore.'),
     parseEach: nonEmpty,
   },
-  checkNamedPaths: onOrOff('Disable each exclude pattern that matches a path that you name.'),
+  checkNamedPaths: onOrOff(
+    'Check the paths that you name even if they are excluded, by disabling the exclude patterns that match them.',
+  ),
   preprocessed: {
     ...repeatable('GLOB', 'Files whose templates and placeholders another tool fills in.'),
     parseEach: nonEmpty,
@@ -56,7 +58,7 @@ export const validateOptionTable = {
   ignore: {
     ...repeatable(
       'CODE[:KIND/NAME]',
-      'Accept the diagnostics of a code, which the report shows. CODE:KIND/NAME accepts them for one object, and CODE:PATH in a file or directory.',
+      'Accept the diagnostics with this code, such as unknown-field. CODE:KIND/NAME accepts them for one object, and CODE:PATH in a file or directory.',
     ),
     parseEach: (text: string) => text.split(',').map((it) => parseIgnorePattern(it.trim())),
   },
@@ -81,7 +83,7 @@ export const validateOptionTable = {
   schemaLocation: {
     ...repeatable(
       'TEMPLATE',
-      "JSON schemas for kinds without a CRD: ecosystem for a public catalog, or a path or URL, which may be a template in kubeconform's syntax.",
+      "JSON schemas for kinds without a CRD: a path, a URL or a template in kubeconform's syntax. The value ecosystem selects a public catalog.",
     ),
     parseEach: parseSchemaLocation,
   },

@@ -29,7 +29,7 @@ export interface Search {
 export interface SurveyedRepository extends Survey {
   readonly selectedFiles: readonly string[];
   /** Whether the search of the named paths has covered the repository, because one is its root. */
-  readonly isSearched: boolean;
+  readonly isRootNamed: boolean;
 }
 
 /**
@@ -56,12 +56,12 @@ export async function surveyRepositories(
   const surveyed: SurveyedRepository[] = [];
   for (const group of groupByRepository(searches)) {
     const survey = await findSurvey(group, isExcluded, host);
-    surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isSearched });
+    surveyed.push({ ...survey, selectedFiles: group.files, isRootNamed: group.isRootNamed });
   }
   return surveyed;
 }
 
-interface RepositoryFiles extends Pick<SurveyedRepository, 'repository' | 'isSearched'> {
+interface RepositoryFiles extends Pick<SurveyedRepository, 'repository' | 'isRootNamed'> {
   /** The selected files. */
   readonly files: string[];
 }
@@ -78,7 +78,7 @@ function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
     const group = groups.get(root) ?? {
       repository,
       files: [],
-      isSearched: namedDirectories.has(root),
+      isRootNamed: namedDirectories.has(root),
     };
     for (const file of files) group.files.push(file);
     groups.set(root, group);
@@ -137,7 +137,7 @@ async function findSurvey(
   isExcluded: (path: string) => boolean,
   host: Host,
 ): Promise<Survey> {
-  const { repository, files: selected, isSearched } = group;
+  const { repository, files: selected, isRootNamed } = group;
   const { root } = repository;
   const plan = planSearch(group);
   // After a search, the selection affects the survey only through its kustomizations and enclosing
@@ -156,7 +156,7 @@ async function findSurvey(
     // The search starts at a relative path, so that a pattern of --exclude such as `vendor` cannot
     // match a parent directory, as in `/home/vendor/repo`.
     files = await listYamlFiles(pathNameOf(root) || '.', isExcluded, host.mayRunGit);
-  } else if (!isSearched) {
+  } else if (!isRootNamed) {
     // The user may have named a pipe, as in `validate <(helm template .)`. It can be read only
     // once, so the survey leaves it to the check.
     files = selected.filter((file) => !isPipe(file));
@@ -174,11 +174,11 @@ interface SearchPlan {
   readonly enclosingCharts: readonly string[];
 }
 
-function planSearch({ repository: { root }, files, isSearched }: RepositoryFiles): SearchPlan {
+function planSearch({ repository: { root }, files, isRootNamed }: RepositoryFiles): SearchPlan {
   const selectedKustomizations = files.filter(
     (file) => isKustomizationFile(file) && existsSync(file),
   );
-  if (isSearched) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
+  if (isRootNamed) return { needsSearch: false, selectedKustomizations, enclosingCharts: [] };
   const directories = [...new Set(files.map((file) => dirname(resolve(file))))];
   const enclosingCharts = directories
     .flatMap(listChartsAround)

@@ -1,10 +1,10 @@
-// Gathers facts that decide whether a baseline entry applies, if a run's own findings cannot. That
-// is common in a run on only the changed files, as in a pre-commit hook.
+// Checks further files and git's history when a run's own findings do not show whether a baseline
+// entry applies. That is common in a run on only the changed files, as in a pre-commit hook.
 //
 // For example, one commit moves a faulty `a.yaml` to `b.yaml`, and the next copies it to `c.yaml`.
-// The hook checks only `c.yaml`, which looks like the new place of the entry of `a.yaml`. Such a match
-// is "tentative", and only such a match needs evidence. `gatherEvidence` finds `b.yaml` and checks it
-// too. The run then matches again: `b.yaml` gets the entry, and `c.yaml` fails.
+// The hook checks only `c.yaml`, which looks like the new place of the entry of `a.yaml`. That match
+// is only tentative, so `gatherEvidence` finds `b.yaml` and checks it too. The run then matches
+// again: `b.yaml` gets the entry, and `c.yaml` fails.
 import { basename } from 'node:path';
 import { listYamlFiles } from '../../repository/files/find-files.js';
 import { readText } from '../../repository/files/source-files.js';
@@ -20,8 +20,9 @@ import { identifyObject } from './written-objects.js';
 export interface TentativeMatch {
   /**
    * - `moved`: the entry names another file, so the finding may be in a copy or an unrelated file.
-   * - `shared`: the error is in an unselected file, such as the base of a selected overlay. Other
-   *   overlays may already use up the number of builds that the entry accepts.
+   * - `shared`: the error is in an unselected file, such as the base of a selected overlay. Each
+   *   overlay that inherits the mistake counts as one build, and the entry accepts only as many as
+   *   its field `builds` says. The unselected overlays may already reach that number.
    */
   readonly reason: 'moved' | 'shared';
   readonly entry: Entry;
@@ -61,9 +62,8 @@ export async function gatherEvidence(
 }
 
 const listUnselectedFiles = ({ repositories }: Inputs): string[] =>
-  repositories.flatMap(({ files, selectedFiles, isSearched }) => {
-    // `isSearched` means that the user has named the repository root, which selects all files.
-    if (isSearched) return [];
+  repositories.flatMap(({ files, selectedFiles, isRootNamed }) => {
+    if (isRootNamed) return [];
     const selected = new Set(selectedFiles.map(realPathOf));
     return files.filter((it) => !selected.has(realPathOf(it)));
   });

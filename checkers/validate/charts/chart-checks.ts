@@ -374,7 +374,7 @@ export class ChartChecks {
     )
       return [
         withFact(found, 'from-missing-value'),
-        ...this.unchecked.recordNotRendered(chartCase.run.chart, new NeedsValues(), chartCase),
+        ...this.unchecked.recordUnchecked(chartCase.run.chart, new NeedsValues(), chartCase),
       ];
     const causingPaths = listCausingPaths(cause, mistake, placement.values);
     if (await this.emptyDefaults.affectsValues(chartCase.owner, causingPaths))

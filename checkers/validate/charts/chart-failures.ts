@@ -84,7 +84,7 @@ export class ChartFailures {
     );
     switch (explanation.type) {
       case 'not-rendered':
-        this.#checks.unchecked.addNotRendered(run.chart, explanation.reason, chartCase);
+        this.#checks.unchecked.reportUnchecked(run.chart, explanation.reason, chartCase);
         return;
       case 'bad-values': {
         const { file, document } = explanation.content;
@@ -102,7 +102,7 @@ export class ChartFailures {
         // dependency has a warning of its own. A chart with a parent is also checked through it.
         if (chartCase.lacksChart === true && mayNeedOtherChart(error, run.chart)) return;
         if (!isAborted && mayPassWithFurtherValues(explanation, chartCase)) {
-          this.#checks.unchecked.addNotRendered(run.chart, new NeedsValues(), chartCase);
+          this.#checks.unchecked.reportUnchecked(run.chart, new NeedsValues(), chartCase);
           return;
         }
         this.#addUnlessFromEmptyDefault(chartCase, this.#placeFailure(explanation, run), (owner) =>
@@ -174,7 +174,7 @@ export class ChartFailures {
     // The file may exist at deployment. A pipeline may create a file that Git ignores, or fill in a
     // name such as `values-${ENV}.yaml`.
     if (isIgnoredByGit(file) || hasPlaceholder(file))
-      this.#checks.unchecked.addNotRendered(
+      this.#checks.unchecked.reportUnchecked(
         chartCase.run.chart,
         new NotRendered(message),
         chartCase,

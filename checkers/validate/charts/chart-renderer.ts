@@ -256,7 +256,7 @@ export class ChartRenderer {
     const renderAll = (chart: string): Promise<void> =>
       this.#renderAllTemplates(chart).catch((error: unknown) => {
         if (!(error instanceof NotRendered)) throw error;
-        this.#deps.checks.unchecked.addNotRendered(chart, error, { isRequested: true });
+        this.#deps.checks.unchecked.reportUnchecked(chart, error, { isRequested: true });
       });
     await inParallel(selectedCharts, renderAll, maxParallelRenderers);
   }
@@ -313,7 +313,7 @@ export class ChartRenderer {
   #addRefusedPatterns(chart: string, patterns: readonly string[]): void {
     for (const pattern of patterns) {
       const reason = `one of the values files ${pattern} leads out of the repository`;
-      this.#deps.checks.unchecked.addNotRendered(chart, new NotRendered(reason), {
+      this.#deps.checks.unchecked.reportUnchecked(chart, new NotRendered(reason), {
         isRequested: true,
       });
     }
@@ -369,7 +369,7 @@ export class ChartRenderer {
       return (await Promise.all(cases.map(render))).flat();
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      if (cases.some(isAffected)) checks.unchecked.addNotRendered(chart, error, { isRequested });
+      if (cases.some(isAffected)) checks.unchecked.reportUnchecked(chart, error, { isRequested });
       return [];
     }
   }

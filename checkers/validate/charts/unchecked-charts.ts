@@ -45,7 +45,7 @@ export class UncheckedCharts {
     missing: LacksDependency | undefined,
     request: ChartRequest,
   ): void {
-    if (missing !== undefined) this.addNotRendered(chart, missing, request);
+    if (missing !== undefined) this.reportUnchecked(chart, missing, request);
     for (const warning of findRefusedDependencies(outdated, this.#deps.selected.nameOf))
       this.#deps.results.addInput(findingInput(warning, undefined), [chart]);
   }
@@ -55,7 +55,7 @@ export class UncheckedCharts {
    * that its chart repository lacks, which is an error at its entry in Chart.yaml
    * (`reason.position`).
    */
-  addNotRendered(chart: string, reason: NotRendered, request: ChartRequest): void {
+  reportUnchecked(chart: string, reason: NotRendered, request: ChartRequest): void {
     if (reason instanceof NotPublished && reason.position !== undefined) {
       const error = placeAtLine(reason.message, reason.position, this.#deps.selected.nameOf);
       this.#deps.results.addInput(findingInput(error, undefined), [chart]);
@@ -64,14 +64,14 @@ export class UncheckedCharts {
     // The warning is added with an empty list of paths, so that the chart does not count as
     // checked. If the user names a directory with only this chart, the run must still fail with
     // "nothing was checked".
-    for (const warning of this.recordNotRendered(chart, reason, request))
+    for (const warning of this.recordUnchecked(chart, reason, request))
       this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
   }
 
   /**
-   * Lists a case as not checked, and returns `error` with a fact that hides it. This is for a case
-   * whose Application or HelmRelease is rendered by another chart. That chart has left a value
-   * empty for the user to set, so the error is no mistake.
+   * Lists a case as not checked, and returns `error` with a fact that hides it. In an app of apps, a
+   * parent chart renders the Application that installs the case's chart. If the parent's defaults
+   * leave a value empty for the user to set, an error in the case is expected.
    */
   recordEmptyDefault(chartCase: ChartCase, error: Diagnostic): Diagnostic {
     const reason = new NotRendered('it needs a value that is empty in the chart that renders it');
@@ -85,7 +85,7 @@ export class UncheckedCharts {
   }
 
   /** Lists a chart as not checked, and returns the warning, if any, for the caller to report. */
-  recordNotRendered(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
+  recordUnchecked(chart: string, reason: NotRendered, request: ChartRequest): Diagnostic[] {
     if (request.isPulled === true) {
       const file = declaringFileOf(request, this.#deps);
       this.#deps.results.addNotRendered('delivery', request.name ?? '', file, reason);

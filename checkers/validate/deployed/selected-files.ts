@@ -18,7 +18,7 @@ export class SelectedFiles {
   readonly #namedPaths: readonly string[];
 
   constructor(
-    { repository, selectedFiles, isSearched: isRootNamed }: SurveyedRepository,
+    { repository, selectedFiles, isRootNamed }: SurveyedRepository,
     paths: readonly string[],
   ) {
     this.hasAll = isRootNamed;

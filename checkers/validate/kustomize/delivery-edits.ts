@@ -60,8 +60,8 @@ export interface DeliveryEdits {
 }
 
 /**
- * One finder is cached for each search of a repository, because an editor needs the results at each
- * keystroke. The key, `gitOps`, is the list of Flux and Argo CD files that the search has found.
+ * One `EditFinder` is cached for each survey, because an editor needs the results at each keystroke.
+ * The key, `gitOps`, is the list of Flux and Argo CD files that the survey has found.
  */
 const findersBySurvey = new WeakMap<Survey['gitOps'], EditFinder>();
 
@@ -90,12 +90,15 @@ export function findDeliveryEdits(
 const finderOf = (survey: Survey, sources: SourceFiles): EditFinder =>
   getOrCompute(findersBySurvey, survey.gitOps, () => new EditFinder(survey, sources));
 
-/** Returns the name of an unrendered delivery that may add fields to an object. */
+/**
+ * Returns the name of an unrendered delivery that may add fields to an object. That delivery may
+ * complete the object, so a missing field is not certain to be a mistake.
+ */
 export type CompletingDeliveryFinder = (candidate: Candidate) => string | undefined;
 
 /**
- * Returns the finder for the objects of a directory or a file. It returns undefined if the run has
- * rendered every delivery that names the path, because nothing then needs estimating.
+ * Returns the `CompletingDeliveryFinder` for the objects of a directory or a file. The result is
+ * undefined if the run has rendered every delivery that names the path, and so knows their output.
  * @param deployed For each repository, the deliveries that the run has rendered.
  */
 export function createCompletingDeliveryFinder(
@@ -126,8 +129,9 @@ function mayComplete(delivery: OwnerEdits, candidate: Candidate, path: string): 
   // which kustomize writes it into a reference, such as that from a webhook to its Service.
   const kind = getString(candidate.object, 'kind');
   if (setsNamespace && kind in namespacedReferences) {
-    // Flux's `targetNamespace` does not make a kustomization's ClusterRoleBinding incomplete.
-    // `isCompletedByFlux` in tree-inputs.ts drops only the missing namespaces of its subjects.
+    // In a ClusterRoleBinding, Flux's `targetNamespace` can fill in only `subjects[].namespace`.
+    // `isCompletedByFlux` in tree-inputs.ts already suppresses that error. The binding therefore
+    // counts as complete, and its other missing fields are still reported.
     const isBindingWithTargetNamespace =
       kind === 'ClusterRoleBinding' &&
       hasKustomization(path) &&

@@ -36,10 +36,10 @@ export interface Edit {
   /**
    * - `merge`: the value of `at` is merged into the object, as by a strategic merge patch.
    * - `set`: the value of `at` replaces the field, as by a JSON patch.
-   * - `copy`: the field gets a value that is not the value of `at`, as by a replacement.
+   * - `derive`: kustomize computes the field's value, as for a replacement or a name prefix.
    * - `remove`: the field is deleted.
    */
-  readonly type: 'merge' | 'set' | 'copy' | 'remove';
+  readonly type: 'merge' | 'set' | 'derive' | 'remove';
   /** Where the edit is written. */
   readonly at: SourceField;
   /**
@@ -48,9 +48,9 @@ export interface Edit {
    */
   readonly target?: Json | undefined;
   /**
-   * Returns how many keys of a field's path lead to the edit's value, or undefined if the edit does
-   * not apply. For `spec.ports[0].name`, a JSON patch of `/spec/ports` gives 2, and a strategic
-   * merge patch gives 0.
+   * Returns the depth in the object at which the edit puts its value, or undefined if the edit does
+   * not affect the field. The caller looks up the rest of the field's path inside that value. For
+   * `spec.ports[0].name`, a JSON patch of `/spec/ports` gives 2, and a strategic merge patch gives 0.
    */
   readonly match: (field: EditedField) => number | undefined;
 }
@@ -268,7 +268,7 @@ function toOperationEdit(operation: SourceField, target: Json | undefined): Edit
     return [{ type: 'set', at: { ...position, value }, target, match }];
   }
   // The operations `copy` and `move` both take their value from another field.
-  const type = op === 'remove' ? 'remove' : 'copy';
+  const type = op === 'remove' ? 'remove' : 'derive';
   return [{ type, at: fieldAt(operation, 'path'), target, match }];
 }
 
@@ -280,7 +280,7 @@ function toReplacementEdits(replacement: SourceField): Edit[] {
     // An entry without `fieldPaths` changes `metadata.name`, and is itself the place to report.
     return (fieldPaths.length > 0 ? fieldPaths : [entry]).map((at): Edit => {
       const keys = splitFieldPath(stringOrEmpty(at.value) || 'metadata.name');
-      return { type: 'copy', at, target, match: createMatcher(target, keys) };
+      return { type: 'derive', at, target, match: createMatcher(target, keys) };
     });
   });
 }
@@ -311,7 +311,7 @@ function startsWithKeys({ object, path }: EditedField, keys: readonly string[]):
   return keys.length <= path.length && keys.every(matchesAt);
 }
 
-// These match the affixes that the name of any kind allows, such as `prod-` and `-v2`.
+// These match prefixes and suffixes that are valid in the names of all kinds, such as `prod-` and `-v2`.
 const validPrefix = /^(?:[a-z][a-z\d-]*)?$/;
 const validSuffix = /^(?:[a-z\d-]*[a-z\d])?$/;
 /** The keys of the maps to which kustomize may add a label. */
@@ -337,7 +337,7 @@ function listMetadataEdits(content: SourceField): Edit[] {
 const listAffixEdits = (affixes: readonly SourceField[], valid: RegExp): Edit[] =>
   affixes
     .filter(({ value }) => !valid.test(stringOrEmpty(value)))
-    .map((at) => toFieldEdit('copy', at, ({ path }) => isName(path)));
+    .map((at) => toFieldEdit('derive', at, ({ path }) => isName(path)));
 
 /**
  * Returns an edit for each label or annotation in `maps`. With the parent key `matchLabels`, the
@@ -379,7 +379,7 @@ function listGeneratorEdits(content: SourceField, kind: string): Edit[] {
   return selectFields(content, `${kind}Generator`).flatMap((entry) => {
     const target = { kind, name: toLiteralPattern(selectString(entry, 'name')) };
     const toEdit = (at: SourceField, keys: readonly string[]): Edit => ({
-      type: 'copy',
+      type: 'derive',
       at,
       match: createMatcher(target, keys),
     });

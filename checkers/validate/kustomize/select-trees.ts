@@ -106,13 +106,13 @@ export function selectTrees(
   const unlistedFluxFiles = new Set<string>();
   const partlyCheckedRepositories = new Set<string>();
   for (const survey of repositories) {
-    const { repository, index, selectedFiles, isSearched: isWhollySelected } = survey;
+    const { repository, index, selectedFiles, isRootNamed } = survey;
     if (index === undefined) continue;
     const files = [...new Set(selectedFiles.map(realPathOf))];
     const unlisted = files.filter((file) => !index.treesByFile.has(file));
     const affected = findAffectedTrees(files, unlisted, index);
     for (const tree of affected) trees.push(toSelectedTree(tree, index, survey, options));
-    if (affected.length > 0 && !isWhollySelected) partlyCheckedRepositories.add(repository.root);
+    if (affected.length > 0 && !isRootNamed) partlyCheckedRepositories.add(repository.root);
     const { patches, besideKustomization, withFluxObjects } = classifyUnlisted(unlisted, index);
     for (const file of patches) unlistedPatches.add(file);
     for (const file of besideKustomization) unlistedFiles.add(file);

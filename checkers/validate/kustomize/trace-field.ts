@@ -50,9 +50,9 @@ export function traceField(field: EditedField, origin: SourceField, edits: reado
 function findSetter({ object, path }: EditedField, traces: readonly Trace[]): Trace | undefined {
   const builtValue = memberAt(object, path);
   const setters = traces.filter(({ depth }) => depth === path.length);
-  // A `copy` edit, such as a replacement, does not contain its value, so it may have set any.
+  // A `derive` edit, such as a replacement, does not contain its value, so it may have set any.
   const maySetBuiltValue = ({ edit, at }: Trace): boolean =>
-    edit.type === 'copy' || equalJson(at.value, builtValue);
+    edit.type === 'derive' || equalJson(at.value, builtValue);
   return setters.findLast(maySetBuiltValue) ?? setters.at(-1);
 }
 
@@ -116,8 +116,8 @@ function traceEdit(edit: Edit, field: EditedField): Trace | undefined {
   const addressesItem = typeof path[startDepth - 1] === 'number';
   // After a list item is removed, its index refers to the next item, which the edit did not touch.
   if (edit.type === 'remove' && addressesItem) return undefined;
-  // A `copy` or a `remove` contains no value to follow, so it is blamed for all below its path.
-  if (edit.type === 'copy' || edit.type === 'remove')
+  // A `derive` or a `remove` contains no value to follow, so it is blamed for all below its path.
+  if (edit.type === 'derive' || edit.type === 'remove')
     return { edit, at: edit.at, depth: path.length };
   // A JSON patch appends with the index `-`, which `match` accepts for every item. Only the item's
   // content shows whether this edit has added it.
