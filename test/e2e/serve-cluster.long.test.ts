@@ -201,13 +201,16 @@ describeWithEtcd('three API servers with one store', () => {
     expect(await Promise.all(names.map(isLeader))).toEqual(names.map((name) => name === leader));
     const others = names.filter((name) => name !== leader);
     const [one, other] = others as [Name, Name];
-    await at(one).post('/api/v1/namespaces', { metadata: { name: 'work' } });
+    expect((await at(one).post('/api/v1/namespaces', { metadata: { name: 'work' } })).code).toBe(
+      201,
+    );
     await member(leader).server.kill();
-    await until(async () => (await create(one, 'without-leader')).code === 201);
+    // A create that times out during the election may still be committed, so its retry gets 409.
+    await until(async () => [201, 409].includes((await create(one, 'without-leader')).code));
     expect(await listNames(other)).toContain('without-leader');
     await leaderAmong(others);
     // Namespace deletion shows that the controllers are running.
-    await at(other).delete('/api/v1/namespaces/work');
+    expect((await at(other).delete('/api/v1/namespaces/work')).code).toBe(200);
     await until(async () => (await at(one).get('/api/v1/namespaces/work')).code === 404);
 
     at(leader).close();
