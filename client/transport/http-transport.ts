@@ -232,6 +232,8 @@ async function tlsOptionsFor(
   if (url.protocol !== 'https:') return undefined;
   const trusted = ca ?? (skipsVerification ? undefined : await readSystemRoots());
   return {
+    // Node.js 20 parses its own root certificates here even if `ca` is given. That is about a fifth
+    // of the CPU time of `frontdesk get`, and only verifying without OpenSSL would avoid it.
     secureContext: createSecureContext(
       clientTlsOptions({ ca: trusted, cert: keyPair?.certificate, key: keyPair?.key }),
     ),
