@@ -90,7 +90,7 @@ interface FilteredRun {
   readonly results: Results;
   readonly errors: readonly string[];
   readonly notRendered: readonly NotRenderedSource[];
-  /** What became of each finding. `endedBy(name)` lists those that the named filter took out. */
+  /** The outcome of each finding. `endedBy(name)` lists those that the named filter took out. */
   readonly decisions: Decisions;
   /** Answers questions about the run, such as which patterns of --ignore are unused. */
   readonly runFacts: RunFacts;

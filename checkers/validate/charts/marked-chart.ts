@@ -212,7 +212,7 @@ export function findInsertingAction({ document, index }: OutputLine): TemplateLi
     visited.push(keyAbove);
     const keyBelow = sources.slice(index).find((it) => isInSameBody(keyAbove, it));
     const actions = listActionsBetween(keyAbove, keyBelow);
-    // Of several actions, the best has an `nindent` equal to the least indentation of the output.
+    // The best action has an `nindent` equal to the least indentation of the output.
     const indents = lines
       .slice(above + 1, index + 1)
       .filter((it) => it.trim() !== '')

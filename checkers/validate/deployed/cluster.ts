@@ -25,7 +25,7 @@ export interface Cluster {
    * which the user has given a local directory with --source.
    */
   readonly impliedNames: readonly string[];
-  /** What the deliveries were rendered with. `context.manifests` has all known objects. */
+  /** The context of the renderings. `context.manifests` has all known objects. */
   readonly context: DeliveryContext;
   /** The rendered objects of the entrypoint itself. */
   readonly entry: Rendering;

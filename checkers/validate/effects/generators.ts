@@ -18,7 +18,7 @@ import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { BuiltObject } from '../kustomize/built-object.js';
 
-/** What a shell removes from the values `"a"` and `a # note`, but kustomize keeps. */
+/** Matches what a shell removes from the values `"a"` and `a # note`, but kustomize keeps. */
 const keptParts = [
   { pattern: /^(?:"[^"]*"|'[^']*')(?:\s+#.*)?\s*$/, name: 'the quotes', hint: 'remove them' },
   { pattern: /\s#\s/, name: 'the comment', hint: 'move it to a line of its own' },

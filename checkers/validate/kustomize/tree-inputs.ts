@@ -270,7 +270,7 @@ export class TreeInputs {
         const known = this.#validObjects.get(cacheKey);
         if (known !== undefined) return known;
         // The top kustomization is passed as the checked file, to select this tree's copy of a CRD.
-        // Of several copies, the catalog uses the one nearest to the checked file.
+        // The catalog uses the copy that is nearest to the checked file.
         const top = this.#fileNameOf(tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
