@@ -21,6 +21,7 @@ export const buildPlayground = (): Promise<unknown> =>
 export class PlaygroundPage {
   /** Has the helpers for the console's part of the page. */
   readonly console: ConsolePage;
+  #lineCount = 0;
 
   constructor(console: ConsolePage) {
     this.console = console;
@@ -70,6 +71,14 @@ export class PlaygroundPage {
     await this.page.getByRole('textbox', { name: `Terminal ${number}` }).focus();
     await this.page.keyboard.insertText(line);
     await this.page.keyboard.press('Enter');
+  }
+
+  /** Runs a line in the first terminal, and waits for its end. */
+  async run(line: string): Promise<void> {
+    await this.untilIdle();
+    // The quotes keep the typed line from matching.
+    await this.type(`clear; ${line}; echo "end of" ${++this.#lineCount}`);
+    await this.expectOutput(`end of ${this.#lineCount}`);
   }
 
   /** Pastes text into the first terminal. Unlike typed text, it can have line breaks. */

@@ -13,15 +13,6 @@ describeWithBrowser('the playground', (executablePath) => {
   const ui = usePlayground(executablePath);
   const problems = () => ui.page.getByRole('list', { name: 'Problems' }).getByRole('listitem');
   const editor = () => ui.page.getByRole('textbox', { name: 'Manifest' });
-  let lineCount = 0;
-
-  /** Runs a line in the first terminal, and waits for its end. */
-  async function run(line: string): Promise<void> {
-    await ui.untilIdle();
-    // The quotes keep the typed line from matching.
-    await ui.type(`clear; ${line}; echo "end of" ${++lineCount}`);
-    await ui.expectOutput(`end of ${lineCount}`);
-  }
 
   it('is one file of at most 2 MB gzipped', async () => {
     expect(gzipSync(readFileSync(new URL(playgroundUrl))).length).toBeLessThan(2e6);
@@ -38,7 +29,7 @@ describeWithBrowser('the playground', (executablePath) => {
     )!;
     await ui.console.row('pods/default/web').waitFor();
     await ui.console.screenshot('playground-applied');
-    await run("kubectl get pod web -o jsonpath='version {.metadata.resourceVersion};'");
+    await ui.run("kubectl get pod web -o jsonpath='version {.metadata.resourceVersion};'");
     await ui.expectOutput(`version ${revision};`);
   });
 
@@ -74,33 +65,6 @@ describeWithBrowser('the playground', (executablePath) => {
     expect(await problems().innerText()).toBe('a manifest may have at most 1 MiB here');
   });
 
-  it('loses no acknowledged write when the leader is killed, nor when all members restart', async () => {
-    await ui.open();
-    await ui.type('for n in {1..9999}; do kubectl create configmap w$n && echo w$n >> acked; done');
-    await ui.expectOutput(/w\d\d created/);
-    await ui.page.getByRole('textbox', { name: 'Terminal 2' }).press('Control+c');
-    await ui.type('frontdesk learn kill leader && sleep 4 && echo elec"ted"', 2);
-    await ui.expectOutput(/Killed member-\d, the leader.*elected/, 2);
-    // Wait for a write that the new leader has acknowledged.
-    const numbers = [...(await ui.terminalText()).matchAll(/w(\d+) created/g)].map(([, n]) => n);
-    const last = Number(numbers.at(-1) ?? 0);
-    await ui.page.waitForFunction(
-      `[...document.querySelector('[data-terminal="1"] .xterm-rows').textContent.matchAll(/w(\\d+).created/g)].some(([, n]) => n > ${last})`,
-    );
-    await ui.page.getByRole('textbox', { name: 'Terminal 1' }).press('Control+c');
-
-    await run('for n in 1 2 3; do frontdesk learn kill member-$n; done; kubectl get configmaps');
-    await ui.expectOutput('no member is running');
-    do await run('frontdesk learn heal; sleep 0.5');
-    while (!(await ui.terminalText()).includes('Nothing to heal'));
-    await run(
-      'echo $(wc -l < acked) acked, $(kubectl get configmap $(cat acked) -o name | wc -l) stored',
-    );
-    const [, acknowledged, stored] = /(\d+) acked, (\d+) stored/.exec(await ui.terminalText())!;
-    expect(Number(acknowledged)).toBeGreaterThan(10);
-    expect(stored).toBe(acknowledged);
-  });
-
   it('shows markup in a link, a name and a value as text, and runs nothing from the link', async () => {
     const markup = '<img src=x onerror=document.title=1>';
     const role = `apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: "${markup}"\n`;
@@ -112,7 +76,7 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.open(`#${new URLSearchParams({ manifest })}`);
     await ui.console.setSpeed('Real time');
     expect(await editor().innerText()).toContain(`name: "${markup}"`);
-    await run('kubectl get configmap value');
+    await ui.run('kubectl get configmap value');
     await ui.expectOutput('NotFound');
 
     await ui.button('Apply').click();
@@ -126,14 +90,14 @@ describeWithBrowser('the playground', (executablePath) => {
 
   it('shares files between terminals, and Reset ends them with the cluster', async () => {
     await ui.setManifest(configMap('kept', 'a'));
-    await run('echo shared > note');
+    await ui.run('echo shared > note');
     await ui.button('New terminal').click();
     await ui.type('cat note', 3);
     await ui.expectOutput('shared', 3);
 
     await ui.button('Reset').click();
     await ui.untilReady();
-    await run('cat note; kubectl get configmap value');
+    await ui.run('cat note; kubectl get configmap value');
     await ui.expectOutput(/note does not exist.*NotFound/);
     expect(await editor().innerText()).toContain('name: kept');
     expect(ui.page.workers()).toHaveLength(4);

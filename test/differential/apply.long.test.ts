@@ -2,8 +2,8 @@
 // kube-apiserver, and through frontdesk on frontdesk. After each command, both must have printed
 // the same lines and hold the same objects. The cases avoid the differences that
 // docs/guides/apply-manifests.md lists, and the pruning of a Namespace, which no controller would
-// finish on the real server. The histories of apply-deletions.ts include those differences, and
-// compare only what is deleted.
+// finish on the real server. apply-deletions.long.test.ts includes those differences, and compares
+// only what is deleted.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,17 +13,10 @@ import { runCli } from '../cli/in-process.js';
 import { Random } from '../store-simulation/random.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { Kubectl } from '../support/programs/kubectl.js';
-import {
-  expectedDeletions,
-  findDeletions,
-  generateHistory,
-  writeHistory,
-} from './apply-deletions.js';
 import { realBinary, withOurServer, withRealServer } from './fields/servers.js';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const count = Number(process.env['APPLY_CASES'] ?? 30);
-const historyCount = Number(process.env['APPLY_HISTORIES'] ?? 6);
 const itWithServer = existsSync(realBinary) || process.env['CI'] === 'true' ? it : it.skip;
 
 const rbac = 'rbac.authorization.k8s.io/v1';
@@ -138,29 +131,11 @@ async function runAll(api, directory: string, run) {
   return results;
 }
 
-async function compareDeletions(directory: string, kubectl, ourTools) {
-  const random = new Random(seed);
-  for (let index = 0; index < historyCount; index++) {
-    const history = generateHistory(random, index);
-    const root = join(directory, `history-${index}`);
-    await writeHistory(history, root);
-    const expected = expectedDeletions(history, await findDeletions(history, root, kubectl));
-    for (const [server, tool] of Object.entries(ourTools)) {
-      const deleted = await findDeletions(history, root, tool);
-      const label = JSON.stringify({ index, server, history });
-      expect([label, deleted]).toEqual([label, expected]);
-    }
-  }
-}
-
 /**
  * kubectl spends much of an apply on parsing OpenAPI, which the cases of the fixed seed do not need.
  * With any other seed, as in the full tier, it keeps its defaults.
  */
 const withoutOpenApi = seed === 1 ? ['--validate=false', '--openapi-patch=false'] : [];
-
-const frontdeskWith = (kubeconfig: string) => (args: string[]) =>
-  runCli([...args, '--kubeconfig', kubeconfig]);
 
 itWithServer(
   'apply and diff with -l, --prune and --force do what kubectl does on kube-apiserver',
@@ -174,18 +149,12 @@ itWithServer(
       );
       expect(JSON.stringify(real)).toContain(' pruned"');
       await withOurServer(release, async (api, kubeconfig) => {
-        const ours = await runAll(api, directory, frontdeskWith(kubeconfig));
-        for (const [index, result] of real.entries()) expect(ours[index]).toEqual(result);
-        await compareDeletions(
-          directory,
-          { api: realApi, run: (args) => kubectl.run(args) },
-          {
-            'kube-apiserver': { api: realApi, run: frontdeskWith(realKubeconfig) },
-            frontdesk: { api, run: frontdeskWith(kubeconfig) },
-          },
+        const ours = await runAll(api, directory, (args) =>
+          runCli([...args, '--kubeconfig', kubeconfig]),
         );
+        for (const [index, result] of real.entries()) expect(ours[index]).toEqual(result);
       });
     });
   },
-  120_000 + count * 5000 + historyCount * 20_000,
+  120_000 + count * 5000,
 );

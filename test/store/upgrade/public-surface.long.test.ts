@@ -1,22 +1,15 @@
 // The current build must offer everything that each release offered (see record.ts). It may
 // offer more.
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { fixturePath, recordedCommits } from './server.js';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { readRecordedSurface, recordedCommits } from './server.js';
 import { readSurface } from './surface.js';
-import { findTypeBreaks } from './type-compatibility.js';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
-const readRecorded = (commit) =>
-  JSON.parse(readFileSync(fixturePath(`surface-${commit}.json`), 'utf8'));
 let surface;
 
 describe.each(recordedCommits)('the public surface of %s', (commit) => {
-  const recorded = readRecorded(commit);
+  const recorded = readRecordedSurface(commit);
   let current;
   beforeAll(async () => {
     current = await (surface ??= readSurface(root));
@@ -24,42 +17,5 @@ describe.each(recordedCommits)('the public surface of %s', (commit) => {
 
   it.each(Object.keys(recorded))('keeps all its %s', (part) => {
     expect(recorded[part].filter((entry) => !current[part].includes(entry))).toEqual([]);
-  });
-});
-
-describe.each(recordedCommits)('the type declarations of %s', (commit) => {
-  const runtimeExports = readRecorded(commit).exports.map((entry) => entry.split(' ')[2]);
-  const directory = mkdtempSync(join(tmpdir(), 'frontdesk-types-'));
-  afterAll(() => {
-    rmSync(directory, { recursive: true });
-  });
-
-  function extract() {
-    const target = mkdtempSync(join(directory, 'package-'));
-    execFileSync('tar', ['-xzf', fixturePath(`types-${commit}.tgz`), '-C', target]);
-    return target;
-  }
-
-  it('are compatible with the current ones', () => {
-    expect(findTypeBreaks(extract(), root, runtimeExports)).toEqual([]);
-  });
-
-  // This tests the comparison itself, so one release is enough.
-  if (commit !== recordedCommits.at(-1)) return;
-  it('are reported as broken by a removed option, a removed export or a new required parameter', () => {
-    const changed = extract();
-    const file = join(changed, 'dist/bundle/types/store/start-store.d.ts');
-    const text = readFileSync(file, 'utf8')
-      .replace('dataDir?', 'directory?')
-      .replace('export type { Clock };', '')
-      .replace('options?: StoreOptions', 'options: StoreOptions | undefined, name: string');
-    writeFileSync(file, text);
-    expect(findTypeBreaks(extract(), changed, runtimeExports)).toEqual(
-      expect.arrayContaining([
-        'StoreOptions.dataDir: string is missing',
-        'Clock is not exported',
-        'startStore is not assignable to its old type',
-      ]),
-    );
   });
 });

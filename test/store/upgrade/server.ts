@@ -2,7 +2,7 @@
 // gateway. It uses only flags and output that every supported version has.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -26,6 +26,9 @@ export const recordedCommits = [
 
 export const fixturePath = (name) =>
   fileURLToPath(new URL(`../../../../test/store/upgrade/${name}`, import.meta.url));
+
+export const readRecordedSurface = (commit) =>
+  JSON.parse(readFileSync(fixturePath(`surface-${commit}.json`), 'utf8'));
 
 export const base64 = (text) => Buffer.from(text).toString('base64');
 export const allKeys = { key: base64('\0'), range_end: base64('\0') };

@@ -5,7 +5,7 @@ import { hasPassed } from './passed-files.mjs';
 
 /** These take minutes, mostly in other processes. */
 const slowest =
-  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface|upgrade|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|admission-sweeps|apply)\.long\./;
+  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|type-declarations|from-[\w-]+|power-cuts|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|admission-sweeps|apply|apply-deletions)\.long\./;
 
 /** The contracts, the comparisons and the smoke test are small files, but slow ones. */
 const slow = /\.long\.|\/test\/(contracts\/|differential\/|e2e\/smoke\.)/;

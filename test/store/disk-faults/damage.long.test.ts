@@ -1,16 +1,14 @@
-// A sample of the sweeps of main.ts with a fixed seed, and the faults that need a fixed procedure.
+// A sample of the damage of main.ts with a fixed seed, and the damage that needs a fixed procedure.
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, expect, it } from '@jest/globals';
 import { Random } from '../../store-simulation/random.js';
 import { onTestFinished } from '../../support/cleanup.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
 import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
 import { until } from '../../support/until.js';
 import { useFiles } from '../../support/use-files.js';
 import { changeText } from '../backend/change-file.js';
 import { acceptableOutcomes, DamageTrial } from './damage.js';
-import { losesEverything, PowerCutTrial, scenarios } from './power-cuts.js';
 import { base64, frontdesk, StoreProcess, Workload } from './store-process.js';
 
 const timeoutMs = 300_000;
@@ -22,38 +20,6 @@ async function createStore() {
   onTestFinished(() => store.stop('SIGKILL'));
   return store;
 }
-
-describeWithEtcd(
-  'a power cut',
-  () => {
-    it.each(Object.keys(scenarios))(
-      'in %s loses no acknowledged write',
-      async (name) => {
-        const trial = await PowerCutTrial.record(name, resolve());
-        for (const cut of trial.cuts(3, new Random(1)))
-          expect(await trial.check(cut)).toEqual({ outcome: 'recovered' });
-      },
-      timeoutMs,
-    );
-
-    it(
-      'fails the test without the syncs of the WAL, the database or a directory',
-      async () => {
-        const trial = await PowerCutTrial.record('a restore', resolve());
-        const { time } = trial.acknowledgements.at(-1);
-        for (const removed of [/^fdatasync .*wal$/, /^fdatasync .*db$/, /^fsync .*snap$/]) {
-          const syncs = trial.trace.syncs.filter(
-            ({ name, path }) => !removed.test(`${name} ${path}`),
-          );
-          const { outcome } = await trial.check({ time, syncs, ...losesEverything });
-          expect([removed, outcome]).toEqual([removed, 'failed']);
-        }
-      },
-      timeoutMs,
-    );
-  },
-  ['strace'],
-);
 
 it.each(['a restored store', 'a store that crashed before a commit'])(
   'after damage, %s has the right data or names the file',

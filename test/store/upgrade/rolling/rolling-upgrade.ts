@@ -1,45 +1,16 @@
 // Upgrades from earlier releases, following the documented steps: one member at a time, while
-// clients keep writing.
+// clients keep writing. Each release has its own test file, so that they can run in parallel.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { openMember } from '../../../store/index.js';
-import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { program } from '../../support/program.js';
-import { put as putInto, valueOf } from '../member/test-nodes.js';
-import { until } from '../../support/until.js';
-import { allKeys, base64, fixturePath, startServer } from './server.js';
-
-let directory = '';
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true, force: true });
-});
-
-it('a data directory of 6aae9dd opens with every acknowledged write, and reopens after more writes', async () => {
-  const dataDir = join(directory, 'alone');
-  mkdirSync(dataDir);
-  execFileSync('tar', ['-xzf', fixturePath('folder-6aae9dd.tgz'), '-C', dataDir]);
-  const failures: unknown[] = [];
-  const open = () => openMember({ dataDir, onFatal: (error) => failures.push(error) });
-  const first = await open();
-  expect(await valueOf(first, 'k0')).toBeUndefined();
-  for (const i of [1, 3, 19, 24]) expect(await valueOf(first, `k${i}`)).toBe(`v${i}`);
-  expect(await first.store.leases()).toEqual([7n]);
-  const { revision } = await putInto(first, 'new');
-  expect(revision).toBe(28);
-  await first.close();
-  const second = await open();
-  expect(await valueOf(second, 'new')).toBe('v');
-  await second.close();
-  expect(failures).toEqual([]);
-});
+import { buildEarlier, hasHistory } from '../../../support/programs/earlier-build.js';
+import { freePorts } from '../../../support/network/free-ports.js';
+import { program } from '../../../support/program.js';
+import { until } from '../../../support/until.js';
+import { allKeys, base64, startServer } from '../server.js';
 
 const names = ['a', 'b', 'c'];
 
@@ -55,26 +26,27 @@ async function clusterFlags() {
   return new Map(names.map((name, i) => [name, flagsOf(name, i)]));
 }
 
-/** These read schemas that their own bundler generates, and a member can return to them. */
-const recentReleases = [
-  ...(process.env['TEST_ALL_UPGRADES'] ? ['f2188568', '31766d5b', '12faba05', '8d5ad49d'] : []),
-  '2d926e4a',
-  'f4a24f27',
-];
+/** Every later release reads schemas that its own bundler generates, and a member can return to it. */
+const earliestReleases = ['6aae9dd', '3bf1aeac'];
 
-for (const commit of ['6aae9dd', '3bf1aeac', ...recentReleases]) {
+export function describeRollingUpgrade(commit: string): void {
+  const isRecent = !earliestReleases.includes(commit);
   const [describeIfPossible, prefix] = hasHistory(commit)
     ? [describe, '']
     : [describe.skip, `NOT RUN, needs commit ${commit} (git fetch --unshallow): `];
 
   describeIfPossible(`${prefix}a rolling upgrade of three members from ${commit}`, () => {
-    let earlier;
+    let directory, earlier;
     beforeAll(() => {
-      const cwd = join(directory, commit);
+      directory = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
+      const cwd = join(directory, 'build');
       earlier = buildEarlier(commit, cwd);
-      if (recentReleases.includes(commit))
+      if (isRecent)
         execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
     }, 120_000);
+    afterAll(() => {
+      rmSync(directory, { recursive: true, force: true });
+    });
 
     const members = new Map();
     let log = '';
@@ -90,7 +62,7 @@ for (const commit of ['6aae9dd', '3bf1aeac', ...recentReleases]) {
           main,
           'etcd',
           ...flags,
-          `--data-dir=${join(directory, commit, `etcd-${name}`)}`,
+          `--data-dir=${join(directory, `etcd-${name}`)}`,
           `--listen-client-urls=${url}`,
           `--advertise-client-urls=${url}`,
           '--heartbeat-interval=50',
@@ -176,12 +148,12 @@ for (const commit of ['6aae9dd', '3bf1aeac', ...recentReleases]) {
       }
 
       // A backup omits the ID, so look for it in the database file.
-      const dataDirOf = (name) => join(directory, commit, `etcd-${name}`);
+      const dataDirOf = (name) => join(directory, `etcd-${name}`);
       const hasId = (name) =>
         readFileSync(join(dataDirOf(name), 'member/snap/db')).includes('historyId');
       await until(() => names.every(hasId), 30_000);
       // A member can be rolled back and upgraded again.
-      for (const main of recentReleases.includes(commit) ? [earlier, program] : []) {
+      for (const main of isRecent ? [earlier, program] : []) {
         await members.get('a').stop('SIGTERM');
         await start('a', main);
         await put('a', 'rollback');
@@ -197,7 +169,7 @@ for (const commit of ['6aae9dd', '3bf1aeac', ...recentReleases]) {
     it('admits Pods through every member, also while an old member is the leader', async () => {
       const flags = await clusterFlags();
       async function start(name, main) {
-        const dataDir = join(directory, commit, `serve-${name}`);
+        const dataDir = join(directory, `serve-${name}`);
         members.set(name, await startServer(main, dataDir, flags.get(name)));
       }
       async function create(name, path, body) {

@@ -1,0 +1,3 @@
+import { describeInterruptedJoin } from './interruptions.js';
+
+describeInterruptedJoin('member');

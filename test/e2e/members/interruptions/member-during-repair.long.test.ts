@@ -1,0 +1,3 @@
+import { describeInterruptedRepair } from './interruptions.js';
+
+describeInterruptedRepair('member');

@@ -1,0 +1,3 @@
+import { describeRollingUpgrade } from './rolling-upgrade.js';
+
+describeRollingUpgrade('6aae9dd');
