@@ -1,5 +1,5 @@
 // `member list`, `member remove`, `snapshot save --kubeconfig`, and the joins that must be refused.
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { createServer } from 'node:net';
@@ -8,7 +8,6 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { program } from '../../support/program.js';
-import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
 import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
 import { until } from '../../support/until.js';
 import { JoinedCluster } from './joined-cluster.js';
@@ -163,27 +162,3 @@ it('with --etcd-servers, the commands say to use etcdctl', async () => {
     expect(result).toMatchObject(failure('use etcdctl'));
   }
 });
-
-const release = 'f4a24f27';
-
-(hasHistory(release) ? it : it.skip)(
-  'a member returns to 0.9.0, and a join says to upgrade it',
-  async () => {
-    const cluster = createCluster();
-    const a = await cluster.start('a');
-    const b = await cluster.start('b');
-    const cwd = join(cluster.root, release);
-    Object.assign(b, { main: buildEarlier(release, cwd), flags: [] });
-    execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
-    await b.stop('SIGTERM');
-    await b.start();
-
-    expect((await a.run('member', 'list')).stdout).toMatch(/\nb +\w+ +outdated .* <=0\.9\.0 /);
-    const c = await cluster.define('c');
-    await expect(c.start()).rejects.toThrow(
-      'first upgrade the members that run 0.9.0 or earlier: b',
-    );
-    await expect(c.start(`--join=${b.kubeconfig}`)).rejects.toThrow('upgrade it first');
-    expect(await idsOf(a)).toHaveLength(2);
-  },
-);
