@@ -89,7 +89,9 @@ describeWithBrowser('VS Code', (executablePath) => {
       const url = await startCodeServer();
       const browser = await chromium.launch({ executablePath });
       onTestFinished(() => browser.close());
-      const page = await browser.newPage({ viewport: { width: 1100, height: 640 } });
+      // The Problems panel gets a third of the height, and renders only the rows that fit.
+      const height = 1100;
+      const page = await browser.newPage({ viewport: { width: 1100, height } });
       page.setDefaultTimeout(timeoutMs);
       const expectProblem = (text) => page.locator('.markers-panel').getByText(text).waitFor();
       const open = (name) => page.getByRole('treeitem', { name, exact: true }).first().dblclick();
@@ -124,7 +126,7 @@ describeWithBrowser('VS Code', (executablePath) => {
       await open('map.json');
       await expectProblem('unknown field "dta"');
       // A double click beside the tabs opens an untitled buffer.
-      await page.setViewportSize({ width: 1600, height: 900 });
+      await page.setViewportSize({ width: 1600, height });
       await page.locator('.tabs-container').dblclick({ position: { x: 900, y: 10 } });
       await page.locator('.monaco-editor.focused[data-uri^="untitled:"]').waitFor();
       await page.keyboard.insertText('{apiVersion: v1, kind: Secret, metadata: {name: a}, typ: a}');
