@@ -70,7 +70,7 @@ export const inapplicableTests: KnownFailure[] = [
   {
     title: /shows the description and flags of each command/,
     message:
-      /^\+ +(Examples:|--advertise-address IP|--kubernetes-version RELEASE|--corrupt-check-time|--max-connections)/m,
+      /^\+ +(Examples:|--advertise-address IP|--kubernetes-version RELEASE|--corrupt-check-time|--max-connections|--join KUBECONFIG)/m,
     reason: "it compares the help with the text of the release's internal flag table",
   },
   {
