@@ -1,7 +1,7 @@
 // Tests the console's controls in a real browser against a three-member cluster and kubectl.
 import { beforeAll, expect, test } from '@jest/globals';
 import { request } from 'node:http';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { lessons } from '../../console/lessons/lessons.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
@@ -196,6 +196,20 @@ describeWithBrowser('the console', (executablePath) => {
     await page.waitForURL(/#lab=split-vote&step=1$/);
     expect(await countRequests()).toBe(1);
     await page.keyboard.press('Escape');
+  });
+
+  it('does not open the Raft lab if the user goes back while it loads', async () => {
+    await page.reload();
+    await page.getByRole('tab', { name: 'Raft', exact: true }).waitFor();
+    const heldRequest = new Promise<Route>((hold) => void page.route('**/lab-dialog.js', hold));
+    await page.evaluate(() => (location.hash = 'lab=split-vote'));
+    const route = await heldRequest;
+    await page.goBack();
+    await route.continue();
+    // This import ends after the page's own.
+    await page.evaluate("import('/lab-dialog.js').then(() => undefined)");
+    expect(await page.getByRole('dialog', { name: 'Raft lab' }).count()).toBe(0);
+    await page.unroute('**/lab-dialog.js');
   });
 
   it('rejects requests with no valid token or with a foreign Host or Origin', async () => {

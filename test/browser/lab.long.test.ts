@@ -77,4 +77,20 @@ describeWithBrowser('the Raft lab', (executablePath) => {
       expect(await link.isVisible()).toBe(true);
     }
   });
+
+  it('closes with Back on a busy page, where the address is about to be updated', async () => {
+    await ui.page.getByRole('link', { name: 'A split vote' }).click();
+    await lab()
+      .getByRole('button', { name: 'Run this step' })
+      .evaluate(async (button: HTMLElement) => {
+        button.click();
+        await new Promise((resolve) => setTimeout(resolve));
+        history.back();
+        // The navigation and the lab's timer both wait for this task to end.
+        const busyUntil = performance.now() + 1000;
+        while (performance.now() < busyUntil);
+      });
+    await lab().waitFor({ state: 'detached' });
+    expect(new URL(ui.page.url()).hash).toBe('#lesson=6');
+  });
 });

@@ -71,7 +71,11 @@ function LabDialog({ app }: { readonly app: AppState }) {
     dialog.current?.querySelector<HTMLElement>(guideSelector)?.focus({ preventScroll: true });
   }, []);
   useLayoutEffect(() => {
-    const timer = window.setTimeout(updateUrl, urlDelayMs);
+    const fragment = location.hash;
+    const timer = window.setTimeout(() => {
+      // Back changes the URL before `hashchange` reports it, and that entry is not the lab's.
+      if (location.hash === fragment) updateUrl();
+    }, urlDelayMs);
     // The focused button may have disappeared with its message or its step.
     const frame = requestAnimationFrame(() => {
       if (document.activeElement !== document.body) return;

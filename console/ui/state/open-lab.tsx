@@ -15,7 +15,8 @@ export async function openLab(app: AppState, link?: string): Promise<void> {
     app.controls.errorMessage.value = 'The Raft lab did not load. Reload the page to try again.';
     return;
   }
-  lab.showLab(app, link);
+  const hasLeftWhileLoading = link !== undefined && link !== location.hash;
+  if (!hasLeftWhileLoading) lab.showLab(app, link);
 }
 
 export function followLabLinks(app: AppState): void {
