@@ -84,7 +84,7 @@ describeWithBrowser('the Raft lab', (executablePath) => {
       .getByRole('button', { name: 'Run this step' })
       .evaluate(async (button: HTMLElement) => {
         button.click();
-        await new Promise((resolve) => setTimeout(resolve));
+        await new Promise(requestAnimationFrame);
         history.back();
         // The navigation and the lab's timer both wait for this task to end.
         const busyUntil = performance.now() + 1000;
