@@ -13,7 +13,7 @@ import { networkOf } from './network-of.js';
 export const maxHandshakesPerAddress = 4;
 /**
  * After this time, a handshake yields its slot to waiting ones, because many distant clients may
- * share an address. It is paused until it is scheduled again, and times out after 10 s.
+ * share an address. It is paused until it is scheduled again.
  */
 export const handshakeSlotMs = 5;
 /** Limits what a client may send during the handshake. It fits a dozen typical certificates. */

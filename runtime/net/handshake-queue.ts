@@ -8,6 +8,7 @@ import type { Server, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../clock.js';
 import { HandshakeLimiter } from './handshake-per-address-limit.js';
+import { defaultHandshakeTimeoutMs, HandshakeTimeouts } from './handshake-timeouts.js';
 import { networkOf } from './network-of.js';
 import { hasReceivedEnd, nativeHandleOf } from './socket-internals.js';
 
@@ -37,6 +38,7 @@ export class HandshakeQueue {
    */
   readonly #startHandshake: (socket: Socket) => void;
   readonly #limiter: HandshakeLimiter;
+  readonly #timeouts: HandshakeTimeouts;
   /** Handshakes that have started but are paused until they are scheduled again. */
   readonly #paused = new WeakSet<Socket>();
   /** Every waiting socket, with the function that cancels its timeout. */
@@ -57,9 +59,15 @@ export class HandshakeQueue {
   #backoffUntilMs = 0;
 
   /**
-   * `server` must have no connections yet. A client that is silent for `idleTimeoutMs` is dropped.
+   * `server` must have no connections yet. A client is dropped if it is silent for `idleTimeoutMs`
+   * after it connects, or does not respond within `handshakeTimeoutMs` during the handshake.
    */
-  constructor(server: Server, clock: Clock, idleTimeoutMs: number) {
+  constructor(
+    server: Server,
+    clock: Clock,
+    idleTimeoutMs: number,
+    handshakeTimeoutMs = defaultHandshakeTimeoutMs,
+  ) {
     this.#clock = clock;
     this.#idleTimeoutMs = idleTimeoutMs;
     const onCapacity = (): void => {
@@ -68,10 +76,13 @@ export class HandshakeQueue {
     this.#limiter = new HandshakeLimiter(server, clock, onCapacity, (socket) => {
       this.#pause(socket);
     });
+    const isPaused = (socket: Socket): boolean => this.#paused.has(socket);
+    this.#timeouts = new HandshakeTimeouts(server, clock, handshakeTimeoutMs, isPaused);
     const listeners = server.listeners('connection');
     server.removeAllListeners('connection');
     this.#startHandshake = (socket) => {
       for (const listener of listeners) listener.call(server, socket);
+      this.#timeouts.onStarted(socket);
     };
     server.on('connection', (socket: Socket) => {
       this.#hasNewConnection = true;
@@ -93,9 +104,14 @@ export class HandshakeQueue {
    */
   #awaitFirstBytes(socket: Socket): void {
     const address = networkOf(socket.remoteAddress);
-    this.#setTimeout(socket, this.#idleTimeoutMs);
-    // A client disconnect is not a server error.
-    socket.on('error', () => socket.destroy());
+    this.#setTimeout(socket, this.#idleTimeoutMs, () => {
+      // If the event loop was blocked, the first bytes may have arrived and not been read yet.
+      setImmediate(() => {
+        if (socket.bytesRead === 0) socket.destroy();
+      });
+    });
+    // A client disconnect is not a server error, and 'close' follows.
+    socket.on('error', () => undefined);
     socket.once('close', () => {
       this.#dequeue(socket, address);
     });
@@ -120,14 +136,19 @@ export class HandshakeQueue {
     this.#enqueue(socket, networkOf(socket.remoteAddress));
   }
 
-  #setTimeout(socket: Socket, ms: number): void {
+  #resume(socket: Socket): void {
+    this.#paused.delete(socket);
+    nativeHandleOf(socket)?.readStart?.();
+    this.#timeouts.onResumed(socket);
+  }
+
+  #setTimeout(socket: Socket, ms: number, onTimeout: () => void): void {
     this.#waiting.get(socket)?.();
-    const cancel = this.#clock.after(ms, () => socket.destroy());
-    this.#waiting.set(socket, cancel);
+    this.#waiting.set(socket, this.#clock.after(ms, onTimeout));
   }
 
   #enqueue(socket: Socket, address: string): void {
-    this.#setTimeout(socket, queueTimeoutMs);
+    this.#setTimeout(socket, queueTimeoutMs, () => socket.destroy());
     const key = this.#keyOf(socket, address);
     const queue = this.#queues.get(key);
     if (queue === undefined) this.#queues.set(key, { address, sockets: new Set([socket]) });
@@ -183,7 +204,7 @@ export class HandshakeQueue {
       this.#batchStartedAtMs = nowMs;
       this.#limiter.add(socket);
       socket.off('readable', destroyIfInvalid);
-      if (this.#paused.delete(socket)) nativeHandleOf(socket)?.readStart?.();
+      if (this.#paused.has(socket)) this.#resume(socket);
       else this.#startHandshake(socket);
     }
     if (this.#batchStartedAtMs !== undefined || (this.#queues.size > 0 && !isBlocked))

@@ -157,18 +157,17 @@ const byFirstByte =
 
 /** Creates a TLS server that is handed its connections and never listens itself. */
 function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
-  const { protocols, serve, rejected, handshakeMs = 10_000 } = options;
+  const { protocols, serve, rejected, handshakeMs } = options;
   const { trustedCa, checkCertificate } = tls;
   const server = createTlsServer({
     ...serverTlsOptions({ ...tls, ca: trustedCa }),
     requestCert: trustedCa !== undefined,
     rejectUnauthorized: tls.clientCertAuth,
-    handshakeTimeout: handshakeMs,
     ALPNProtocols: [...protocols],
   });
   if (trustedCa !== undefined) trustIntermediateCas(server);
   limitKeyUpdates(server);
-  new HandshakeQueue(server, systemClock, firstByteTimeoutMs);
+  new HandshakeQueue(server, systemClock, firstByteTimeoutMs, handshakeMs);
   let inUse = tls;
   server.prependListener('connection', () => {
     const latest = tls.latest?.() ?? tls;

@@ -5,6 +5,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers';
+import { activeResponse } from '../../../runtime/net/http1-pipelining.js';
 import { tcpSocketOf } from '../../../runtime/net/socket-internals.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { HttpResponse } from './types.js';
@@ -49,6 +51,27 @@ const statusByErrorCode: Readonly<Record<string, string>> = {
 
 /** The error code when a client sends plain HTTP to the TLS port. */
 const plainHttpErrorCode = 'ERR_SSL_HTTP_REQUEST';
+
+export function handleClientErrors(server: Server, clock: Clock): void {
+  /** The connections whose headers are late, until the event loop has read from them once more. */
+  const overdue = new WeakSet<Duplex>();
+  const onHeaders = ({ socket }: IncomingMessage): void => {
+    overdue.delete(socket);
+  };
+  server.on('request', onHeaders).on('upgrade', onHeaders);
+  server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
+    const response = activeResponse(socket);
+    if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || response !== undefined) {
+      handleClientError(error, socket, clock, response);
+      return;
+    }
+    // If the event loop was blocked, the headers may have arrived in time and not been read yet.
+    overdue.add(socket);
+    setImmediate(() => {
+      if (overdue.delete(socket)) handleClientError(error, socket, clock, undefined);
+    });
+  });
+}
 
 /**
  * `response` is the one in progress or pending on this connection. Once it has started, nothing

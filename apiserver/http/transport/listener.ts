@@ -10,11 +10,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.js';
 import { HandshakeQueue } from '../../../runtime/net/handshake-queue.js';
 import { RequestGate } from '../../../runtime/scheduler/request-gate.js';
-import { activeResponse, withPipelining } from '../../../runtime/net/http1-pipelining.js';
+import { withPipelining } from '../../../runtime/net/http1-pipelining.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import { serverTlsOptions, trustIntermediateCas } from '../../../runtime/net/tls-options.js';
 import type { KeyPair } from '../../pki/certificates.js';
-import { handleClientError, withHeaderLimit } from './client-error.js';
+import { handleClientErrors, withHeaderLimit } from './client-error.js';
 import { RequestContext, type Handler } from '../request-context.js';
 import type { HttpResponse } from './types.js';
 import { ConnectionLimit } from './connection-limit.js';
@@ -143,9 +143,7 @@ export class Listener {
     discardStaleTlsErrors(server);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('connection', closeIfReserved);
-    server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      handleClientError(error, socket, clock, activeResponse(socket));
-    });
+    handleClientErrors(server, clock);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(config.port, config.bindAddress, listenBacklog, () => {
@@ -278,7 +276,6 @@ function createHttpsServer(config: ListenerConfig): Server {
       requestCert: true,
       // A client without a valid certificate may have a token, so authentication decides.
       rejectUnauthorized: false,
-      handshakeTimeout: headersTimeoutMs,
       maxHeaderSize: maxHeaderBytes,
       headersTimeout: headersTimeoutMs,
       requestTimeout: config.requestTimeoutMs + headersTimeoutMs,

@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers';
 import {
   connect as connectTls,
   createServer as createTlsServer,
+  type SecureVersion,
   type Server as TlsServer,
 } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -20,6 +21,7 @@ import {
   queueTimeoutMs,
   maxHandshakesPerIteration,
 } from '../../../runtime/net/handshake-queue.js';
+import { defaultHandshakeTimeoutMs } from '../../../runtime/net/handshake-timeouts.js';
 import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 let server: Server;
@@ -111,6 +113,17 @@ it('closes silent connections after the timeout and when the server closes', asy
   expect(Math.max(...begun)).toBe(0);
 });
 
+it('keeps a connection whose first bytes arrived while the event loop was blocked', async () => {
+  const accepted = once(server, 'connection');
+  const socket = await client();
+  await accepted;
+  await new Promise(setImmediate);
+  socket.write('hello');
+  clock.advance(10_000);
+  await closed(socket);
+  expect(begun).toEqual([1]);
+});
+
 it('starts queued handshakes when others from the same address finish', async () => {
   let open = 0;
   const openThen: number[] = [];
@@ -193,7 +206,7 @@ describe('over TLS', () => {
   });
 
   /** A client whose writes after the ClientHello are held back. */
-  function slow(): Socket {
+  function slow(maxVersion: SecureVersion = 'TLSv1.3'): Socket {
     const socket = connect(port, '127.0.0.1');
     let hasSentHello = false;
     const write = (bytes: Buffer, _: string, written: () => void): void => {
@@ -204,12 +217,89 @@ describe('over TLS', () => {
     };
     const between = new Duplex({ read: () => undefined, write });
     socket.on('data', (bytes) => between.push(bytes));
-    connectTls({ socket: between, rejectUnauthorized: false });
+    connectTls({ socket: between, rejectUnauthorized: false, maxVersion });
     return socket;
   }
 
+  const slowClients = (): Socket[] => Array.from({ length: maxHandshakesPerAddress }, () => slow());
+
+  /** Sends the held writes between two polls of the event loop, so that they stay unread. */
+  async function sendHeld(count: number): Promise<void> {
+    await until(() => held.length >= count);
+    await new Promise(setImmediate);
+    for (const write of held.splice(0)) write();
+  }
+
+  it.each(['TLSv1.2', 'TLSv1.3'] as const)(
+    'completes a handshake of %s whose end arrived while the event loop was blocked',
+    async (version) => {
+      const socket = slow(version);
+      await sendHeld(1);
+      clock.advance(2 * defaultHandshakeTimeoutMs);
+      await until(() => done === 1 || socket.destroyed);
+      clock.advance(2 * defaultHandshakeTimeoutMs);
+      for (let iterations = 0; iterations < 4; iterations++) await new Promise(setImmediate);
+      expect([done, socket.destroyed]).toEqual([1, false]);
+      socket.destroy();
+    },
+  );
+
+  it('gives a client time to respond to a ServerHello that was sent late', async () => {
+    secure.once('keylog', () => {
+      clock.advance(2 * defaultHandshakeTimeoutMs);
+    });
+    const socket = slow();
+    await sendHeld(1);
+    await until(() => done === 1 || socket.destroyed);
+    expect(done).toBe(1);
+    socket.destroy();
+  });
+
+  it.each([
+    ['completes one that its client has finished', true],
+    ['drops one that its client has stalled', false],
+  ])('of the handshakes that are paused at their timeout, %s', async (_, isFinished) => {
+    const errors: unknown[] = [];
+    secure.on('tlsClientError', ({ code }: NodeJS.ErrnoException, { remoteAddress }) => {
+      errors.push([code, remoteAddress]);
+    });
+    const first = slowClients();
+    await until(() => held.length >= maxHandshakesPerAddress);
+    const firstWrites = held.splice(0);
+    const second = slowClients();
+    await until(() => handshakes.waiting === maxHandshakesPerAddress);
+    clock.advance(handshakeSlotMs);
+    // The two queues alternate, so half of the first clients stay paused.
+    await until(
+      () =>
+        held.length >= maxHandshakesPerAddress / 2 &&
+        handshakes.waiting === maxHandshakesPerAddress,
+    );
+    // Real timers fire in this phase of the event loop, which the next poll follows.
+    await new Promise((resolve) => setTimeout(resolve));
+    if (isFinished) for (const write of firstWrites) write();
+    clock.advance(defaultHandshakeTimeoutMs - handshakeSlotMs);
+    await until(() => done + errors.length === maxHandshakesPerAddress);
+    expect(errors).toEqual(
+      isFinished ? [] : first.map(() => ['ERR_TLS_HANDSHAKE_TIMEOUT', '127.0.0.1']),
+    );
+    for (const socket of [...first, ...second]) socket.destroy();
+  });
+
+  it('drops a client that sends its handshake one byte at a time', async () => {
+    const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+    socket.write(Buffer.of(0x16, 3, 1, 1));
+    await until(() => open === 1);
+    await new Promise(setImmediate);
+    const failure = once(secure, 'tlsClientError');
+    socket.write(Buffer.of(0));
+    clock.advance(defaultHandshakeTimeoutMs);
+    expect(await failure).toMatchObject([{ code: 'ERR_TLS_HANDSHAKE_TIMEOUT' }, {}]);
+    socket.destroy();
+  });
+
   it('gives the slot of a slow handshake to a queued one, and resumes it afterwards', async () => {
-    const clients = Array.from({ length: maxHandshakesPerAddress }, slow);
+    const clients = slowClients();
     await until(() => held.length >= maxHandshakesPerAddress);
     clients.push(connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false }));
     await until(() => handshakes.waiting === 1);
@@ -223,7 +313,7 @@ describe('over TLS', () => {
   });
 
   it('resumes a slow handshake before all later connections have started', async () => {
-    const clients = Array.from({ length: maxHandshakesPerAddress }, slow);
+    const clients = slowClients();
     await until(() => held.length >= maxHandshakesPerAddress);
     const others = 20 * maxHandshakesPerAddress;
     for (let count = 0; count < others; count++) {

@@ -1,9 +1,14 @@
 // Tests the response on a connection without a valid request. See test/e2e/broken-requests.test.ts
 // for tests with real clients.
+import { Server } from 'node:https';
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { handleClientError } from '../../../../apiserver/http/transport/client-error.js';
+import {
+  handleClientError,
+  handleClientErrors,
+} from '../../../../apiserver/http/transport/client-error.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
 it.each([
@@ -35,4 +40,19 @@ it('closes a connection that was never used without a response', () => {
   const timeout = Object.assign(new Error('timeout'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' });
   handleClientError(timeout, socket, new SteppedClock(), undefined);
   expect([socket.destroyed, socket.writableEnded]).toEqual([true, false]);
+});
+
+it.each([
+  ['request', false],
+  ['upgrade', false],
+  ['nothing', true],
+])('if %s is read just after the headers timed out, closes: %s', async (event, isClosed) => {
+  const server = new Server();
+  handleClientErrors(server, new SteppedClock());
+  const socket = new Socket();
+  const timeout = Object.assign(new Error('timeout'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' });
+  server.emit('clientError', timeout, socket);
+  server.emit(event, { socket });
+  await setImmediate();
+  expect(socket.destroyed).toBe(isClosed);
 });
