@@ -276,7 +276,10 @@ are hidden.`,
   },
   'envtest-assets': {
     examples: [
-      ['Let `go test` start frontdesk.', 'export KUBEBUILDER_ASSETS=$(frontdesk envtest-assets)'],
+      [
+        'Let `go test` start frontdesk.',
+        'export KUBEBUILDER_ASSETS=$(frontdesk envtest-assets --embedded-store)',
+      ],
     ],
   },
   kubeconfig: {

@@ -9,6 +9,7 @@ import {
 } from '../../cluster/flags/config.js';
 import { ClusterError } from '../../cluster/cluster-error.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
+import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
 import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
@@ -41,11 +42,11 @@ export const serve = (argv: readonly string[]): Promise<number> =>
 export async function run(
   config: Config & ProcessConfig,
   beforeReady?: (server: RunningServer, stopping: AbortSignal) => Promise<void>,
+  beforeMemoryStoreCloses?: ServerDeps['beforeMemoryStoreCloses'],
 ): Promise<number> {
   logUncaughtErrors();
-  const { tracingConfigFile, crds, objects } = config;
-  const tracing =
-    tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
+  const { crds, objects } = config;
+  const tracing = await loadTracingConfig(config);
   const shutdown = new AbortController();
   const shutdownRequested = waitForShutdownSignal(config.exitWith).then((cause) => {
     logShutdownCause(cause);
@@ -62,13 +63,12 @@ export async function run(
     log: logLine,
     onClusterEvent: logClusterEvent,
     faultInjector,
+    beforeMemoryStoreCloses,
     initialObjects: crds.length + objects.length > 0 ? { crds, objects } : undefined,
   });
   const server = await keepProcessAlive(starting).catch((error: unknown) => {
     if (shutdown.signal.aborted) return undefined;
-    // The message starts with the option, `crds` or `objects`.
-    if (error instanceof ClusterError) throw new UsageError(`--${error.message}`);
-    if (!(error instanceof MemberRemovedError)) throw error;
+    if (!(error instanceof MemberRemovedError)) throw toCommandError(error);
     logLine(removedMessage, { advice: 'to join again, move member/ aside and start with --join' });
     return undefined;
   });
@@ -103,6 +103,15 @@ export async function run(
   }, config.store.electionMs);
   return 0;
 }
+
+/** The message of a ClusterError starts with the option, `crds` or `objects`. */
+const toCommandError = (error: unknown): unknown =>
+  error instanceof ClusterError ? new UsageError(`--${error.message}`) : error;
+
+const loadTracingConfig = async ({
+  tracingConfigFile,
+}: ProcessConfig): Promise<TracingConfig | undefined> =>
+  tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
 
 async function loadJoinTarget(
   config: Config & ProcessConfig,

@@ -11,12 +11,14 @@ import {
   releaseFromEnvironment,
   releaseVariable,
 } from '../../cluster/flags/runtime-config.js';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
 import { packageVersion } from '../../apiserver/paths.js';
 import { frontdeskCommand } from '../process/own-command.js';
 import { userCacheDir } from '../../runtime/user-cache-dir.js';
+import { embeddedStoreVariable } from './embedded-store.js';
 import { findKubectl } from './kubectl.js';
 import { startNodeScript } from './start-node.js';
 
@@ -27,6 +29,9 @@ import { startNodeScript } from './start-node.js';
 const wrappedCommands = ['kube-apiserver', 'etcd'];
 
 export const envtestAssetsFlags = {
+  'embedded-store': switchFlag(
+    "Keep the data in kube-apiserver's memory, which saves CPU time. While it runs, other clients of etcd get an error.",
+  ),
   'kubernetes-version': {
     ...kubernetesVersionFlag,
     default: undefined,
@@ -40,6 +45,7 @@ export async function envtestAssets(
 ): Promise<number> {
   const { flags, positionals } = parseArguments(envtestAssetsFlags, argv);
   const pinned = flags['kubernetes-version'];
+  const embedsStore = flags['embedded-store'] === true;
   const [dirArgument, ...more] = positionals;
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);
   // On Windows, envtest looks for .exe files.
@@ -51,20 +57,21 @@ export async function envtestAssets(
         userCacheDir(),
         'frontdesk',
         'envtest',
-        directoryName(pinned ?? releaseFromEnvironment(process.env)),
+        directoryName(pinned ?? releaseFromEnvironment(process.env), embedsStore),
       ),
   );
   ensureDirectory(dir, 0o777);
   // The compile cache lives next to the scripts and is filled by the first start.
   const exportCacheDir = `export NODE_COMPILE_CACHE=${shellQuote(join(dir, 'compiled'))}`;
   const exportRelease = pinned === undefined ? '' : `export ${releaseVariable}=${pinned}\n`;
+  const exportStore = embedsStore ? `export ${embeddedStoreVariable}=true\n` : '';
   await Promise.all([
     ...Object.entries(commands)
       .filter(([name]) => wrappedCommands.includes(name))
       .map(async ([name, command]) => {
         const help = shellQuote(await describeCommand(name, command));
         const helpShortcut = `case "$*" in --help) printf %s ${help}; exit;; esac`;
-        const launch = `${exportRelease}${exportCacheDir}\n${startNodeScript([...script, name])}`;
+        const launch = `${exportRelease}${exportStore}${exportCacheDir}\n${startNodeScript([...script, name])}`;
         await ensureScript(join(dir, name), `${helpShortcut}\n${launch}`);
       }),
     ensureKubectlScript(dir),
@@ -74,12 +81,18 @@ export async function envtestAssets(
 }
 
 /**
- * Names a directory per installation and release, so that they do not overwrite each other's
+ * Names a directory per installation, release and store, so that they do not overwrite each other's
  * scripts, and `go test` does not reuse the cached result of another release.
  */
-function directoryName(release: string | undefined): string {
+function directoryName(release: string | undefined, embedsStore: boolean): string {
   const digest = createHash('sha256').update(frontdeskCommand().join(' ')).digest('hex');
-  return `${packageVersion()}-${digest.slice(0, 8)}${release === undefined ? '' : `-${release}`}`;
+  const parts = [
+    packageVersion(),
+    digest.slice(0, 8),
+    release,
+    embedsStore ? 'embedded' : undefined,
+  ];
+  return parts.filter((part) => part !== undefined).join('-');
 }
 
 /** Writes a wrapper for the installed kubectl, which runs from its original location. */

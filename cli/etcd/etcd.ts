@@ -16,6 +16,7 @@ import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
+import { restoreEmbeddedStore } from '../envtest/restore-store.js';
 import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog, type LogFields } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
@@ -111,6 +112,7 @@ async function openEtcdMember(
   log: EtcdLog,
   signal: AbortSignal,
 ): Promise<Member> {
+  await restoreEmbeddedStore(dataDir, member);
   const transport = await openTransport(
     member,
     dataDir,

@@ -1,9 +1,12 @@
 // `frontdesk kube-apiserver` runs the API server against an external etcd, with kube-apiserver's
 // flags and exit codes and without a data directory. A wrapper script, such as the one that
 // `envtest-assets` writes, can replace kube-apiserver in test harnesses.
-import { UsageError } from '../../cluster/flags/config.js';
+import { UsageError, type Config, type ProcessConfig } from '../../cluster/flags/config.js';
 import { fillCertDir } from '../../cluster/server/certs/cert-dir.js';
 import { defaultRelease } from '../../apiserver/releases/release.js';
+import { StoreClaim } from '../envtest/claim-store.js';
+import { embeddedStoreVariable } from '../envtest/embedded-store.js';
+import { logLine } from '../output/stderr-log.js';
 import { readConfig } from './flags.js';
 import { releaseFromEnvironment } from '../../cluster/flags/runtime-config.js';
 
@@ -18,10 +21,37 @@ export async function kubeApiserver(argv: readonly string[]): Promise<number> {
     // The import is deferred so that flag errors are reported without loading the server.
     const { run } = await import('../commands/serve.js');
     await fillCertDir(config);
-    return await run(config);
+    const mayEmbed = process.env[embeddedStoreVariable] === 'true';
+    const claim = mayEmbed && config.etcd ? await StoreClaim.request(config.etcd) : undefined;
+    return await (claim ? runWithEmbeddedStore(config, claim) : run(config));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     process.stderr.write(`Error: ${error.message}\n`);
     return 1;
+  }
+}
+
+async function runWithEmbeddedStore(
+  config: Config & ProcessConfig,
+  claim: StoreClaim,
+): Promise<number> {
+  const { run } = await import('../commands/serve.js');
+  const embeddedConfig = { ...config, etcd: undefined, inMemory: true };
+  const beforeReady = (_server: unknown, stopping: AbortSignal): Promise<void> => {
+    claim.markUsed();
+    // A test of an etcd outage would pass wrongly if the server kept working.
+    void claim.etcdStopped.then(() => {
+      if (stopping.aborted) return;
+      logLine('stopping because etcd has stopped', {
+        advice: 'to test an outage, run frontdesk envtest-assets without --embedded-store',
+      });
+      process.kill(process.pid, 'SIGTERM');
+    });
+    return Promise.resolve();
+  };
+  try {
+    return await run(embeddedConfig, beforeReady, (member) => claim.save(member));
+  } finally {
+    await claim.releaseIfUnused();
   }
 }

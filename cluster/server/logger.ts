@@ -43,6 +43,7 @@ export const logMessages = {
   'failed to renew the identity Lease': 'warn',
   'stopping because the parent process has exited': 'info',
   'stopping because standard input was closed': 'info',
+  'stopping because etcd has stopped': 'error',
   'shutdown delay started': 'info',
   'failed to reopen etcd listener': 'error',
   'issuer cannot be reached': 'warn',

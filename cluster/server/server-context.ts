@@ -1,6 +1,6 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
 import type { Clock } from '../../runtime/clock.js';
-import type { ClusterEvent, FaultInjector, JoinTarget, Trace } from '../../store/index.js';
+import type { ClusterEvent, FaultInjector, JoinTarget, Member, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
 import type { Simulation } from '../../simulation/simulation.js';
 import type { Release } from '../../apiserver/releases/release.js';
@@ -43,6 +43,8 @@ export interface ServerDeps {
   readonly initialObjects?: InitialObjects | undefined;
   /** The revision at which a store in memory starts. */
   readonly initialRevision?: number | undefined;
+  /** Runs at shutdown if the store is in memory, when no request can write to it any more. */
+  readonly beforeMemoryStoreCloses?: ((member: Member) => Promise<void>) | undefined;
   /** Starts the test controls, without their routes, even if no flag asks for them. */
   readonly alwaysHasTestControls?: boolean | undefined;
   /** Never connects to the Nodes, Pods and Services that objects name, except for webhooks. */

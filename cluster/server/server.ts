@@ -88,7 +88,10 @@ export async function startServer(
     const sharedSettings = await openSharedSettings(config, serverDeps, encryption);
     const storeDeps = { ...serverDeps, sharedSettings, trace, signal, lifetime };
     const openedStore = await openStore(config, storeDeps);
-    lifetime.defer(() => openedStore.store.close());
+    lifetime.defer(async () => {
+      if (openedStore.inMemory) await serverDeps.beforeMemoryStoreCloses?.(openedStore.inMemory);
+      await openedStore.store.close();
+    });
     const context: ServerContext = {
       ...serverDeps,
       ...openedStore,

@@ -56,7 +56,12 @@ export function classifyFailure({ code, details }: CallStatus): Failure {
   }
   const final = finalCode(code, details);
   if (final !== undefined) {
-    return { error: new StoreError(final, { cause }), mayHaveRun: false, isTransient: false };
+    // This code stands for any refusal that has no code of its own, so only the text gives the reason.
+    const error = new StoreError(
+      final,
+      final === 'unhealthy' ? { cause, detail: details } : { cause },
+    );
+    return { error, mayHaveRun: false, isTransient: false };
   }
   // The connection failed or the deadline passed.
   const isTimeout = code === status.DEADLINE_EXCEEDED;

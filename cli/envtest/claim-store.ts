@@ -1,0 +1,81 @@
+// The API server's side of `envtest-assets --embedded-store`. See embedded-store.ts.
+import { createWriteStream, existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
+import { pipeline } from 'node:stream/promises';
+import type { EtcdConfig } from '../../cluster/flags/etcd-config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { partSuffix, type Member } from '../../store/index.js';
+import { claimedMessage, claimPath, storeFileIn, storeFileState } from './embedded-store.js';
+
+const claimTimeoutMs = 10_000;
+
+export class StoreClaim {
+  readonly etcdStopped: Promise<unknown>;
+  readonly #dataDir: string;
+  #isUsed = false;
+
+  private constructor(dataDir: string, connection: Socket) {
+    this.#dataDir = dataDir;
+    this.etcdStopped = new Promise((resolve) => connection.once('close', resolve));
+  }
+
+  /**
+   * Returns undefined unless the etcd is an unused placeholder. The server must then use it as an
+   * external etcd. That is safe after any failure, because a placeholder becomes a full etcd.
+   * @throws UsageError if another API server has the data.
+   */
+  static async request({ endpoints }: EtcdConfig): Promise<StoreClaim | undefined> {
+    const [, host, port] = /^http:\/\/(127\.0\.0\.1|localhost):(\d+)$/.exec(endpoints.join()) ?? [];
+    if (host === undefined) return undefined;
+    const connection = connect(Number(port), host);
+    connection.write(`POST ${claimPath} HTTP/1.1\r\nHost: ${host}\r\nContent-Length: 0\r\n\r\n`);
+    const response = await readResponse(connection);
+    const quotedDir = /^HTTP\/1\.1 200 .*\r\n\r\n\{"dataDir":(".*")\}\n$/s.exec(response)?.[1];
+    const dataDir = quotedDir === undefined ? undefined : String(JSON.parse(quotedDir));
+    // The file shows that the placeholder shares this file system.
+    if (dataDir !== undefined && storeFileState(dataDir) === 'claimed')
+      return new StoreClaim(dataDir, connection.unref());
+    connection.destroy();
+    if (response.startsWith('HTTP/1.1 409 '))
+      throw new UsageError(`--etcd-servers: ${claimedMessage}`);
+    return undefined;
+  }
+
+  /** Records that the server has started, so that the store may hold a suite's data. */
+  markUsed(): void {
+    this.#isUsed = true;
+  }
+
+  /**
+   * Leaves the data for the next client of etcd. This runs at the end of every suite, and few need
+   * it, so it skips the digest and the fsync of `saveSnapshot`.
+   */
+  async save(member: Member): Promise<void> {
+    const file = storeFileIn(this.#dataDir);
+    // envtest deletes the directory when it stops etcd.
+    if (!existsSync(file)) return;
+    const { chunks } = await member.maintenance.snapshot();
+    await pipeline(chunks, createWriteStream(`${file}${partSuffix}`, { mode: 0o600 }));
+    await rename(`${file}${partSuffix}`, file);
+  }
+
+  /** Lets the next API server start after this one has failed to. */
+  async releaseIfUnused(): Promise<void> {
+    if (!this.#isUsed) await rm(storeFileIn(this.#dataDir), { force: true });
+  }
+}
+
+/** Returns the first chunk, which is all of a placeholder's response, or '' if there is none. */
+const readResponse = (connection: Socket): Promise<string> =>
+  new Promise((resolve) => {
+    connection.setTimeout(claimTimeoutMs, () => connection.destroy());
+    connection.on('error', () => undefined);
+    connection.once('close', () => {
+      resolve('');
+    });
+    connection.once('data', (chunk: Buffer) => {
+      connection.setTimeout(0);
+      resolve(chunk.toString());
+    });
+  });

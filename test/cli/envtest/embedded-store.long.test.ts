@@ -1,0 +1,224 @@
+// Runs the stand-ins of `envtest-assets --embedded-store` in each way in which a suite can notice
+// that etcd does not have the data. None of them may find an empty store.
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { request } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { connectEtcd } from '../../../store/index.js';
+import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
+import { freePorts } from '../../support/network/free-ports.js';
+import { program } from '../../support/program.js';
+import { until } from '../../support/until.js';
+
+const advice = 'run frontdesk envtest-assets without --embedded-store';
+const configMaps = '/api/v1/namespaces/default/configmaps';
+
+let dir = '';
+/** The assets directories with and without the option. */
+let embedded = '';
+let plain = '';
+const running = new Set<StandIn>();
+
+class StandIn {
+  stderr = '';
+  readonly exited: Promise<unknown>;
+  readonly #child: ChildProcess;
+
+  constructor(file: string, args: readonly string[]) {
+    const env = { PATH: process.env['PATH'] };
+    this.#child = spawn(file, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#child.stderr?.on('data', (chunk: Buffer) => (this.stderr += chunk.toString()));
+    running.add(this);
+    this.exited = once(this.#child, 'close').then(([code]: unknown[]) => {
+      running.delete(this);
+      return code;
+    });
+  }
+
+  stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<unknown> {
+    this.#child.kill(signal);
+    return this.exited;
+  }
+
+  async untilHealthy(isHealthy: () => Promise<boolean>): Promise<void> {
+    await until(() => !running.has(this) || isHealthy().catch(() => false));
+  }
+}
+
+type Etcd = Awaited<ReturnType<typeof startEtcd>>;
+
+async function startEtcd(assets: string, dataDir?: string, ...flags: readonly string[]) {
+  const [url = '', peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  dataDir ??= await mkdtemp(join(dir, 'etcd-'));
+  const standIn = new StandIn(join(assets, 'etcd'), [
+    `--advertise-client-urls=${url}`,
+    `--data-dir=${dataDir}`,
+    `--listen-client-urls=${url}`,
+    `--listen-peer-urls=${peerUrl}`,
+    '--unsafe-no-fsync=true',
+    ...flags,
+  ]);
+  await standIn.untilHealthy(async () => (await fetch(`${url}/health`)).ok);
+  return Object.assign(standIn, { url, dataDir });
+}
+
+/** Resolves when the server is healthy or has exited. */
+async function startApiServer(assets: string, etcd: Etcd, ...flags: readonly string[]) {
+  const [port] = await freePorts(1);
+  const standIn = new StandIn(join(assets, 'kube-apiserver'), [
+    '--bind-address=127.0.0.1',
+    `--cert-dir=${join(dir, 'certs')}`,
+    `--etcd-servers=${etcd.url}`,
+    `--secure-port=${port}`,
+    `--token-auth-file=${join(dir, 'tokens.csv')}`,
+    ...flags,
+  ]);
+  const send = (path: string, body?: object): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      const method = body === undefined ? 'GET' : 'POST';
+      const headers = { Authorization: 'Bearer secret', 'Content-Type': 'application/json' };
+      const options = { method, headers, rejectUnauthorized: false, agent: false };
+      request(`https://127.0.0.1:${port}${path}`, options, (response) => {
+        resolve(path === '/healthz' ? response.resume().statusCode : json(response));
+      })
+        .once('error', reject)
+        .end(JSON.stringify(body));
+    });
+  await standIn.untilHealthy(async () => (await send('/healthz')) === 200);
+  return Object.assign(standIn, {
+    create: () => send(configMaps, { metadata: { name: 'settings' } }),
+    get: () => send(`${configMaps}/settings`),
+  });
+}
+
+const key = Buffer.from('/registry/configmaps/default/settings');
+
+async function readThroughGateway({ url }: Etcd): Promise<unknown> {
+  const body = JSON.stringify({ key: key.toString('base64') });
+  return (await fetch(`${url}/v3/kv/range`, { method: 'POST', body })).json();
+}
+
+const hasOwnStore = ({ dataDir }: Etcd): boolean => existsSync(join(dataDir, 'member'));
+
+async function writeAssets(...args: readonly string[]): Promise<string> {
+  const command = [program, 'envtest-assets', ...args];
+  const env = { ...process.env, HOME: dir, XDG_CACHE_HOME: dir };
+  return (await promisify(execFile)(process.execPath, command, { env })).stdout.trimEnd();
+}
+
+beforeAll(async () => {
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-embedded-'));
+  await new EnvtestCertificates(join(dir, 'certs')).write();
+  await writeFile(join(dir, 'tokens.csv'), 'secret,admin,admin,system:masters\n');
+  [embedded, plain] = await Promise.all([writeAssets('--embedded-store'), writeAssets()]);
+});
+afterEach(async () => {
+  await Promise.all([...running].map((standIn) => standIn.stop('SIGKILL')));
+});
+afterAll(() => rm(dir, { recursive: true, force: true }));
+
+describe('while the API server has the data', () => {
+  it('refuses clients of etcd and further API servers, and names the option', async () => {
+    const etcd = await startEtcd(embedded);
+    const server = await startApiServer(embedded, etcd);
+    const created = await server.create();
+    expect(await readThroughGateway(etcd)).toMatchObject({
+      message: expect.stringContaining(advice) as unknown,
+    });
+    await expect(connectEtcd({ endpoints: [etcd.url] })).rejects.toThrow(advice);
+    for (const assets of [embedded, plain]) {
+      const second = await startApiServer(assets, etcd);
+      expect([await second.exited, second.stderr]).toEqual([1, expect.stringContaining(advice)]);
+    }
+    expect(await server.get()).toEqual(created);
+    expect([await server.stop(), await etcd.stop()]).toEqual([0, 0]);
+    expect(hasOwnStore(etcd)).toBe(false);
+  });
+
+  it('stops the API server when etcd stops, and keeps the data for their next start', async () => {
+    const etcd = await startEtcd(embedded);
+    const server = await startApiServer(embedded, etcd);
+    const created = await server.create();
+    await etcd.stop();
+    await server.exited;
+    expect(server.stderr).toContain(advice);
+    const next = await startApiServer(plain, await startEtcd(plain, etcd.dataDir));
+    expect(await next.get()).toEqual(created);
+  });
+
+  it('does not disturb a parallel suite, with or without the option', async () => {
+    const results = await Promise.all(
+      [embedded, embedded, plain].map(async (assets) => {
+        const etcd = await startEtcd(assets);
+        return [await (await startApiServer(assets, etcd)).create(), hasOwnStore(etcd)];
+      }),
+    );
+    const created = { kind: 'ConfigMap' };
+    expect(results).toMatchObject([
+      [created, false],
+      [created, false],
+      [created, true],
+    ]);
+  });
+});
+
+describe('after the API server', () => {
+  it('has stopped, gives the same objects to the next one and to clients of etcd', async () => {
+    const etcd = await startEtcd(embedded);
+    const first = await startApiServer(embedded, etcd);
+    const created = await first.create();
+    await first.stop();
+    const second = await startApiServer(embedded, etcd);
+    expect(await second.get()).toEqual(created);
+    expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+    expect([await second.stop(), await etcd.stop()]).toEqual([0, 0]);
+  });
+
+  it('was killed, refuses the next one and an etcd on the same directory', async () => {
+    const etcd = await startEtcd(embedded);
+    await (await startApiServer(embedded, etcd)).stop('SIGKILL');
+    const server = await startApiServer(embedded, etcd);
+    expect([await server.exited, server.stderr]).toEqual([1, expect.stringContaining(advice)]);
+    await etcd.stop();
+    const next = await startEtcd(embedded, etcd.dataDir);
+    expect([await next.exited, next.stderr]).toEqual([1, expect.stringContaining(advice)]);
+  });
+
+  it('has failed to start, gives the store to the next one', async () => {
+    const etcd = await startEtcd(embedded);
+    const failed = await startApiServer(embedded, etcd, `--client-ca-file=${join(dir, 'absent')}`);
+    expect(await failed.exited).toBe(1);
+    const server = await startApiServer(embedded, etcd);
+    expect([await server.create(), hasOwnStore(etcd)]).toMatchObject([
+      { kind: 'ConfigMap' },
+      false,
+    ]);
+  });
+});
+
+it.each<[string, () => Promise<[Etcd, string]>]>([
+  ['etcd is not the placeholder', async () => [await startEtcd(plain), embedded]],
+  ['only etcd has the option', async () => [await startEtcd(embedded), plain]],
+  [
+    'the suite has configured etcd',
+    async () => [await startEtcd(embedded, undefined, '--max-txn-ops=200'), embedded],
+  ],
+  [
+    'the suite has used etcd first',
+    async () => {
+      const etcd = await startEtcd(embedded);
+      expect(await readThroughGateway(etcd)).toHaveProperty('header.revision', '1');
+      return [etcd, embedded];
+    },
+  ],
+])('keeps the data in etcd if %s', async (_, prepare) => {
+  const [etcd, assets] = await prepare();
+  await (await startApiServer(assets, etcd)).create();
+  expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+});
