@@ -8,10 +8,10 @@ import {
   type ProcessConfig,
 } from '../../cluster/flags/config.js';
 import { parseArguments, valuesOf, type Flag, type FlagTable } from '../../runtime/flag-parser.js';
-import { boolean } from '../../cluster/flags/parser/value-parsers.js';
+import { admissionPlugins, boolean, list } from '../../cluster/flags/parser/value-parsers.js';
 import { processFlags } from '../../cluster/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
-import { unsupportedFlags } from './unsupported-flags.js';
+import { unsupportedFlags, warnedFlags } from './unsupported-flags.js';
 import { parseRelease } from '../../apiserver/releases/release.js';
 import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
 
@@ -52,6 +52,25 @@ const lenient = <T>(flag: Flag<T>, fallback: T): Flag<T> => ({
   },
 });
 
+/** As in kube-apiserver, 0 means no limit. It becomes the highest limit that frontdesk accepts. */
+const unlimitedAtZero = (flag: Flag<number>): Flag<number> => ({
+  ...flag,
+  parse: (text) => flag.parse(text === '0' ? '100000' : text),
+});
+
+/** These plugins no longer exist, but suites for older releases still disable them. */
+const removedPlugins = ['PersistentVolumeLabel', 'PodSecurityPolicy', 'SecurityContextDeny'];
+
+const disabledPluginsFlag: Flag<readonly string[]> = {
+  ...flags['disable-admission-plugins'],
+  parse: (text) =>
+    admissionPlugins(
+      list(text)
+        .filter((name) => !removedPlugins.includes(name))
+        .join(),
+    ),
+};
+
 const garbageCollectorFlag: Flag<boolean> = {
   value: '',
   default: 'true',
@@ -64,6 +83,9 @@ export const kubeApiserverFlags: FlagTable = {
   ...sharedFlags,
   'advertise-address': lenient(flags['advertise-address'], '0.0.0.0'),
   'shutdown-delay-duration': lenient(flags['shutdown-delay-duration'], 0),
+  'max-requests-inflight': unlimitedAtZero(flags['max-requests-inflight']),
+  'max-mutating-requests-inflight': unlimitedAtZero(flags['max-mutating-requests-inflight']),
+  'disable-admission-plugins': disabledPluginsFlag,
   'enable-garbage-collector': lenient(garbageCollectorFlag, true),
   'emulated-version': {
     ...kubernetesVersionFlag,
@@ -85,7 +107,8 @@ export function readConfig(
   env: NodeJS.ProcessEnv = {},
 ): Config & ProcessConfig {
   const variables = Object.entries(env).filter(([name]) => testVariables.test(name));
-  const parse = (table: FlagTable) => parseArguments(table, argv, Object.fromEntries(variables));
+  const args = withoutEmptyValues(argv);
+  const parse = (table: FlagTable) => parseArguments(table, args, Object.fromEntries(variables));
   const parsed = parse(kubeApiserverFlags);
   // Workloads on simulated nodes also need the garbage collector, ServiceAccounts and so on. The
   // arguments are then parsed again, with `*` as the default of --controllers.
@@ -102,7 +125,25 @@ export function readConfig(
   const release = typeof emulated === 'string' ? { 'kubernetes-version': emulated } : {};
   const config = buildProcessConfig({ ...defaultValues, ...provided, ...release });
   if (config.etcd === undefined) throw new UsageError('--etcd-servers must be specified');
-  return { ...config, ignoresPropagationPolicy: provided['enable-garbage-collector'] === false };
+  const ignoredFlags = Object.keys(warnedFlags).filter((name) => provided[name] !== undefined);
+  return {
+    ...config,
+    ignoredSettings: [...config.ignoredSettings, ...ignoredFlags.map((name) => `--${name}`)],
+    ignoresPropagationPolicy: provided['enable-garbage-collector'] === false,
+  };
+}
+
+/** In kube-apiserver, an empty string is the default of these flags and of each that names a file. */
+const emptyByDefault =
+  /^(?:audit-log-path|emulated-version|tls-min-version|service-account-jwks-uri|oidc-(?:issuer-url|client-id))$/;
+
+/** Drops each `--NAME=` that asks for the default, together with that flag's earlier values. */
+function withoutEmptyValues(argv: readonly string[]): readonly string[] {
+  return argv.reduce<string[]>((kept, arg) => {
+    const name = /^--([\w-]+)=$/.exec(arg)?.[1] ?? '';
+    const isDefault = kubeApiserverFlags[name]?.value === 'FILE' || emptyByDefault.test(name);
+    return isDefault ? kept.filter((earlier) => !earlier.startsWith(arg)) : [...kept, arg];
+  }, []);
 }
 
 /** The defaults of `serve` without --data-dir, so that files are written only where a flag says. */

@@ -1,6 +1,6 @@
-// The kube-apiserver 1.36 flags that frontdesk does not implement. Harmless ones are ignored, and
-// those that affect security or expected behavior are rejected. An implemented flag of the same
-// name overrides its entry here.
+// The kube-apiserver 1.36 flags that frontdesk does not implement. One is rejected if a test could
+// pass wrongly without it. The others are ignored, with a warning if a client could notice. An
+// implemented flag of the same name overrides its entry here.
 import type { Flag, FlagTable } from '../../runtime/flag-parser.js';
 import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.js';
 
@@ -25,12 +25,17 @@ const ignoredValueFlags = `
   coordinated-leadership-retry-period endpoint-reconciler-type
   kubernetes-service-node-port max-connection-bytes-per-sec peer-advertise-ip peer-advertise-port peer-ca-file`;
 
-const rejectedSwitches = `
-  emulation-forward-compatible runtime-config-emulation-forward-compatible`;
+/** Older releases have these, or kube-apiserver hides them as deprecated. */
+const deprecatedValueFlags = `
+  apiserver-count cloud-config cloud-provider default-watch-cache-size kubelet-port kubelet-read-only-port`;
+
+/** Each adds API versions or response headers, so a test that needs them fails. */
+const warnedSwitches = `emulation-forward-compatible runtime-config-emulation-forward-compatible`;
+const warnedValueFlags = `cors-allowed-origins strict-transport-security-directives`;
+const warnedHelp = 'Not implemented. It causes a warning.';
 
 const rejectedValueFlags = `
-  cors-allowed-origins strict-transport-security-directives etcd-servers-overrides
-  tls-cipher-suites tls-sni-cert-key audit-webhook-config-file egress-selector-config-file
+  etcd-servers-overrides tls-cipher-suites tls-sni-cert-key audit-webhook-config-file egress-selector-config-file
   admission-control service-account-signing-endpoint tls-curve-preferences min-compatibility-version`;
 
 const defineFlags = (names: string, definition: Flag<string>): FlagTable =>
@@ -41,11 +46,17 @@ const defineFlags = (names: string, definition: Flag<string>): FlagTable =>
       .map((name) => [name, definition]),
   );
 
+export const warnedFlags: FlagTable = {
+  ...defineFlags(warnedSwitches, ignoredFlag('', warnedHelp)),
+  ...defineFlags(warnedValueFlags, ignoredFlag('VALUE', warnedHelp)),
+};
+
 export const unsupportedFlags: FlagTable = {
   v: { ...ignoredFlag('LEVEL'), shorthand: 'v' },
   ...defineFlags(ignoredSwitches, ignoredFlag('')),
   ...defineFlags(ignoredValueFlags, ignoredFlag('VALUE')),
-  ...defineFlags(rejectedSwitches, rejectedFlag('')),
+  ...defineFlags(deprecatedValueFlags, ignoredFlag('VALUE')),
+  ...warnedFlags,
   ...defineFlags(rejectedValueFlags, rejectedFlag('VALUE')),
   // blocking-strict would have to fail requests whose audit event cannot be written.
   'audit-log-mode': restrictedFlag('batch', 'blocking'),

@@ -1,7 +1,7 @@
 // Builds the validated server configuration from flags, environment variables or library options.
 // The flags are defined in server-flags.ts.
 import { join } from 'node:path';
-import { releaseWithGates } from './feature-gates.js';
+import { isIgnoredGate, releaseWithGates } from './feature-gates.js';
 import { servesHttp2ByDefault } from './http2-default.js';
 import {
   envVariableName,
@@ -90,6 +90,8 @@ export interface Config {
   readonly aggregation: AggregationConfig | undefined;
   /** The Kubernetes release, with its feature gates. */
   readonly release: Release;
+  /** The flags and feature gates that were given and have no effect. The server warns of them. */
+  readonly ignoredSettings: readonly string[];
   /** The items of --runtime-config. */
   readonly runtimeConfig: readonly string[];
   /** Whether constrained impersonation (KEP-5284) is enabled. */
@@ -269,12 +271,21 @@ function sharedFlags(values: Values): Config['sharedFlags'] {
 
 function releaseConfig(
   values: FlagValues<typeof flags>,
-): Pick<Config, 'release' | 'runtimeConfig' | 'constrainedImpersonation' | 'storageMigration'> {
+): Pick<
+  Config,
+  'release' | 'ignoredSettings' | 'runtimeConfig' | 'constrainedImpersonation' | 'storageMigration'
+> {
   const version = requireFlag(values, 'kubernetes-version');
-  const release = releaseWithGates(version, values['feature-gates']);
+  const gates = values['feature-gates'] ?? [];
+  const ignored = gates.filter((item) => isIgnoredGate(version, item));
+  const release = releaseWithGates(
+    version,
+    gates.filter((item) => !ignored.includes(item)),
+  );
   const runtimeConfig = values['runtime-config'] ?? [];
   return {
     release,
+    ignoredSettings: ignored.map((item) => `--feature-gates=${item}`),
     runtimeConfig,
     constrainedImpersonation: release.isEnabled('ConstrainedImpersonation'),
     storageMigration: servesStorageMigration(runtimeConfig, release),

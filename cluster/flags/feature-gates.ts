@@ -1,6 +1,7 @@
 // Validates --feature-gates for a release. The gates of apiserver/releases/gates.ts take effect, and
 // this file lists the others. Those that do not affect the API accept either value. Any other setting
-// is rejected if it would not have the effect that the user expects.
+// is rejected if it would not have the effect that the user expects. A server only warns of it if
+// no test could pass wrongly as a result.
 import { gates, isGateName, type Gate, type GateName } from '../../apiserver/releases/gates.js';
 import { defaultRelease, minorOf, Release } from '../../apiserver/releases/release.js';
 import { withUsageError } from '../../runtime/flag-parser.js';
@@ -62,6 +63,28 @@ const withoutEffect = namesOf(`
   UnlockWhileProcessingFIFO WatchCacheInitializationPostStartHook WatchListClient WindowsCPUAndMemoryAffinity
   WindowsGracefulNodeShutdown WindowsHostNetwork`);
 
+/**
+ * Gates with a fixed value here that a server accepts with the other value too. They concern other
+ * components, internals or diagnostics, or they add a feature whose absence fails the request that
+ * uses it. A gate that decides whether a field is stored or a request is denied does not belong here.
+ */
+const safeToIgnore = namesOf(`
+  APIResponseCompression APIServerIdentity APIServerTracing BtreeWatchCache CPUManager CPUManagerPolicyOptions
+  CSIMigrationPortworx CSIMigrationRBD ComponentFlagz ComponentSLIs ComponentStatusz ConsistentHTTPGetHandlers
+  ConsistentListFromCache DRAResourcePoolStatus DeclarativeValidation DevicePluginCDIDevices DisableAllocatorDualWrite
+  DisableCloudProviders DisableKubeletCloudCredentialProviders DisableNodeKubeProxyVersion EfficientWatchResumption
+  ExecProbeTimeout ExternalServiceAccountTokenSigner GitRepoVolumeDriver ImageMaximumGCAge InOrderInformers
+  InTreePluginAWSUnregister InTreePluginAzureDiskUnregister InTreePluginAzureFileUnregister InTreePluginGCEUnregister
+  InTreePluginOpenStackUnregister InTreePluginPortworxUnregister InTreePluginRBDUnregister InTreePluginvSphereUnregister
+  KMSv1 KubeProxyDrainingTerminatingNodes KubeletCgroupDriverFromCRI KubeletFineGrainedAuthz KubeletPSI
+  KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletServiceAccountTokenForCredentialProviders
+  KubeletTracing LegacyServiceAccountTokenCleanUp LegacySidecarContainers LogarithmicScaleDown MemoryManager
+  NFTablesProxyMode NewVolumeManagerReconstruction NodeLogQuery NodeSwap ResilientWatchCacheInitialization
+  SchedulerQueueingHints SeparateTaintEvictionController SizeMemoryBackedVolumes StableLoadBalancerNodeSet
+  StorageVersionAPI StorageVersionHash StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
+  SystemdWatchdog TopologyManagerPolicyOptions UnknownVersionInteroperabilityProxy VolumeCapacityPriority
+  WatchFromStorageWithoutResourceVersion WinDSR WinOverlay`);
+
 /** Gates that only some releases have. `removed` is the first minor release without them. */
 interface GateGroup {
   readonly since?: number;
@@ -73,6 +96,17 @@ interface GateGroup {
 
 const gateGroups: readonly GateGroup[] = [
   { enabled: alwaysEnabled, disabled: alwaysDisabled, withoutEffect },
+  {
+    // Suites that were written for older releases still enable these API features.
+    removed: 30,
+    enabled: namesOf(`
+      APISelfSubjectReview CSIInlineVolume CSIStorageCapacity CronJobTimeZone DaemonSetUpdateSurge EndpointSlice
+      EndpointSliceTerminatingCondition EphemeralContainers ExpandPersistentVolumes ExpandedDNSConfig GRPCContainerProbe
+      GenericEphemeralVolume IPv6DualStack IdentifyPodOS IndexedJob JobMutableNodeSchedulingDirectives
+      JobTrackingWithFinalizers MixedProtocolLBService NetworkPolicyEndPort OpenAPIV3 PodAffinityNamespaceSelector
+      PodOverhead PodSecurity ProbeTerminationGracePeriod ServiceInternalTrafficPolicy ServiceLoadBalancerClass
+      StatefulSetMinReadySeconds SuspendJob TTLAfterFinished`),
+  },
   {
     removed: 31,
     enabled: namesOf(`APIPriorityAndFairness CSINodeExpandSecret ConsistentHTTPGetHandlers
@@ -165,7 +199,8 @@ export function releaseWithGates(name: string, items: readonly string[] = []): R
   for (const item of items) {
     const [gate = '', value = ''] = item.split('=');
     withUsageError(`invalid value ${JSON.stringify(item)} for --feature-gates`, () => {
-      validateGate(gate, boolean(value), minor);
+      const problem = findGateProblem(gate, boolean(value), minor);
+      if (problem !== undefined) throw new Error(problem);
     });
     if (isGateName(gate)) settings[gate] = boolean(value);
   }
@@ -175,24 +210,45 @@ export function releaseWithGates(name: string, items: readonly string[] = []): R
 const existsIn = (minor: number, { since = 0, removed = Infinity }: Gate | GateGroup): boolean =>
   minor >= since && minor < removed;
 
-function validateGate(name: string, isEnabled: boolean, minor: number): void {
-  if (name === 'AllBeta') throw new Error('AllBeta is not implemented');
+/** Whether a server starts without this item of --feature-gates, which the release cannot apply. */
+export function isIgnoredGate(release: string, item: string): boolean {
+  const [name = '', value = ''] = item.split('=');
+  const isEnabled = boolean(value);
+  if (findGateProblem(name, isEnabled, minorOf(release)) === undefined) return false;
+  return safeToIgnore.has(name) || matchesAbsentGate(name, isEnabled, minorOf(release));
+}
+
+/**
+ * Whether the gate belongs to other releases, and this one behaves as the value asks. A suite that
+ * was written for one release then also runs on the others.
+ */
+function matchesAbsentGate(name: string, isEnabled: boolean, minor: number): boolean {
+  if (isGateName(name)) {
+    const { since = 0, isImplemented = true } = gates[name];
+    return !existsIn(minor, gates[name]) && isEnabled === (minor >= since && isImplemented);
+  }
+  return gateGroups.some(({ since = 0, enabled, disabled, withoutEffect: inert }) => {
+    if (enabled?.has(name) === true) return isEnabled === minor >= since;
+    return inert?.has(name) === true || (disabled?.has(name) === true && !isEnabled);
+  });
+}
+
+function findGateProblem(name: string, isEnabled: boolean, minor: number): string | undefined {
+  if (name === 'AllBeta') return 'AllBeta is not implemented';
   const groups = gateGroups.filter((group) => existsIn(minor, group));
   const isListed = (key: 'enabled' | 'disabled' | 'withoutEffect'): boolean =>
     groups.some((group) => group[key]?.has(name) === true);
-  if (isListed('withoutEffect')) return;
+  if (isListed('withoutEffect')) return undefined;
   if (isGateName(name)) {
     const { locked = Infinity, isImplemented } = gates[name];
     if (!existsIn(minor, gates[name]))
-      throw new Error(`unrecognized feature gate: ${name} is not in Kubernetes 1.${minor}`);
-    if (isEnabled && isImplemented === false) throw new Error(`${name} is not implemented`);
-    if (!isEnabled && minor >= locked)
-      throw new Error(`${name} cannot be disabled since Kubernetes 1.${locked}`);
-  } else if (isListed('enabled')) {
-    if (!isEnabled) throw new Error(`${name} cannot be disabled`);
-  } else if (isListed('disabled')) {
-    if (isEnabled) throw new Error(`${name} is not implemented`);
-  } else throw new Error(`unrecognized feature gate: ${name}`);
+      return `unrecognized feature gate: ${name} is not in Kubernetes 1.${minor}`;
+    if (isEnabled) return isImplemented === false ? `${name} is not implemented` : undefined;
+    return minor >= locked ? `${name} cannot be disabled since Kubernetes 1.${locked}` : undefined;
+  }
+  if (isListed('enabled')) return isEnabled ? undefined : `${name} cannot be disabled`;
+  if (isListed('disabled')) return isEnabled ? `${name} is not implemented` : undefined;
+  return `unrecognized feature gate: ${name}`;
 }
 
 /** Returns whether each of the release's gates that affect the API is enabled. */

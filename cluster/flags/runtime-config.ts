@@ -7,12 +7,7 @@ import {
   type Release,
 } from '../../apiserver/releases/release.js';
 import { featureGates, lastBooleanSetting } from './feature-gates.js';
-import {
-  UsageError,
-  withUsageError,
-  type Flag,
-  type FlagTable,
-} from '../../runtime/flag-parser.js';
+import { withUsageError, type Flag, type FlagTable } from '../../runtime/flag-parser.js';
 import { boolean, list } from './parser/value-parsers.js';
 import { listFlag } from './parser/flag-builders.js';
 
@@ -40,7 +35,8 @@ function parseRuntimeConfig(text: string): readonly string[] {
   const items = list(text);
   for (const item of items) {
     const [name = '', value = 'true'] = item.split('=');
-    checkVersion(name, boolean(value));
+    boolean(value);
+    checkVersion(name);
   }
   return items;
 }
@@ -49,16 +45,16 @@ function parseRuntimeConfig(text: string): readonly string[] {
 export const versionOfKey = (key: string): string =>
   /^(.*\/)?v\d+[a-z0-9]*(?=\/|$)/.exec(key)?.[0] ?? key;
 
-function checkVersion(name: string, isEnabled: boolean): void {
+function checkVersion(name: string): void {
   const version = versionOfKey(name);
-  if (stableVersions.has(version) || name === migrationVersion) return;
+  if (stableVersions.has(version)) return;
   if (stableKeys.includes(name) || unstableLevels.includes(name)) return;
-  if (!/\/v\d+(alpha|beta)\d+$/.test(version)) throw new Error(`${name} is not an API version`);
-  if (isEnabled)
-    throw new Error(
-      `${name} is not served; of the versions that are disabled by default, only ${migrationVersion} can be enabled`,
-    );
+  if (!isUnstableKey(name)) throw new Error(`${name} is not an API version`);
 }
+
+/** Whether the key names an alpha or beta version, or one of its resources. */
+export const isUnstableKey = (key: string): boolean =>
+  /\/v\d+(alpha|beta)\d+$/.test(versionOfKey(key));
 
 export const kubernetesVersionFlag = {
   value: 'RELEASE',
@@ -86,11 +82,11 @@ export const runtimeConfigFlags = {
   'kubernetes-version': kubernetesVersionFlag,
   'runtime-config': listFlag(
     parseRuntimeConfig,
-    `API versions or resources to switch off, such as batch/v1=false or batch/v1/cronjobs=false. Of the alpha and beta versions, only ${migrationVersion} can be enabled, together with the ${migrationGate} feature gate.`,
+    `API versions or resources to switch off, such as batch/v1=false or batch/v1/cronjobs=false. Of the alpha and beta versions, only ${migrationVersion} can be enabled, together with the ${migrationGate} feature gate. The others cause a warning.`,
   ),
   'feature-gates': listFlag(
     featureGates,
-    'Feature gates as NAME=BOOL pairs, such as WatchList=false. A value that would need behavior that frontdesk lacks is an error.',
+    'Feature gates as NAME=BOOL pairs, such as WatchList=false. A value that frontdesk cannot apply is an error, or a warning if no test could pass wrongly without it.',
   ),
 } as const satisfies FlagTable;
 
@@ -114,19 +110,9 @@ export function isResourceEnabled(
 export const enablesLevel = (items: readonly string[], level: string): boolean =>
   firstSetting([`api/${level}`, 'api/all'], items) === true;
 
-/**
- * If the version is named and its gate is off, kube-apiserver logs that and starts without the kind.
- * Here it is an error.
- */
+/** As in kube-apiserver, the version is not served while its gate is off. */
 export function servesStorageMigration(items: readonly string[], release: Release): boolean {
-  const setting = lastBooleanSetting(migrationVersion, items);
-  if (!release.knows({ since: 35 })) {
-    if (setting !== true) return false;
-    throw new UsageError(`--runtime-config: ${migrationVersion} needs Kubernetes 1.35`);
-  }
-  if (setting === true && !release.isEnabled(migrationGate))
-    throw new UsageError(
-      `--runtime-config: ${migrationVersion} needs --feature-gates=${migrationGate}=true`,
-    );
-  return setting ?? (enablesLevel(items, 'beta') && release.isEnabled(migrationGate));
+  if (!release.knows({ since: 35 }) || !release.isEnabled(migrationGate)) return false;
+  const keys = [`${migrationVersion}/storageversionmigrations`, migrationVersion];
+  return firstSetting(keys, items) ?? enablesLevel(items, 'beta');
 }

@@ -12,6 +12,7 @@ import { lastBooleanSetting } from '../flags/feature-gates.js';
 import {
   enablesLevel,
   isResourceEnabled,
+  isUnstableKey,
   stableVersions,
   versionOfKey,
 } from '../flags/runtime-config.js';
@@ -65,10 +66,16 @@ export function warnOfUnservedVersions(
   { served }: ResourceRegistry,
   log: Log,
 ): void {
-  const servedKeys = served.all().map((it) => `${versionOf(it)}/${it.plural}`);
+  const servedKeys = served.all().flatMap((it) => [versionOf(it), `${versionOf(it)}/${it.plural}`]);
   for (const [key = ''] of runtimeConfig.map((item) => item.split('='))) {
     const isResource = stableVersions.has(versionOfKey(key)) && key !== versionOfKey(key);
-    if (isResource && lastBooleanSetting(key, runtimeConfig) === true && !servedKeys.includes(key))
+    // A request for what is missing gets a 404, so no test can pass wrongly.
+    const mayBeMissing = isResource || isUnstableKey(key);
+    if (
+      mayBeMissing &&
+      lastBooleanSetting(key, runtimeConfig) === true &&
+      !servedKeys.includes(key)
+    )
       log('API versions of --runtime-config are not served', { versions: key });
   }
   const levels = ['alpha', 'beta'].filter((level) => enablesLevel(runtimeConfig, level));

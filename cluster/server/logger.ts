@@ -10,6 +10,7 @@ import { createRepeatLimiter } from '../../runtime/repeat-limiter.js';
 export const logMessages = {
   'admission plugin is not implemented': 'warn',
   'API versions of --runtime-config are not served': 'warn',
+  'settings are ignored': 'warn',
   'audit policy has errors': 'warn',
   'users of --token-auth-file have no role': 'warn',
   'front proxy must remove identity headers': 'warn',

@@ -77,6 +77,8 @@ export async function startServer(
 ): Promise<RunningServer> {
   const serverDeps = { ...defaultDeps, ...overrides };
   const trace = new Trace(serverDeps.clock);
+  if (config.ignoredSettings.length > 0)
+    serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });
   // An invalid file is reported before the store is opened.
   const credentials = await serverDeps.host.readCredentials(config);
   const admissionSetup = await loadAdmissionSetup(config);

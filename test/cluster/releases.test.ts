@@ -196,6 +196,17 @@ describe('--runtime-config', () => {
     expect(JSON.stringify(logged)).not.toContain('alpha');
   });
 
+  it('warns of a named version and a feature gate that have no effect', async () => {
+    const { logged } = await start({
+      runtimeConfig: ['resource.k8s.io/v1beta2=true', 'resource.k8s.io/v1beta1=false'],
+      featureGates: ['APIServerIdentity=false'],
+    });
+    expect(logged).toMatchObject([
+      { level: 'warn', settings: '--feature-gates=APIServerIdentity=false' },
+      { level: 'warn', versions: 'resource.k8s.io/v1beta2' },
+    ]);
+  });
+
   it.each([
     ['batch/v1/job=false', 'batch/v1/job is not a resource'],
     ['resource.k8s.io/v1=true', 'Kubernetes 1.33 does not serve resource.k8s.io/v1'],

@@ -65,3 +65,18 @@ it.each([
   const config = readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags]);
   expect(config.ignoresPropagationPolicy).toBe(isIgnored);
 });
+
+it.each<[string, object]>([
+  ['--cors-allowed-origins=.*', { ignoredSettings: ['--cors-allowed-origins'] }],
+  ['--emulation-forward-compatible', { ignoredSettings: ['--emulation-forward-compatible'] }],
+  ['--cloud-provider=external --default-watch-cache-size=0', { ignoredSettings: [] }],
+  ['--max-requests-inflight=0', { inFlight: { maxReadOnlyInFlight: 100_000 } }],
+  ['--token-auth-file=a --token-auth-file= --audit-log-path=', { tokenFile: undefined }],
+  [
+    '--disable-admission-plugins=PodSecurityPolicy --disable-admission-plugins=Priority',
+    { admissionPlugins: { disabled: ['Priority'] } },
+  ],
+])('starts with %s, as kube-apiserver does', (flags, config) => {
+  const args = ['--etcd-servers=http://127.0.0.1:2379', ...flags.split(' ')];
+  expect(readConfig(args)).toMatchObject(config);
+});

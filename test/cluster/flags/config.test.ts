@@ -178,9 +178,7 @@ describe('server flags', () => {
     expect(parseFlags([`${gate}=true`]).storageMigration).toBe(false);
     expect(parseFlags([version, `${gate}=true`]).storageMigration).toBe(true);
     expect(parseFlags([`${version}=false`, `${gate}=true`]).storageMigration).toBe(false);
-    expect(getUsageError([`${version}=true`])).toContain(
-      'needs --feature-gates=StorageVersionMigrator=true',
-    );
+    expect(parseFlags([`${version}=true`]).storageMigration).toBe(false);
     expect(getUsageError([`${gate}=perhaps`])).toContain('expected true or false');
     const impersonation = 'ConstrainedImpersonation';
     expect(parseFlags([]).constrainedImpersonation).toBe(true);
@@ -198,18 +196,44 @@ describe('server flags', () => {
     ['--kubernetes-version=1.34 --feature-gates=JobManagedBy=false', 'no error'],
     ['--kubernetes-version=1.33 --feature-gates=EnvFiles=true', 'is not in Kubernetes 1.33'],
     ['--kubernetes-version=1.31 --feature-gates=ValidatingAdmissionPolicy=true', 'no error'],
-    ['--kubernetes-version=1.34 --runtime-config=storagemigration.k8s.io/v1beta1', 'needs Kube'],
+    ['--kubernetes-version=1.34 --runtime-config=storagemigration.k8s.io/v1beta1', 'no error'],
     ['--kubernetes-version=1.29', 'expected a release from 1.30 to'],
     ['--feature-gates=AllBeta=false', 'AllBeta is not implemented'],
     ['--feature-gates=AggregatedDiscoveryEndpoint=false', 'unrecognized feature gate'],
     ['--feature-gates=WatchList', 'missing bool value for WatchList'],
     ['--runtime-config=apps/v1,v1/pods=true,api/beta=false,resource.k8s.io/v1beta1=0', 'no error'],
     ['--runtime-config=api/all=true', 'no error'],
-    ['--runtime-config=resource.k8s.io/v1beta1=true', 'resource.k8s.io/v1beta1 is not served'],
+    ['--runtime-config=resource.k8s.io/v1beta1=true', 'no error'],
     ['--runtime-config=apps/v1/deployments=false', 'no error'],
     ['--runtime-config=bach/v1=false', 'bach/v1 is not an API version'],
   ])('accept only supported feature gate and runtime config values: %s', (flag, expected) => {
     expect(getUsageError(flag.split(' '))).toContain(expected);
+  });
+
+  it.each([
+    ['1.36', 'APIServerIdentity=false'],
+    ['1.36', 'StorageVersionAPI=true'],
+    ['1.36', 'ValidatingAdmissionPolicy=true'],
+    ['1.36', 'PodAffinityNamespaceSelector=true'],
+    ['1.36', 'ServiceTrafficDistribution=true'],
+    ['1.36', 'UserNamespacesPodSecurityStandards=false'],
+    ['1.36', 'ExcludeAdmissionWebhookVirtualResources=false'],
+    ['1.33', 'EnvFiles=false'],
+  ])('ignore with a warning what no test could pass wrongly without: %s, %s', (release, gate) => {
+    const config = parseFlags([`--kubernetes-version=${release}`, `--feature-gates=${gate}`]);
+    expect(config.ignoredSettings).toEqual([`--feature-gates=${gate}`]);
+  });
+
+  it.each([
+    'CustomResourceValidationExpressions=false',
+    'CrossNamespaceVolumeDataSource=true',
+    'ServiceTrafficDistribution=false',
+    'UserNamespacesPodSecurityStandards=true',
+    'ExcludeAdmissionWebhookVirtualResources=true',
+    'DynamicKubeletConfig=true',
+    'Misspelled=true',
+  ])('reject a gate that a test could pass wrongly without: %s', (gate) => {
+    expect(getUsageError([`--feature-gates=${gate}`])).toContain(`invalid value "${gate}"`);
   });
 
   it('recognize every stable API version in --runtime-config', async () => {
