@@ -8,6 +8,7 @@ import type { Resource } from '../kinds/resource.js';
 import type { ApiDeps } from '../api-deps.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
+import { initialManagedFields } from './initial-managers.js';
 import type { Compare, Op } from '../../store/index.js';
 
 /** A placeholder for the startup time in an object passed to `asSeedTemplate`. */
@@ -102,6 +103,7 @@ function withServerMetadata(
   now: string,
 ): KubeObject {
   const { name = '', namespace, ...metadata } = object.metadata;
+  const managedFields = initialManagedFields(object, now);
   return {
     ...object,
     metadata: {
@@ -111,6 +113,7 @@ function withServerMetadata(
       ...(resource.hasGeneration ? { generation: 1 } : {}),
       creationTimestamp: now,
       ...metadata,
+      ...(managedFields && { managedFields }),
     },
   };
 }

@@ -7,6 +7,7 @@ import { controllerTopics } from './topics/controllers.js';
 import { certificateTopics } from './topics/certificates.js';
 import { flowControlTopics } from './topics/flow-control.js';
 import { frontProxyTopics } from './topics/front-proxy.js';
+import { initialObjectsTopic } from './topics/initial-objects.js';
 import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
 import { raceTopics } from './topics/races.js';
@@ -23,7 +24,7 @@ export const historiesByFile = {
   audit: auditTopics,
   authentication: [...certificateTopics, ...frontProxyTopics, signingRequestTopic],
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
-  writes: writeTopics,
+  writes: [...writeTopics, initialObjectsTopic],
   races: raceTopics,
   'flow-control': flowControlTopics,
   controllers: controllerTopics,
