@@ -1,7 +1,7 @@
 // The EndpointSlice controller. An endpoint stays in its slice, so one change rewrites one slice.
 import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { ClusterView } from '../framework/reconcile/object-cache.js';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
+import type { ClusterView, Index } from '../framework/reconcile/object-cache.js';
 import {
   controllerReference,
   isPodReady,
@@ -11,6 +11,7 @@ import {
 import {
   reconcilerFor,
   warningEvent,
+  watch,
   watchChanges,
   type ReconcileContext,
   type Result,
@@ -34,8 +35,18 @@ type Endpoint = Slice['endpoints'][number];
 type Content = Pick<Slice, 'addressType' | 'ports' | 'endpoints'>;
 
 const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
+const serviceNameLabel = 'kubernetes.io/service-name';
 const manager = 'endpointslice-controller.k8s.io';
 const maxEndpointsPerSlice = 100;
+
+/** As in Kubernetes, a Service's slices are found by their labels, whatever their owner is. */
+const byService: Index<Slice> = ({ metadata: { namespace, labels = {} } }) => {
+  const name = labels[serviceNameLabel];
+  return name !== undefined && labels[managedByLabel] === manager ? [keyFor(namespace, name)] : [];
+};
+
+const isOwnedBy = ({ metadata }: Slice, service: Service): boolean =>
+  metadata.ownerReferences?.some(({ uid }) => uid === service.metadata.uid) === true;
 
 const zoneOf = (node: Objects['Node'] | undefined): string | undefined =>
   node?.metadata.labels?.['topology.kubernetes.io/zone'];
@@ -98,9 +109,12 @@ function distribute(
 
 function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): Result {
   if (isInTerminatingNamespace(service, cluster)) return {};
-  const existing = cluster
-    .ownedBy('EndpointSlice', service)
-    .filter(({ metadata }) => metadata.labels?.[managedByLabel] === manager);
+  const labelled = cluster
+    .byIndex('EndpointSlice', byService, keyOf(service), service.metadata.namespace)
+    .filter((slice) => !isTerminating(slice));
+  const existing = labelled.filter((slice) => isOwnedBy(slice, service));
+  // A Service that is being deleted may be orphaning its slices, which must then stay.
+  const unowned = labelled.filter((slice) => !isOwnedBy(slice, service) && !isTerminating(service));
   const unused = new Set(existing);
   const wanted: [Slice | undefined, Content][] = [];
   for (const addressType of service.spec.ipFamilies ?? ['IPv4']) {
@@ -124,7 +138,7 @@ function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): 
     if (target) unused.delete(target);
     return writeSlice(service, target, content, now);
   });
-  return { writes: [...writes, ...[...unused].map((slice) => remove(slice))] };
+  return { writes: [...writes, ...[...unused, ...unowned].map((slice) => remove(slice))] };
 }
 
 function writeSlice(
@@ -136,7 +150,7 @@ function writeSlice(
   const { namespace = '', name } = service.metadata;
   const labels = {
     ...inheritedLabels(service),
-    'kubernetes.io/service-name': name,
+    [serviceNameLabel]: name,
     [managedByLabel]: manager,
   };
   const current = [old?.metadata.labels ?? {}, listOf(old?.ports), listOf(old?.endpoints)];
@@ -162,8 +176,8 @@ export const endpointSliceController = reconcilerFor({
   identity: 'endpointslice-controller',
   component: 'endpoint-slice-controller',
   filter: hasSelector,
-  owns: ['EndpointSlice'],
   watches: [
+    watch('EndpointSlice', byService),
     watchBackends,
     watchChanges('Node', (before, after, cluster) =>
       after === undefined || zoneOf(before) === zoneOf(after)

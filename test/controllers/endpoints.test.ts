@@ -54,6 +54,19 @@ test('a Service that is being deleted has its EndpointSlice updated, but gets no
   expect(reconcile(endpointSliceController, [deleted, ...pods]).writes).toEqual([]);
 });
 
+test('an EndpointSlice without its owner is replaced, unless the Service is being deleted', () => {
+  const pods = backends(2);
+  const [{ object }] = reconcile(endpointSliceController, [web, ...pods]).writes;
+  const orphan = { ...object, metadata: { ...object.metadata, name: 's', ownerReferences: [] } };
+  expect(reconcile(endpointSliceController, [web, orphan, ...pods]).writes).toMatchObject([
+    { verb: 'create' },
+    { verb: 'delete' },
+  ]);
+  const deletionTimestamp = '2026-01-01T00:00:00Z';
+  const deleted = { ...web, metadata: { ...web.metadata, deletionTimestamp } };
+  expect(reconcile(endpointSliceController, [deleted, orphan, ...pods]).writes).toEqual([]);
+});
+
 test('Endpoints list a port once, with all Pods that have it', () => {
   const [, first, second] = backends(3);
   const ports = [{ name: 'http', containerPort: 8080, protocol: 'TCP' }];

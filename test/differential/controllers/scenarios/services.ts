@@ -12,6 +12,20 @@ const backend = (name, behavior, containerPort = 8080, spec = {}) =>
     { labels: { app: 'web' }, annotations: { 'frontdesk.test/behavior': behavior } },
   );
 
+const labelledSlice = (name, manager) => ({
+  apiVersion: 'discovery.k8s.io/v1',
+  kind: 'EndpointSlice',
+  metadata: {
+    name,
+    labels: {
+      'kubernetes.io/service-name': 'web',
+      'endpointslice.kubernetes.io/managed-by': manager,
+    },
+  },
+  addressType: 'IPv4',
+  endpoints: [{ addresses: ['192.0.2.1'] }],
+});
+
 export const scenarios = [
   {
     name: 'Endpoints: readiness, named ports and termination',
@@ -31,6 +45,19 @@ export const scenarios = [
         service('web', { clusterIP: 'None', publishNotReadyAddresses: true }),
       ),
       patch('Service/web', { metadata: { labels: { tier: 'front' } } }),
+    ],
+  },
+  {
+    name: 'EndpointSlices: those that the Service does not own',
+    steps: [
+      create(service('web'), backend('a', 'ready')),
+      remove('Service/web', { propagationPolicy: 'Orphan' }),
+      create(service('web')),
+      create(
+        labelledSlice('stray', 'endpointslice-controller.k8s.io'),
+        labelledSlice('foreign', 'example.com'),
+      ),
+      remove('Pod/a', { gracePeriodSeconds: 0 }),
     ],
   },
   {
