@@ -4,11 +4,14 @@ import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
+import type { KeyPair } from '../../apiserver/pki/certificates.js';
 import { tokens, type Request } from './client.js';
 
 export interface Endpoint {
   readonly port: number;
   readonly ca: string;
+  /** A client certificate, which takes precedence over the token. */
+  readonly client?: KeyPair;
 }
 
 export interface Http2Request extends Omit<Request, 'token' | 'status'> {
@@ -21,9 +24,12 @@ const secureContexts = new Map<string, SecureContext>();
 export class Http2Client {
   readonly #session: ClientHttp2Session;
 
-  constructor({ port, ca }: Endpoint) {
-    const secureContext = secureContexts.get(ca) ?? createSecureContext({ ca });
-    secureContexts.set(ca, secureContext);
+  constructor({ port, ca, client }: Endpoint) {
+    const identity = client?.certificate ?? ca;
+    const secureContext =
+      secureContexts.get(identity) ??
+      createSecureContext({ ca, cert: client?.certificate, key: client?.key });
+    secureContexts.set(identity, secureContext);
     const options = { secureContext, settings: { initialWindowSize: 2 ** 22 } };
     this.#session = connect(`https://127.0.0.1:${port}`, options, (session) => {
       session.setLocalWindowSize(2 ** 30);

@@ -3,6 +3,7 @@ import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
 import { clientCommands } from './client-commands.js';
 import { controllers } from './controllers.js';
+import { envtest } from './envtest.js';
 import { fanOut } from './fan-out.js';
 import { informer } from './informer.js';
 import { listScaling, listShapes, reconnect } from './large-cluster.js';
@@ -40,6 +41,7 @@ export const cases: readonly Case[] = [
   reconnect,
   informer,
   operator,
+  envtest,
   controllers,
   simulation,
   simulationScaling,

@@ -43,12 +43,17 @@ export class EnvtestCertificates {
     }
   }
 
-  /** Writes a kubeconfig for the user and returns its path. */
-  async user(url: string, commonName: string, ...organizations: string[]): Promise<string> {
+  /** Returns the server's CA certificate and a new key pair of the user. */
+  credentials(commonName: string, ...organizations: string[]): { ca: string; client: KeyPair } {
     const subject = { commonName, organizations };
     const client = createClientCertificate(this.#clients, 'client-ca', subject, this.#valid);
+    return { ca: this.#servers.certificate, client };
+  }
+
+  /** Writes a kubeconfig for the user and returns its path. */
+  async user(url: string, commonName: string, ...organizations: string[]): Promise<string> {
+    const { ca: authority, client } = this.credentials(commonName, ...organizations);
     const path = join(this.directory, `${commonName}.kubeconfig`);
-    const authority = this.#servers.certificate;
     await writeFile(path, formatKubeconfig({ url, authority, user: commonName, client }));
     return path;
   }
