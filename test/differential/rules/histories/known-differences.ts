@@ -33,12 +33,6 @@ export const knownDifferences = [
   // No manager owns an IPAddress, or the initial status of a FlowSchema or a ServiceCIDR.
   { input: /^managers of the initial.*ipaddresses$/, real: /^kube-apiserver/, ours: /^no manager/ },
   { input: /^managers of the initial.*(flowschemas|servicecidrs)$/, real: / Apply .* status$/ },
-  // frontdesk has a front proxy CA without a flag, and publishes it in this ConfigMap.
-  {
-    input: /^managers of the initial.*configmaps$/,
-    real: /"f:client-ca-file":\{\}\}\}$/,
-    ours: /"f:client-ca-file".*"f:requestheader-client-ca-file"/,
-  },
   // Token and access reviews reach no webhook, as in 1.37.
   { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
   // The rules of a SelfSubjectRulesReview are in no fixed order.

@@ -33,6 +33,8 @@ const conflicts = [
 
 export const initialObjectsTopic = {
   title: 'managers of the initial objects',
+  // The real server has no front proxy CA here, which adds keys to one ConfigMap.
+  ourFlags: { 'enable-aggregation': false },
   async *run(session) {
     // kube-apiserver creates these after it has become ready.
     for (const path of [
