@@ -275,6 +275,7 @@ are hidden.`,
     ],
   },
   'envtest-assets': {
+    details: 'Without DIR, the directory is in your user cache.',
     examples: [
       [
         'Let `go test` start frontdesk.',

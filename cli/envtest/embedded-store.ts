@@ -1,4 +1,4 @@
-// What the two stand-ins of `envtest-assets --embedded-store` agree on.
+// The protocol between the two stand-ins of `envtest-assets --embedded-store`.
 //
 // The etcd stand-in starts as a placeholder, which has no store. The first API server claims it, and
 // keeps the data in its own memory. The store file in etcd's data directory is empty from the claim

@@ -70,7 +70,9 @@ const examples: readonly Example[] = [
     folder: 'envtest',
     needs: go,
     // Disable vet, which would also analyze all of controller-runtime's dependencies.
-    steps: ['KUBEBUILDER_ASSETS=$(frontdesk envtest-assets assets) go test -vet=off ./...'],
+    steps: [
+      'KUBEBUILDER_ASSETS=$(frontdesk envtest-assets --embedded-store assets) go test -vet=off ./...',
+    ],
     stepMaxMs: 600_000,
   },
 ];
