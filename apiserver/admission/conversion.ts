@@ -12,20 +12,28 @@ import type { Resource } from '../kinds/resource.js';
  * Returns a function that lists the equivalent resources: other versions with the same storage
  * path. It includes versions that are no longer served, because a webhook rule may still name one.
  */
-export const equivalentResourceMapper =
-  (resources: ResourceRegistry) =>
-  (resource: Resource): readonly Resource[] => [
-    ...resources
-      .all()
-      .filter(
-        (other) =>
-          other !== resource &&
-          !other.virtual &&
-          other.storage.path === resource.storage.path &&
-          other.plural === resource.plural,
-      ),
-    ...(resource.unserved?.() ?? []),
-  ];
+export function equivalentResourceMapper(
+  resources: ResourceRegistry,
+): (resource: Resource) => readonly Resource[] {
+  // Each write asks once for every webhook and policy that does not name its resource.
+  const cache = new WeakMap<Resource, { generation: number; served: readonly Resource[] }>();
+  return (resource) => {
+    const { generation } = resources;
+    let cached = cache.get(resource);
+    if (cached === undefined || cached.generation !== generation) {
+      const served = resources.all().filter((other) => isEquivalent(other, resource));
+      cached = { generation, served };
+      cache.set(resource, cached);
+    }
+    return resource.unserved ? [...cached.served, ...resource.unserved()] : cached.served;
+  };
+}
+
+const isEquivalent = (other: Resource, resource: Resource): boolean =>
+  other !== resource &&
+  !other.virtual &&
+  other.storage.path === resource.storage.path &&
+  other.plural === resource.plural;
 
 export type VersionedObjects = Pick<AdmissionRequest, 'object' | 'oldObject'>;
 

@@ -8,6 +8,7 @@ import {
   convertForAdmission,
   equivalentResourceMapper,
 } from '../../../apiserver/admission/conversion.js';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
 import { builtInRegistry, requestOf } from './plugins/admit.js';
 
 const version = (name: string, own: string, storage: boolean, served = true) => ({
@@ -236,6 +237,18 @@ it.each([
     all: () => [...builtInRegistry.all(), ...namesakes],
   });
   expect(equivalents(resource).map((each) => `${each.group}/${each.version}`)).toEqual(expected);
+});
+
+it('the equivalents of a resource follow the versions that are added and removed', () => {
+  const { resource: builtIn } = requestOf('CREATE configmaps');
+  const [v1, v2] = ['v1', 'v2'].map((name) => ({ ...builtIn, version: name, isCustom: true }));
+  const registry = new ResourceRegistry([v1]);
+  const equivalents = equivalentResourceMapper(registry);
+  expect(equivalents(v1)).toEqual([]);
+  registry.put([v2]);
+  expect(equivalents(v1)).toEqual([v2]);
+  registry.remove(v1.group, v1.plural);
+  expect(equivalents(v1)).toEqual([]);
 });
 
 it('an Event is converted between its groups, and the kind of a subresource is not', async () => {
