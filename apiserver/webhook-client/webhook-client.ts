@@ -16,7 +16,7 @@ import { queueFullError } from './queue-full.js';
 import { parseWebhookResponse, type WebhookResponse } from './response.js';
 import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
 import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
-import { withAnySignal } from '../../runtime/any-signal.js';
+import { forwardAbort } from '../../runtime/any-signal.js';
 
 export interface WebhookEndpoint extends WebhookTlsConfig {
   /** The URL for the request line and for error messages. */
@@ -97,29 +97,25 @@ export class WebhookClient {
       ...endpoint.headers,
     };
     const queueOptions = { bytes: bytes * retainedPerByte, maxWaitMs: timeoutMs * maxQueueShare };
-    await withAnySignal([signal], (combinedSignal) =>
-      pool.calls.acquire({ signal: combinedSignal, key: user, ...queueOptions }),
-    );
-    const deadline = new Deadline(timeoutMs);
-    const [response, body] = await withAnySignal([deadline.signal, signal], (combinedSignal) =>
-      exchange({
-        authority: url.host,
-        path: `${url.pathname}${url.search}`,
-        headers,
-        body: Buffer.from(json),
-        signal: combinedSignal,
-        pool,
-        deadline,
-        user,
-      }),
-    )
-      .finally(() => {
-        deadline.cancel();
-        pool.calls.release(user);
-      })
-      .catch((error: unknown) => {
-        throw describeFailure(error, endpoint, deadline);
-      });
+    // Creating a signal is expensive, so the caller and the deadline abort the same one.
+    const aborter = new AbortController();
+    const stopForwarding = forwardAbort(signal, aborter);
+    const [response, body] = await pool.calls
+      .run(
+        () =>
+          exchangeInTime(endpoint, {
+            authority: url.host,
+            path: `${url.pathname}${url.search}`,
+            headers,
+            body: Buffer.from(json),
+            signal: aborter.signal,
+            pool,
+            deadline: new Deadline(timeoutMs, aborter),
+            user,
+          }),
+        { signal: aborter.signal, key: user, ...queueOptions },
+      )
+      .finally(stopForwarding);
     if (body.length <= maxImmediateBytes)
       return parseWebhookResponse(response, body, json, endpoint.maxExtraValues);
     await this.#yieldFor(body.length);
@@ -185,7 +181,7 @@ class BodyError extends Error {}
 function describeFailure(error: unknown, endpoint: WebhookEndpoint, deadline: Deadline): Error {
   const isBodyError = error instanceof BodyError;
   const cause = isBodyError ? error.cause : error;
-  const reason = deadline.signal.aborted
+  const reason = deadline.hasExpired
     ? 'context deadline exceeded'
     : toGoErrorMessage(cause, `${endpoint.address.host}:${endpoint.address.port}`);
   const operation = isBodyError
@@ -196,16 +192,14 @@ function describeFailure(error: unknown, endpoint: WebhookEndpoint, deadline: De
 
 /** The timeout starts when the call gets a connection, since earlier delays are this server's. */
 class Deadline {
-  readonly #expired = new AbortController();
   readonly #timeoutMs: number;
+  readonly #aborter: AbortController;
   #timer: AbortSignal | undefined;
+  hasExpired = false;
 
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: number, aborter: AbortController) {
     this.#timeoutMs = timeoutMs;
-  }
-
-  get signal(): AbortSignal {
-    return this.#expired.signal;
+    this.#aborter = aborter;
   }
 
   /** Only the first call has an effect. */
@@ -220,8 +214,22 @@ class Deadline {
   }
 
   readonly #expire = (): void => {
-    this.#expired.abort(this.#timer?.reason);
+    this.hasExpired = true;
+    this.#aborter.abort(this.#timer?.reason);
   };
+}
+
+async function exchangeInTime(
+  endpoint: WebhookEndpoint,
+  call: CallContext,
+): Promise<[WebhookResponse, Buffer]> {
+  try {
+    return await exchange(call);
+  } catch (error) {
+    throw describeFailure(error, endpoint, call.deadline);
+  } finally {
+    call.deadline.cancel();
+  }
 }
 
 async function exchange(call: CallContext): Promise<[WebhookResponse, Buffer]> {
