@@ -10,7 +10,7 @@ import {
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { validateObjectMeta } from '../apimachinery/validation/object-meta.js';
 import type { Resource } from '../kinds/resource.js';
-import { runIncrementally } from '../../runtime/scheduler/yield.js';
+import { runNowOrIncrementally } from '../../runtime/scheduler/yield.js';
 import type { RestDeps } from './rest-deps.js';
 import type { WriteContext } from './write-context.js';
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
@@ -66,7 +66,7 @@ export function ruleErrors(
   const isCustom = resource.isCustom === true;
   if (found.some((error) => isBlocking(error, isCustom)))
     return isCustom ? [invalid('<nil>', null, notChecked)] : [];
-  return runIncrementally(
+  return runNowOrIncrementally(
     validateCel(
       object,
       old,
@@ -75,7 +75,7 @@ export function ruleErrors(
       },
       deps.release,
     ),
-    request.signal,
+    request,
   );
 }
 

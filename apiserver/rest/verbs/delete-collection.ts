@@ -47,7 +47,8 @@ export async function removeCollection(
     }
   };
   const largestBytes = entries.reduce((max, entry) => Math.max(max, entry?.sizeBytes ?? 0), 1);
-  const concurrency = Math.min(defaultConcurrency, Math.ceil(maxConcurrentBytes / largestBytes));
+  const maxBySize = Math.ceil(maxConcurrentBytes / largestBytes);
+  const concurrency = Math.min(defaultConcurrency, maxBySize, entries.length);
   await inParallel(entries.entries(), removeEntry, concurrency);
   return {
     type: 'list',
