@@ -92,6 +92,7 @@ const deleteRequest = (op: DeleteOp): wire.DeleteRangeRequest => ({
 });
 
 function toWireCompare(compare: Compare): wire.Compare {
+  // It is spread last, because properties after a leading spread are slow in V8.
   const common = {
     key: compare.key,
     range_end: rangeEndOf(compare),
@@ -99,14 +100,14 @@ function toWireCompare(compare: Compare): wire.Compare {
   };
   switch (compare.target) {
     case 'version':
-      return { ...common, target: enums.CompareTarget.VERSION, version: compare.number };
+      return { target: enums.CompareTarget.VERSION, version: compare.number, ...common };
     case 'create':
-      return { ...common, target: enums.CompareTarget.CREATE, create_revision: compare.number };
+      return { target: enums.CompareTarget.CREATE, create_revision: compare.number, ...common };
     case 'mod':
-      return { ...common, target: enums.CompareTarget.MOD, mod_revision: compare.number };
+      return { target: enums.CompareTarget.MOD, mod_revision: compare.number, ...common };
     case 'lease':
-      return { ...common, target: enums.CompareTarget.LEASE, lease: compare.lease };
+      return { target: enums.CompareTarget.LEASE, lease: compare.lease, ...common };
     case 'value':
-      return { ...common, target: enums.CompareTarget.VALUE, value: compare.value };
+      return { target: enums.CompareTarget.VALUE, value: compare.value, ...common };
   }
 }

@@ -297,7 +297,8 @@ function listIn(into: Struct, name: string): (Scalar | Struct)[] {
 }
 
 function readMessage(reader: WireReader, coder: Coder): Struct {
-  const message: Struct = { ...coder.empty };
+  // V8 would create a new hidden class for each field that is added to the result of a spread.
+  const message: Struct = Object.assign({}, coder.empty);
   for (const name of coder.lists) message[name] = [];
   while (!reader.isAtEnd) {
     const tag = reader.number();

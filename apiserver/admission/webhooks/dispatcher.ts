@@ -180,7 +180,7 @@ async function callWebhook(
     const endpoint = await resolveWebhookEndpoint(hook.client, hook.timeoutMs, deps.services);
     request.hasCalledWebhook = true;
     const responseBody = await deps.client.call(
-      { ...endpoint, maxExtraValues: admissionExtraValues },
+      { maxExtraValues: admissionExtraValues, ...endpoint },
       requestBody,
       hook.timeoutMs,
       request.signal,
@@ -228,7 +228,7 @@ async function validate(
   }
   const calls = invocations.map(async (invocation, index) => {
     const position: CallPosition = { phase: 'validating', round: 0, index };
-    const response = await callWebhook(deps, { ...invocation, position }, request);
+    const response = await callWebhook(deps, { position, ...invocation }, request);
     if (response?.isAllowed === false)
       throw webhookDenialError(invocation.hook.name, response.denial);
   });
@@ -250,7 +250,7 @@ async function mutate(
     const invocation = await matchWebhook(deps, hook, request, pass.unprunedScale);
     if (invocation === undefined || !reinvocation.shouldInvoke(hook)) continue;
     const position: CallPosition = { phase: 'mutation', round: reinvocation.round, index };
-    const call = { ...invocation, position };
+    const call = { position, ...invocation };
     let isChanged = false;
     try {
       isChanged = await applyWebhook(deps, call, request, pass);

@@ -58,7 +58,7 @@ export class ProtobufRenderer {
           media.as === undefined
             ? getListLayout(resource)
             : { kind: 'PartialObjectMetadataList', apiVersion };
-        return protobufListReply({ ...typeMeta, page: reply.page, entries }, context.clock);
+        return protobufListReply({ page: reply.page, entries, ...typeMeta }, context.clock);
       }
       case 'status':
         return protobufStatusReply(reply.code, reply.status);

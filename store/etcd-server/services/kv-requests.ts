@@ -1,6 +1,9 @@
 // Converts KV protobuf requests to store queries and transactions. Invalid input, such as an
 // unknown enum value or an empty op, is passed on, so that the store reports errors in the same
 // order as etcd.
+//
+// Spreads come last in the object literals. V8 creates a new hidden class for each property that
+// follows a leading spread, which also slows down all code that reads the object.
 import { StoreError } from '../../errors.js';
 import type {
   Compare,
@@ -23,7 +26,6 @@ const compareResults: readonly CompareResult[] = ['equal', 'greater', 'less', 'n
 export function toRangeQuery(request: wire.RangeRequest): RangeQuery {
   const isPlain = request.sort_order === 0 && request.sort_target === 0;
   return {
-    ...keyRangeOf(request.key, request.range_end),
     revision: request.revision,
     limit: request.limit,
     keysOnly: request.keys_only,
@@ -33,6 +35,7 @@ export function toRangeQuery(request: wire.RangeRequest): RangeQuery {
     minCreateRevision: request.min_create_revision,
     maxCreateRevision: request.max_create_revision,
     linearizable: !request.serializable,
+    ...keyRangeOf(request.key, request.range_end),
     ...(isPlain ? {} : { sort: toSort(request) }),
   };
 }
@@ -135,15 +138,15 @@ function toCompare(compare: wire.Compare): Compare {
     };
   switch (compare.target) {
     case 0:
-      return { ...range, result, target: 'version', number: compare.version ?? 0 };
+      return { result, target: 'version', number: compare.version ?? 0, ...range };
     case 1:
-      return { ...range, result, target: 'create', number: compare.create_revision ?? 0 };
+      return { result, target: 'create', number: compare.create_revision ?? 0, ...range };
     case 2:
-      return { ...range, result, target: 'mod', number: compare.mod_revision ?? 0 };
+      return { result, target: 'mod', number: compare.mod_revision ?? 0, ...range };
     case 3:
-      return { ...range, result, target: 'value', value: compare.value ?? noBytes };
+      return { result, target: 'value', value: compare.value ?? noBytes, ...range };
     case 4:
-      return { ...range, result, target: 'lease', lease: compare.lease ?? 0n };
+      return { result, target: 'lease', lease: compare.lease ?? 0n, ...range };
     default:
       return unknownTarget(range, result);
   }
@@ -153,7 +156,7 @@ function toCompare(compare: wire.Compare): Compare {
 function unknownTarget(range: KeyRange, result: CompareResult): Compare {
   const holds = result === 'equal';
   // A version is never negative, so `> -1` always holds and `< -1` never does.
-  return { ...range, result: holds ? 'greater' : 'less', target: 'version', number: -1 };
+  return { result: holds ? 'greater' : 'less', target: 'version', number: -1, ...range };
 }
 
 const noBytes: Uint8Array = new Uint8Array(0);

@@ -36,7 +36,7 @@ export class RangeResponseBuilder {
     rest: PartialMessage<wire.RangeResponse>,
   ): Promise<PartialMessage<wire.RangeResponse> | Buffer> {
     const { header, ...tail } = rest;
-    if (this.#chunks.length === 0) return { ...rest, kvs: this.#first.map(toWireKeyValue) };
+    if (this.#chunks.length === 0) return { kvs: this.#first.map(toWireKeyValue), ...rest };
     return concatChunked([
       rangeResponse.encode(header ? { header } : {}),
       ...this.#chunks,
