@@ -4,7 +4,12 @@
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import { bindingConditions, deviceAttributeName, poolName } from './device-attributes.js';
-import { consumesCounters, sharedCounters, checkRequestPolicies } from './shared-counters.js';
+import {
+  consumesCounters,
+  sharedCounters,
+  checkCounterReferences,
+  checkRequestPolicies,
+} from './shared-counters.js';
 import type { Kind } from '../kind.js';
 import {
   createValidator,
@@ -191,7 +196,8 @@ const checkDevices: ObjectValidator = (spec, ctx) => {
     spec['devices'],
     stopAtFirstError(maxItems(usesAdvancedFields ? 64 : 128), eachItem(device)),
   );
-  if (isSet(spec, 'sharedCounters') && isSet(spec, 'devices'))
+  if (!ctx.release.hasRule(35)) checkCounterReferences(spec, ctx);
+  else if (isSet(spec, 'sharedCounters') && isSet(spec, 'devices'))
     ctx.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
 };
 

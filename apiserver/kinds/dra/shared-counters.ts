@@ -19,7 +19,14 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { getObject, getBool, isEmpty, isSet } from '../../apimachinery/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getBool,
+  getString,
+  isEmpty,
+  isSet,
+} from '../../apimachinery/field-accessors.js';
 import { asQuantity } from '../validation/quantities.js';
 import { dnsLabel, maxItems } from '../validation/value-validators.js';
 
@@ -42,6 +49,32 @@ export const consumesCounters = [
   maxItems(2),
   eachItem({ counterSet: mustBeNonEmpty(dnsLabel, unique), counters }),
 ] as const;
+
+/** Before Kubernetes 1.35, a device could consume only the counters of its own ResourceSlice. */
+export const checkCounterReferences: ObjectValidator = (spec, ctx) => {
+  // Without the gate, a real server drops the fields, but a nominal release keeps them.
+  if (!ctx.release.hasRule('DRAPartitionableDevices')) return;
+  const counterSets = new Map(
+    getObjects(spec, 'sharedCounters').map((set) => [
+      set['name'],
+      getObject(set, 'counters') ?? {},
+    ]),
+  );
+  const message = (what: string): string =>
+    `must reference a ${what} defined in the ResourceSlice sharedCounters`;
+  ctx.each('devices', getObjects(spec, 'devices'), (device) => {
+    ctx.each('consumesCounters', getObjects(device, 'consumesCounters'), (consumption) => {
+      const setName = getString(consumption, 'counterSet');
+      const defined = counterSets.get(setName);
+      if (defined === undefined) {
+        ctx.invalid('counterSet', setName, message('counterSet'));
+        return;
+      }
+      for (const name of Object.keys(getObject(consumption, 'counters') ?? {}))
+        if (!Object.hasOwn(defined, name)) ctx.invalid('counters', name, message('counter'));
+    });
+  });
+};
 
 const formatValue = (value: Quantity): string => formatQuantity(value);
 const isGreater = (a: Quantity, b: Quantity): boolean => compareQuantities(a, b) > 0;

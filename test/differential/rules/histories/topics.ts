@@ -12,6 +12,7 @@ import { matchingTopics } from './topics/matching.js';
 import { nodeTopics } from './topics/nodes.js';
 import { raceTopics } from './topics/races.js';
 import { roleTopics } from './topics/roles.js';
+import { sharedCountersTopic } from './topics/shared-counters.js';
 import { signingRequestTopic } from './topics/signing-requests.js';
 import { sweepTopics } from './topics/sweeps.js';
 import { tokenTopics } from './topics/tokens.js';
@@ -24,7 +25,7 @@ export const historiesByFile = {
   audit: auditTopics,
   authentication: [...certificateTopics, ...frontProxyTopics, signingRequestTopic],
   access: [...roleTopics, ...nodeTopics, ...tokenTopics],
-  writes: [...writeTopics, initialObjectsTopic],
+  writes: [...writeTopics, initialObjectsTopic, sharedCountersTopic],
   races: raceTopics,
   'flow-control': flowControlTopics,
   controllers: controllerTopics,
