@@ -145,6 +145,13 @@ export class Codec {
     return this.spliceResourceVersion(value, revision);
   }
 
+  /** Returns true if `toSparseBytes` only has to add the resourceVersion to this value. */
+  isSplicedOnRead(value: Uint8Array): boolean {
+    const { pruneAndDefault, printMember } = this.form;
+    const isVerbatim = pruneAndDefault === undefined && printMember === undefined;
+    return isVerbatim && this.#isSameForm && startsWith(value, this.#servedHead);
+  }
+
   /** A value in any other form than the served one is decoded, which adds the zero values. */
   mayLackZeros(value: Uint8Array): boolean {
     return (

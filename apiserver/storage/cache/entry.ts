@@ -162,6 +162,12 @@ export class StoredEntry implements CacheEntry {
     return object;
   }
 
+  /** Returns an object that has at least the members that `read` selects. It must not be mutated. */
+  readMembers(read: MemberReader): KubeObject {
+    // Safe because a member reader always selects the metadata.
+    return this.decoded ?? (this.#readPart(read) as KubeObject);
+  }
+
   /** Returns a fresh copy, which the caller may mutate. */
   parse(): KubeObject {
     const value = this.#mayLackZeros ? this.decodableBytes : this.#value;
@@ -176,7 +182,20 @@ export class StoredEntry implements CacheEntry {
    * gap of an entry that is converted at its own write.
    */
   convertIfMemoryIsShort(): void {
-    if (heap.avoidsFragmentation !== true || this.#served !== undefined) return;
+    if (heap.avoidsFragmentation === true) this.#tryConvert();
+  }
+
+  /**
+   * Converts an entry that was just loaded, unless that needs the parser. Its stored bytes then
+   * become garbage at once, and those of the next page reuse their memory.
+   */
+  convertIfCheap(): void {
+    if (this.#value !== undefined && this.#reader.codec.isSplicedOnRead(this.#value))
+      this.#tryConvert();
+  }
+
+  #tryConvert(): void {
+    if (this.#served !== undefined) return;
     try {
       this.#computeServedBytes();
     } catch {

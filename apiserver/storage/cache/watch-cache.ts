@@ -373,7 +373,9 @@ export class WatchCache {
     let revision: number;
     try {
       revision = await loadKind(this.#source.store, this.kind.prefix, (kvs) => {
-        entries.load(kvs.map((kv) => this.entry(decodeKey(kv.key), kv.modRevision, kv.value)));
+        const page = kvs.map((kv) => this.entry(decodeKey(kv.key), kv.modRevision, kv.value));
+        for (const entry of page) entry.convertIfCheap();
+        entries.load(page);
       });
     } catch (error) {
       if (this.#eventsDuringLoad === queued) this.#eventsDuringLoad = undefined;

@@ -18,9 +18,9 @@ import { quote, qualifiedName } from '../../../apimachinery/api-error.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
 import { nodeNameOfUser } from './identity.js';
-import { NodeGraph } from './node-graph.js';
+import { NodeGraph, readPodMembers } from './node-graph.js';
 import { limitPodCertificateRequests, nodeRulesByResource, type NodeRequest } from './rules.js';
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import type { InformerEvent } from '../../../storage/informer.js';
 
 export class NodeAuthorizer implements Authorizer, RuleResolver {
   readonly #graph = new NodeGraph();
@@ -69,21 +69,21 @@ export class NodeAuthorizer implements Authorizer, RuleResolver {
 
 // Populates the node authorizer's graph from the watch caches and keeps it up to date.
 
-type GraphUpdater = (graph: NodeGraph, path: string, object: KubeObject | undefined) => void;
+type GraphUpdater = (graph: NodeGraph, change: InformerEvent) => void;
 
 /** Returns the handler for a resource that names its node in `spec.nodeName`. */
 const nodeNameUpdater =
   (plural: string): GraphUpdater =>
-  (graph, path, object) => {
-    graph.setNodeScopedObject(`${plural}/${path}`, object);
+  (graph, { path, after }) => {
+    graph.setNodeScopedObject(`${plural}/${path}`, after?.read());
   };
 
 const updaters: Readonly<Record<string, GraphUpdater>> = {
-  pods: (graph, path, pod) => {
-    graph.setPod(path, pod);
+  pods: (graph, { path, after }) => {
+    graph.setPod(path, after?.readMembers(readPodMembers));
   },
-  persistentvolumes: (graph, path, volume) => {
-    graph.setVolume(path, volume);
+  persistentvolumes: (graph, { path, after }) => {
+    graph.setVolume(path, after?.read());
   },
   'volumeattachments.storage.k8s.io': nodeNameUpdater('volumeattachments'),
   'resourceslices.resource.k8s.io': nodeNameUpdater('resourceslices'),
@@ -93,8 +93,8 @@ const updaters: Readonly<Record<string, GraphUpdater>> = {
 async function populateNodeGraph(graph: NodeGraph, deps: AuthorizerInformerDeps): Promise<void> {
   const syncs = Object.entries(updaters).map(([kind, update]) => {
     const [plural = '', ...group] = kind.split('.');
-    return watchResource(deps, group.join('.'), plural, ({ path, after }) => {
-      update(graph, path, after?.read());
+    return watchResource(deps, group.join('.'), plural, (change) => {
+      update(graph, change);
     });
   });
   await Promise.all(syncs);

@@ -6,8 +6,9 @@
 //
 // An update costs time proportional to the object's references. A query reads a few maps.
 import { mirrorAnnotation } from '../../../kinds/core/pod/annotations.js';
-import { visitPodReferences } from '../../../kinds/core/pod/references.js';
+import { podReferenceMembers, visitPodReferences } from '../../../kinds/core/pod/references.js';
 import { getObject, getString } from '../../../apimachinery/field-accessors.js';
+import { createMemberReader } from '../../../apimachinery/json/member-reader.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { RefCountedEdges } from './ref-counted-edges.js';
 import { secretsOfVolume } from './volume-secrets.js';
@@ -23,6 +24,13 @@ interface BoundVolume {
   readonly claim: string;
   readonly secrets: readonly string[];
 }
+
+/** Reads what `setPod` needs. After a restart, no node is served until all Pods have been read. */
+export const readPodMembers = createMemberReader({
+  ...podReferenceMembers,
+  metadata: { ...podReferenceMembers.metadata, namespace: 'value', annotations: 'keys' },
+  spec: { ...podReferenceMembers.spec, nodeName: 'value' },
+});
 
 export class NodeGraph {
   /** Keyed by `namespace/name`. */

@@ -1,6 +1,7 @@
 // Enumerates the objects that a Pod references in its namespace. A kubelet needs exactly these to
 // run the Pod.
 import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
+import type { MemberSelection } from '../../../apimachinery/json/member-reader.js';
 import {
   isJsonObject,
   type JsonObject,
@@ -16,6 +17,23 @@ export type PodReferenceResource =
 
 /** A callback avoids allocating per reference, because a Pod can have thousands. */
 export type PodReferenceVisitor = (plural: PodReferenceResource, name: string) => void;
+
+const containerMembers: MemberSelection = { envFrom: 'value', env: { valueFrom: 'value' } };
+
+/** The members of a Pod that `visitPodReferences` reads. */
+export const podReferenceMembers = {
+  metadata: { name: 'value' },
+  spec: {
+    serviceAccountName: 'value',
+    imagePullSecrets: 'value',
+    initContainers: containerMembers,
+    containers: containerMembers,
+    ephemeralContainers: containerMembers,
+    volumes: 'value',
+    resourceClaims: 'value',
+  },
+  status: { resourceClaimStatuses: 'value', extendedResourceClaimStatus: 'value' },
+} as const satisfies MemberSelection;
 
 /** Calls `visit` for each reference. The same object may be visited more than once. */
 export function visitPodReferences(pod: KubeObject, visit: PodReferenceVisitor): void {
