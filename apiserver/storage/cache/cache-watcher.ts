@@ -33,6 +33,7 @@ import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import type { Replay } from '../store-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { Equality } from './attribute.js';
+import type { BookmarkSchedule } from './bookmark-schedule.js';
 import {
   createWatchEvent,
   type Change,
@@ -42,12 +43,10 @@ import {
 import {
   sparseBytesOf,
   type CacheEntry,
-  type Stop,
   type WatchFrameEvent,
   type WatchSink,
 } from './watch-cache-types.js';
 import { tooOldVersion } from './version-errors.js';
-import type { Clock } from '../../../runtime/clock.js';
 import type { Tracer } from '../../../store/index.js';
 import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
@@ -69,7 +68,7 @@ export interface CacheWatcherOptions extends WatchFilter {
 
 /** The parts of the watch cache that a watcher uses. */
 export interface CacheWatcherSource {
-  readonly clock: Clock;
+  readonly bookmarkSchedule: BookmarkSchedule;
   readonly trace: Tracer;
   /** Everything up to this revision is in the history, and has been offered to live watchers. */
   readonly revision: number;
@@ -85,7 +84,7 @@ export interface CacheWatcherSource {
 const maxBatchBytes = 64 * 1024;
 /** A queued watcher processes changes of about this size at once, in `Change.readBytes`. */
 const maxPostponedReadBytes = 1024 * 1024;
-const bookmarkIntervalMs = 60_000;
+const bookmarkIntervalSeconds = 60;
 const lastBookmarkBeforeMs = 2_000;
 
 export class CacheWatcher {
@@ -96,7 +95,6 @@ export class CacheWatcher {
   readonly #cache: CacheWatcherSource;
   /** The cache starts another history when it loads again, in which `#position` has no meaning. */
   readonly #history: EventHistory;
-  readonly #isInScope: (path: string) => boolean;
   /** Cancels a replay. Few watchers need one, and aborting it costs more than the rest of `stop`. */
   #aborter: AbortController | undefined;
   #isStopped = false;
@@ -107,8 +105,9 @@ export class CacheWatcher {
   #cursor: WatchCursor = { revision: 0 };
   /** The history position of the next change to process. It is not updated while live. */
   #position = 0;
-  #cancelPeriodicBookmark: Stop | undefined;
-  #cancelLastBookmark: Stop | undefined;
+  /** The times of the next bookmark and of the last one, in the seconds of BookmarkSchedule. */
+  #bookmarkSecond = 0;
+  #lastBookmarkSecond: number | undefined;
 
   constructor(cache: CacheWatcherSource, options: CacheWatcherOptions, sink: WatchSink) {
     this.#cache = cache;
@@ -116,7 +115,6 @@ export class CacheWatcher {
     this.options = options;
     this.connection = sink.connection;
     this.#sink = sink;
-    this.#isInScope = watcherScope(cache.isNamespaced, options);
   }
 
   /** The request ID, if any. */
@@ -218,6 +216,12 @@ export class CacheWatcher {
     return readBytes;
   }
 
+  onBookmarkDue(): void {
+    this.#sendBookmark();
+    const second = this.#bookmarkSecond;
+    if (!this.isStopped && second !== this.#lastBookmarkSecond) this.#scheduleBookmarkAfter(second);
+  }
+
   /** Ends the watch from the server side and notifies the client. */
   end(): void {
     if (this.isStopped) return;
@@ -238,8 +242,7 @@ export class CacheWatcher {
     this.#isQueued = false;
     this.#isStopped = true;
     this.#aborter?.abort();
-    this.#cancelPeriodicBookmark?.();
-    this.#cancelLastBookmark?.();
+    this.#cache.bookmarkSchedule.delete(this.#bookmarkSecond, this);
     this.#cache.detach(this);
   }
 
@@ -284,7 +287,10 @@ export class CacheWatcher {
   }
 
   #eventFor(change: Change): WatchFrameEvent | undefined {
-    return this.#isInScope(change.path) ? change.eventFor(this.options.selects) : undefined;
+    const { options } = this;
+    return isInScope(change.path, options, this.#cache.isNamespaced)
+      ? change.eventFor(options.selects)
+      : undefined;
   }
 
   #onCaughtUp(): void {
@@ -395,21 +401,18 @@ export class CacheWatcher {
   }
 
   #scheduleBookmarks(): void {
-    if (!this.options.bookmarks) return;
-    const { clock } = this.#cache;
-    const repeat = (): void => {
-      this.#cancelPeriodicBookmark = clock.after(bookmarkIntervalMs, () => {
-        this.#sendBookmark();
-        if (!this.isStopped) repeat();
-      });
-    };
-    repeat();
-    const { timeoutMs } = this.options;
-    if (timeoutMs !== undefined && timeoutMs > lastBookmarkBeforeMs) {
-      this.#cancelLastBookmark = clock.after(timeoutMs - lastBookmarkBeforeMs, () => {
-        this.#sendBookmark();
-      });
-    }
+    const { bookmarks, timeoutMs = 0 } = this.options;
+    if (!bookmarks) return;
+    const { bookmarkSchedule } = this.#cache;
+    if (timeoutMs > lastBookmarkBeforeMs)
+      this.#lastBookmarkSecond = bookmarkSchedule.secondAfter(timeoutMs - lastBookmarkBeforeMs);
+    this.#scheduleBookmarkAfter(bookmarkSchedule.secondAfter(0));
+  }
+
+  #scheduleBookmarkAfter(second: number): void {
+    const periodic = second + bookmarkIntervalSeconds;
+    this.#bookmarkSecond = Math.min(periodic, this.#lastBookmarkSecond ?? periodic);
+    this.#cache.bookmarkSchedule.add(this.#bookmarkSecond, this);
   }
 
   /** Only sent while live, because a bookmark promises that all earlier events were sent. */
@@ -424,12 +427,9 @@ export class CacheWatcher {
 export const createErrorEvent = (status: object): WatchFrameEvent =>
   createWatchEvent('ERROR', { bytes: Buffer.from(JSON.stringify(status)) });
 
-/** Returns a predicate for the paths in a filter's scope, matching WatcherIndex. */
-function watcherScope(isNamespaced: boolean, filter: WatchFilter): (path: string) => boolean {
-  const { namespace, name } = filter;
-  if (!isNamespaced) return name === undefined ? () => true : (path) => path === name;
-  if (namespace === undefined) return () => true;
-  if (name !== undefined) return (path) => path === `${namespace}/${name}`;
-  const prefix = `${namespace}/`;
-  return (path) => path.startsWith(prefix);
+/** The scopes are those of WatcherIndex. */
+function isInScope(path: string, { namespace, name }: WatchFilter, isNamespaced: boolean): boolean {
+  if (!isNamespaced) return name === undefined || path === name;
+  if (namespace === undefined) return true;
+  return name === undefined ? path.startsWith(`${namespace}/`) : path === `${namespace}/${name}`;
 }

@@ -2,6 +2,7 @@
 import { SharedReplay } from '../shared-replay.js';
 import type { Codec } from '../codec.js';
 import { replayFromStore, type Replay } from '../store-replay.js';
+import { BookmarkSchedule } from './bookmark-schedule.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
 import { Change, createWatchEvent, EventHistory } from './event-history.js';
@@ -41,14 +42,17 @@ export class WatcherSet implements CacheWatcherSource {
   readonly #sharedReplay: SharedReplay | undefined;
   readonly replay: Replay;
   readonly fanOut = new FanOut();
+  readonly bookmarkSchedule: BookmarkSchedule;
   history: EventHistory;
   /** A watch cannot resume from an earlier revision, although the store may have its changes. */
   oldestResumable = 0;
+  #lastBookmark: { readonly revision: number; readonly event: WatchFrameEvent } | undefined;
 
   constructor(cache: WatchedCache, reader: EntryReader, limits: CacheLimits) {
     this.#cache = cache;
     this.#limits = limits;
     this.#watchers = new WatcherIndex(cache.kind.isNamespaced);
+    this.bookmarkSchedule = new BookmarkSchedule(cache.clock);
     // On a historical store, earlier changes are replayed from the store.
     const { isHistorical, currentRevision = 0 } = cache.store;
     const start = isHistorical === true ? currentRevision : 0;
@@ -68,10 +72,6 @@ export class WatcherSet implements CacheWatcherSource {
 
   get trace(): Tracer {
     return this.#cache.trace;
-  }
-
-  get clock(): Clock {
-    return this.#cache.clock;
   }
 
   get revision(): number {
@@ -167,6 +167,13 @@ export class WatcherSet implements CacheWatcherSource {
   }
 
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent {
+    if (endsInitialEvents) return this.#createBookmark(revision, true);
+    if (this.#lastBookmark?.revision !== revision)
+      this.#lastBookmark = { revision, event: this.#createBookmark(revision, false) };
+    return this.#lastBookmark.event;
+  }
+
+  #createBookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent {
     const { kind, apiVersion } = this.#cache.kind.codec.form;
     const annotations = endsInitialEvents
       ? { annotations: { 'k8s.io/initial-events-end': 'true' } }

@@ -169,7 +169,7 @@ it.each([
   [{}, 0],
   [{ bookmarks: true }, 1],
   [{ bookmarks: true, timeoutMs: 2000 }, 1],
-  [{ bookmarks: true, timeoutMs: 2001 }, 2],
+  [{ bookmarks: true, timeoutMs: 2001 }, 1],
 ])('a watch with %j has %i timers until it stops', async (options, count) => {
   const widgets = await openWidgets();
   const sink = await watch(widgets, { type: 'now' }, options);
