@@ -123,7 +123,7 @@ export class RequestContext {
   timeoutMs: number | undefined;
   /** True once the request is authorized, so that any later rejection has another cause. */
   isAuthorized = false;
-  /** True if the request's connection or HTTP/2 stream is beyond --max-connections. */
+  /** True if the request's connection or HTTP/2 stream is beyond its limit. */
   isOverConnectionLimit = false;
   /** The request's APF state. Undefined until it reaches the APF filter. */
   ticket: Ticket | undefined;
@@ -240,6 +240,16 @@ export class RequestContext {
     if (this.hasReply) return;
     this.code = reply.code;
     this.#onReply?.(reply);
+    this.#onReply = undefined;
+    if (reply.type === 'stream') this.#shrink();
+  }
+
+  /** A large cluster has tens of thousands of open watches, which need little of their requests. */
+  #shrink(): void {
+    this.#query = undefined;
+    this.beginClientWait = undefined;
+    // An array that has grown by `push` has room for 17 items.
+    this.#onSettled = this.#onSettled?.slice();
   }
 
   onReply(task: (reply: Reply) => void): void {

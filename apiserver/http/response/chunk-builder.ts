@@ -11,17 +11,21 @@ const maxLengthBytes = 5;
 
 export class ChunkBuilder {
   #chunk = noBytes;
-  /** The first buffer is small, because large ones for short lists cause garbage collections. */
-  #minBytes = firstChunkBytes;
+  /** The size of the next buffer. */
+  #minBytes: number;
   #used = 0;
   readonly #reuseBuffer: boolean;
 
   /**
    * With `reuseBuffer`, a chunk from `take` is valid only until the next append. Touching fresh
    * memory costs more than copying into it.
+   *
+   * @param expectedBytes The total length. If that is unknown, the first buffer is small, because
+   * large ones for short lists cause garbage collections.
    */
-  constructor(reuseBuffer = false) {
+  constructor(reuseBuffer = false, expectedBytes = firstChunkBytes) {
     this.#reuseBuffer = reuseBuffer;
+    this.#minBytes = Math.min(expectedBytes + maxLengthBytes, chunkBytes);
   }
 
   /** True once there is enough data for one write. */

@@ -1,6 +1,7 @@
 // Builds a protobuf list from ListMeta and the encoded entries. The message starts with its length,
 // so all entries are encoded, a few milliseconds at a time, before the first byte is sent. Entries
 // that the cache has not kept are encoded again.
+import assert from 'node:assert/strict';
 import type { Clock } from '../../../runtime/clock.js';
 import { sparseBytesOf, type ListPage } from '../../storage/cache/watch-cache-types.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
@@ -31,12 +32,16 @@ export async function protobufListReply(list: ProtobufList, clock: Clock): Promi
   const messageBytes = sizeOfField(metadata.length) + sizeBytes;
   const envelope = envelopeOf(apiVersion, kind, messageBytes);
   const length = envelope.head.length + messageBytes + envelope.tail.length;
-  const chunks = (reuseBuffer: boolean): Iterable<Uint8Array> =>
-    encodeChunks({ items, entries }, envelope, [fields, metadata], new ChunkBuilder(reuseBuffer));
+  const chunks = (reuseBuffer: boolean): Iterable<Uint8Array> => {
+    const builder = new ChunkBuilder(reuseBuffer, length);
+    return encodeChunks({ items, entries }, envelope, [fields, metadata], builder);
+  };
   const base = { code: 200, contentType: protobufMediaType };
-  return length > maxSingleWriteBytes
-    ? { type: 'chunks', ...base, chunks: chunks(false), reusedChunks: chunks(true), length }
-    : { type: 'bytes', ...base, body: Buffer.concat([...chunks(false)]) };
+  if (length > maxSingleWriteBytes)
+    return { type: 'chunks', ...base, chunks: chunks(false), reusedChunks: chunks(true), length };
+  const [body] = chunks(false);
+  assert(body?.length === length, 'a short list fits into one chunk');
+  return { type: 'bytes', ...base, body };
 }
 
 interface ListFields {

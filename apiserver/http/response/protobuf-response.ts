@@ -37,6 +37,7 @@ export class ProtobufRenderer {
     v1: new ProtobufCache(metadataEncoder('v1')),
     v1beta1: new ProtobufCache(metadataEncoder('v1beta1')),
   };
+  readonly #watchEncoders = new Map<string, WatchEncoder>();
 
   render(
     context: RequestContext,
@@ -66,34 +67,39 @@ export class ProtobufRenderer {
   }
 
   watchEncoder(media: MediaChoice): WatchEncoder {
-    const entries = this.#cacheFor(media);
     const cacheKey = media.as === undefined ? 'protobuf' : `protobuf/metadata/${media.version}`;
-    const buildFrame = (event: WatchFrameEvent, object: Encoded): Uint8Array => {
-      const frame = unpooled(protobufWatchFrame(event.type, object));
-      event.frames.set(cacheKey, frame);
-      return frame;
-    };
-    const write = (event: WatchFrameEvent): Uint8Array => {
-      const bytes = sparseBytesOf(event.object);
-      // An ERROR event carries a Status, even if PartialObjectMetadata was requested.
-      const encode = (): Encoded =>
-        event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes);
-      return event.frames.get(cacheKey) ?? buildFrame(event, encode());
-    };
-    const prepare = (event: WatchFrameEvent): Promise<unknown> | undefined =>
-      event.type === 'ERROR' ||
-      event.frames.has(cacheKey) ||
-      !entries.isExpensive(sparseBytesOf(event.object))
-        ? undefined
-        : entries
-            .getIncrementally(sparseBytesOf(event.object), event.object.decoded)
-            .then((object) => event.frames.get(cacheKey) ?? buildFrame(event, object));
-    return Object.assign(write, { prepare });
+    const encoder =
+      this.#watchEncoders.get(cacheKey) ?? createWatchEncoder(this.#cacheFor(media), cacheKey);
+    this.#watchEncoders.set(cacheKey, encoder);
+    return encoder;
   }
 
   #cacheFor({ as, version }: MediaChoice): ProtobufCache {
     return as === undefined ? this.#objects : this.#metadata[version];
   }
+}
+
+function createWatchEncoder(entries: ProtobufCache, cacheKey: string): WatchEncoder {
+  const buildFrame = (event: WatchFrameEvent, object: Encoded): Uint8Array => {
+    const frame = unpooled(protobufWatchFrame(event.type, object));
+    event.frames.set(cacheKey, frame);
+    return frame;
+  };
+  const write = (event: WatchFrameEvent): Uint8Array => {
+    const bytes = sparseBytesOf(event.object);
+    // An ERROR event carries a Status, even if PartialObjectMetadata was requested.
+    const encode = (): Encoded => (event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes));
+    return event.frames.get(cacheKey) ?? buildFrame(event, encode());
+  };
+  const prepare = (event: WatchFrameEvent): Promise<unknown> | undefined =>
+    event.type === 'ERROR' ||
+    event.frames.has(cacheKey) ||
+    !entries.isExpensive(sparseBytesOf(event.object))
+      ? undefined
+      : entries
+          .getIncrementally(sparseBytesOf(event.object), event.object.decoded)
+          .then((object) => event.frames.get(cacheKey) ?? buildFrame(event, object));
+  return Object.assign(write, { prepare });
 }
 
 /** Encodes a Status response, for success or failure. */

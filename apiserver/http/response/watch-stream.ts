@@ -61,6 +61,8 @@ class ResponseSink implements WatchSink, OpenWatch {
 
   constructor(context: RequestContext, output: Output, options: WatchStreamOptions) {
     this.id = context.auditId;
+    // Node.js builds a UUID from 20 strings, which V8 keeps apart until a character is read.
+    this.id.charCodeAt(0);
     this.connection = context.request.socket;
     this.#output = output;
     this.#options = options;

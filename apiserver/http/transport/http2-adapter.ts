@@ -3,7 +3,8 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
-import type { Writable } from 'node:stream';
+import { Duplex, type Writable } from 'node:stream';
+import { setImmediate } from 'node:timers';
 import type { HttpRequest, HttpResponse } from './types.js';
 
 export class Http2Request implements HttpRequest {
@@ -76,7 +77,7 @@ export class Http2Request implements HttpRequest {
   }
 }
 
-/** Turns the stream itself into a response by adding `writeHead` and `flushHeaders`. */
+/** Turns the stream itself into a response by adding `responseMethods`. */
 export const toHttpResponse = (stream: ServerHttp2Stream): HttpResponse =>
   Object.assign(stream, responseMethods);
 
@@ -98,7 +99,28 @@ const responseMethods = {
   flushHeaders(): void {
     // `writeHead` has already sent the headers.
   },
+  /**
+   * If the request had a body, Node.js destroys the stream while its last write is still pending, and
+   * constructs an error that it reports nowhere. Unless the socket
+   * is full, the write ends within one iteration.
+   */
+  destroy(this: ServerHttp2Stream, error?: Error): ServerHttp2Stream {
+    const destroyNow = (): void => {
+      Duplex.prototype.destroy.call(this, error);
+    };
+    if (!error && isSendingLastWrite(this)) setImmediate(() => setImmediate(destroyNow));
+    else destroyNow();
+    return this;
+  },
 };
+
+/** The streams of a destroyed session must be destroyed with it. */
+const isSendingLastWrite = (stream: ServerHttp2Stream): boolean =>
+  stream.closed &&
+  stream.rstCode === constants.NGHTTP2_NO_ERROR &&
+  stream.writableEnded &&
+  stream.writableLength > 0 &&
+  stream.session?.destroyed === false;
 
 function pseudoHeader(headers: IncomingHttpHeaders, name: string): string | undefined {
   const value = headers[name];
