@@ -7,6 +7,7 @@ import { readMemoryLimitBytes } from './container-memory.js';
 import { ContainerMonitor } from './container-monitor.js';
 import { fractionOf, type Usage } from './heap-level.js';
 import { heap } from './heap.js';
+import { tuneCollectorIfLarge } from './tune-collector.js';
 
 /** Below this share of a container, the room that a full one keeps free covers any fragmentation. */
 const avoidFragmentationAbove = 0.25;
@@ -57,6 +58,7 @@ function measureCloserLimit(v8: typeof V8, monitor: ContainerMonitor): Usage {
   const oldSpace = measureOldSpace(v8);
   const container = monitor.measure();
   heap.usedBytes = oldSpace.usedBytes;
+  tuneCollectorIfLarge(v8, oldSpace.usedBytes);
   heap.avoidsFragmentation =
     container !== undefined && container.usedBytes > avoidFragmentationAbove * container.limitBytes;
   return container && fractionOf(container) > fractionOf(oldSpace) ? container : oldSpace;
