@@ -32,6 +32,12 @@ export interface Case {
   readonly programs?: readonly string[];
   /** Additional flags for the server. */
   readonly flags?: readonly string[];
+  /** Additional flags for the store, which is etcd for the real server. */
+  readonly storeFlags?: readonly string[];
+  /** Additional flags for the builds of --against. */
+  readonly earlierBuildFlags?: readonly string[];
+  /** Keeps the ServiceAccount admission plugin, so the case must create the accounts of its Pods. */
+  readonly admitsServiceAccounts?: boolean;
   /** Runs this many API servers of each target on a real etcd, with the load spread over them. */
   readonly serversOnEtcd?: number;
   /** The store has three members. Each of frontdesk's serves the API; etcd's share one server. */

@@ -58,8 +58,12 @@ export function readCpuMs({ pid }: ChildProcess): number {
   return Math.max(threadsMs, (Number(fields[11]) + Number(fields[12])) * msPerClockTick);
 }
 
-export const readRssBytes = ({ pid }: ChildProcess): number =>
-  Number(/VmRSS:\s+(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) * 1024;
+function readStatusBytes({ pid }: ChildProcess, field: string): number {
+  const status = fs.readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) * 1024;
+}
+
+export const readRssBytes = (child: ChildProcess): number => readStatusBytes(child, 'VmRSS');
 
 export const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
@@ -92,7 +96,7 @@ export class Server {
   readonly client: Client;
   readonly clientsByPort: readonly Client[];
   readonly directory = fs.mkdtempSync(join(tmpdir(), 'frontdesk-bench-'));
-  /** The time from starting the first process until /readyz succeeded. */
+  /** The time from starting or restarting the first process until /readyz succeeded. */
   startMs = 0;
   readonly #caseName: string;
   readonly #serverProcesses: ChildProcess[] = [];
@@ -110,7 +114,7 @@ export class Server {
 
   /** Starts a server with an empty data directory and waits until it is ready. */
   static async start(target: Target, benchCase: Case): Promise<Server> {
-    const { name, flags = [], serversOnEtcd, isReplicated } = benchCase;
+    const { name, flags = [], storeFlags = [], serversOnEtcd, isReplicated } = benchCase;
     const usesEtcd = target.kind === 'real' || serversOnEtcd !== undefined;
     const memberCount = isReplicated ? 3 : 1;
     const ports = await freePorts(usesEtcd ? (serversOnEtcd ?? 1) : memberCount);
@@ -122,11 +126,15 @@ export class Server {
       `--tls-cert-file=${server.writeFile('serving.crt', serving.certificate)}`,
       `--tls-private-key-file=${server.writeFile('serving.key', serving.key)}`,
       `--token-auth-file=${server.writeFile('tokens.csv', users)}`,
-      // Without a controller manager, kube-apiserver has no default ServiceAccount for Pods.
-      '--disable-admission-plugins=ServiceAccount',
     ];
+    // Without a controller manager, kube-apiserver has no default ServiceAccount for Pods.
+    if (!benchCase.admitsServiceAccounts)
+      commonFlags.push('--disable-admission-plugins=ServiceAccount');
+    if (target.kind === 'frontdesk' && !target.isCurrentBuild)
+      commonFlags.push(...(benchCase.earlierBuildFlags ?? []));
     const startedMs = performance.now();
-    if (usesEtcd) commonFlags.push(`--etcd-servers=${await server.#startEtcd(memberCount)}`);
+    if (!usesEtcd) commonFlags.push(...storeFlags);
+    else commonFlags.push(`--etcd-servers=${await server.#startEtcd(memberCount, storeFlags)}`);
     const peerFlags = isReplicated && !usesEtcd ? await createPeerFlags(memberCount) : [];
     for (const [at, port] of ports.entries()) {
       target.launch(server, [
@@ -187,6 +195,11 @@ export class Server {
     return sum(this.#serverProcesses.map(readRssBytes));
   }
 
+  /** Unlike `rssBytes`, this leaves out mapped files, such as the database. */
+  anonymousBytes(): number {
+    return sum(this.#serverProcesses.map((child) => readStatusBytes(child, 'RssAnon')));
+  }
+
   /** Returns the disk space of the backend's file, which has the same name in frontdesk and etcd. */
   databaseBytes(): number {
     const paths = fs.readdirSync(this.directory, { recursive: true, encoding: 'utf8' });
@@ -219,16 +232,18 @@ export class Server {
 
   /** Stops the server's processes, including etcd, and starts them on their data. */
   async restart(): Promise<void> {
-    this.client.close();
+    for (const client of [this.client, ...this.clientsByPort]) client.close();
     const children = [...this.#serverProcesses];
     for (const child of children.toReversed()) {
       child.removeAllListeners('exit').kill('SIGTERM');
       await once(child, 'exit');
     }
     this.#serverProcesses.length = 0;
+    const startedMs = performance.now();
     for (const { spawnfile, spawnargs } of children)
       this.spawnServer(spawnfile, spawnargs.slice(1));
-    await waitUntilReady(new Client([this.port], ca.certificate));
+    await Promise.all(this.endpoints.map(({ port, ca }) => waitUntilReady(new Client([port], ca))));
+    this.startMs = performance.now() - startedMs;
   }
 
   /** Kills the processes, because their data is discarded anyway. */
@@ -240,7 +255,7 @@ export class Server {
   }
 
   /** Returns the client URLs, separated by commas. */
-  async #startEtcd(memberCount: number): Promise<string> {
+  async #startEtcd(memberCount: number, flags: readonly string[]): Promise<string> {
     const clientUrls = await freeUrls(memberCount);
     for (const [at, peerFlags] of (await createPeerFlags(memberCount)).entries()) {
       this.spawnServer('etcd', [
@@ -248,6 +263,7 @@ export class Server {
         `--listen-client-urls=${clientUrls[at]}`,
         `--advertise-client-urls=${clientUrls[at]}`,
         ...peerFlags,
+        ...flags,
       ]);
     }
     return clientUrls.join();

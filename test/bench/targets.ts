@@ -132,8 +132,10 @@ export function realServer(): Target | undefined {
     version: `kube-apiserver ${versionOf(apiserver)} with etcd ${versionOf(etcd)}`,
     launch(server, flags) {
       const keyPath = server.writeFile('service-account.key', signingKey);
+      // kube-apiserver joins the values of a repeated flag.
+      const hasModes = flags.some((flag) => flag.startsWith('--authorization-mode='));
       server.spawnServer(apiserver, [
-        '--authorization-mode=RBAC',
+        ...(hasModes ? [] : ['--authorization-mode=RBAC']),
         '--advertise-address=127.0.0.1',
         // The reconciler rejects a loopback address.
         '--endpoint-reconciler-type=none',

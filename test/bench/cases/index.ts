@@ -6,7 +6,8 @@ import { controllers } from './controllers.js';
 import { envtest } from './envtest.js';
 import { fanOut } from './fan-out.js';
 import { informer } from './informer.js';
-import { listScaling, listShapes, reconnect } from './large-cluster.js';
+import { largeClusterCases } from './large-cluster.js';
+import { listScaling, listShapes, reconnect } from './lists-and-watches.js';
 import { lsp } from './lsp.js';
 import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
 import { operator } from './operator.js';
@@ -39,6 +40,7 @@ export const cases: readonly Case[] = [
   listScaling,
   fanOut,
   reconnect,
+  ...largeClusterCases,
   informer,
   operator,
   envtest,
