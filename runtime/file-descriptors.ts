@@ -37,6 +37,12 @@ export function closeIfReserved(socket: Socket): boolean {
 export const isNearReserve = (socket: Socket): boolean =>
   descriptorOf(socket) >= firstReserved - spareDescriptors;
 
+/** Returns the descriptors in use at a connection's start, and how many clients can have in all. */
+export const descriptorUsageOf = (socket: Socket): { used: number; max: number } => ({
+  used: descriptorOf(socket),
+  max: firstReserved - spareDescriptors,
+});
+
 const descriptorOf = (socket: Socket): number => nativeHandleOf(socket)?.fd ?? -1;
 
 /** Reads the limit each time, because `prlimit` can change it. It is known only on Linux. */

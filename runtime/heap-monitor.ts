@@ -38,6 +38,11 @@ const shedWatchesTo = 0.6;
 const minWatchShare = 0.05;
 const watchCloseMs = 250;
 
+// Usage includes garbage, so it must stay above this fraction for a while to deserve a warning.
+const warnAbove = 0.6;
+const warnAfterMs = 60_000;
+const warningIntervalMs = 3_600_000;
+
 const pollIntervalMs = 100;
 const relaxedPollIntervalMs = 1_000;
 const relaxedBelow = 0.25;
@@ -49,7 +54,11 @@ const relaxedBelow = 0.25;
 const maxEagerLimitBytes = 512 * 2 ** 20;
 
 type HeapLog = (
-  message: 'heap is nearly full' | 'heap has space again' | 'watches were ended to free memory',
+  message:
+    | 'memory limit is near'
+    | 'heap is nearly full'
+    | 'heap has space again'
+    | 'watches were ended to free memory',
   fields: Readonly<Record<string, string>>,
 ) => void;
 
@@ -74,10 +83,14 @@ export class HeapMonitor {
   #level: HeapLevel = 'normal';
   /** The measurement with which the current poll began. */
   #polled: Usage;
+  /** The last time at which the usage was too low for a warning. */
+  #lowAtMs: number;
+  #warnedAtMs = -Infinity;
 
   constructor(deps: HeapMonitorDeps) {
     this.#deps = deps;
     this.#polled = deps.memory.measure();
+    this.#lowAtMs = deps.clock.monotonic();
   }
 
   async run(): Promise<never> {
@@ -112,12 +125,21 @@ export class HeapMonitor {
     // If everything fits, garbage included, no collection is needed.
     if (nextHeapLevel(this.#level, used) === 'normal') this.#setLevel('normal', usage);
     this.#deps.heap.isShort = used > shortAbove;
+    this.#warnIfNearLimit(usage);
     if (this.#level !== 'normal' || used > collectAbove) {
       reclaimMemory();
       return 'collecting';
     }
     this.#deps.watchBudget.raiseLimit((admitWatchesBelow - used) * usage.rangeBytes);
     return 'idle';
+  }
+
+  #warnIfNearLimit(usage: Usage): void {
+    const nowMs = this.#deps.clock.monotonic();
+    if (fractionOf(usage) <= warnAbove || this.#level !== 'normal') this.#lowAtMs = nowMs;
+    if (nowMs - this.#lowAtMs < warnAfterMs || nowMs - this.#warnedAtMs < warningIntervalMs) return;
+    this.#warnedAtMs = nowMs;
+    this.#deps.log('memory limit is near', logFields(usage));
   }
 
   async #collect(usage: Usage): Promise<'collected' | 'resized'> {

@@ -66,7 +66,7 @@ export interface Config {
   readonly inFlight: { readonly maxReadOnlyInFlight: number; readonly maxMutatingInFlight: number };
   /** Whether API Priority and Fairness (APF) is enabled. */
   readonly isApfEnabled: boolean;
-  readonly maxConnections: number;
+  readonly maxConnections: number | undefined;
   /** The stream limit per connection. 0 disables HTTP/2. */
   readonly maxHttp2Streams: number;
   readonly requestTimeoutMs: number;
@@ -315,7 +315,7 @@ const requestLimits = (values: Values) => ({
     maxMutatingInFlight: requireFlag(values, 'max-mutating-requests-inflight'),
   },
   isApfEnabled: requireFlag(values, 'enable-priority-and-fairness'),
-  maxConnections: requireFlag(values, 'max-connections'),
+  maxConnections: values['max-connections'],
   maxHttp2Streams: maxHttp2Streams(values),
   requestTimeoutMs: requireFlag(values, 'request-timeout'),
   watchTimeoutMinMs: requireFlag(values, 'min-request-timeout') * 1000,

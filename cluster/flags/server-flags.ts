@@ -135,8 +135,8 @@ export const flags = {
   },
   'max-connections': {
     value: 'COUNT',
-    default: '10000',
-    help: 'Maximum number of open connections, and of HTTP/2 streams. Beyond it, watches get 429, and a few more connections serve other requests.',
+    default: undefined,
+    help: 'Maximum number of open connections, and of HTTP/2 streams. Beyond it, watches get 429, and a few more connections serve other requests. Default: as many as memory allows, or 10000 inside another program.',
     parse: integerIn(1, 1_000_000),
   },
   'disable-http2-serving': {

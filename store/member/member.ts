@@ -38,7 +38,7 @@ import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
 import { Operations } from './operations.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
 import { reportTaskFailure } from './task-failure.js';
-import { reportNoSpaceAlarm } from './notices.js';
+import { reportSpace } from './notices.js';
 import { reportSettingDifferences } from './setting-differences.js';
 import type { Target } from './start/start-inputs.js';
 import { MembershipGuard } from './start/membership-guard.js';
@@ -118,7 +118,7 @@ export class Member implements MemberApi {
     // wait.
     await Promise.race([this.#becomeReady(), this.removed]);
     this.#scheduleSnapshots();
-    void reportNoSpaceAlarm(this.#deps, this.#stopping.signal);
+    void reportSpace(this.#deps, this.#stopping.signal);
     void syncHeapAlarm(this.#deps, this.#stopping.signal);
     void verifyDaily(this.#deps, this.#stopping.signal);
   }

@@ -1,9 +1,11 @@
 // Warnings for the operator that, unlike cluster events, also concern a member without peers.
 import { sleep, type Clock } from '../../runtime/clock.js';
+import { isNearLimit } from '../../runtime/near-limit.js';
 import type { BaseMemberDeps } from './member-deps.js';
 import type { MemberOptions } from './options.js';
 
 const pollIntervalMs = 1_000;
+const quotaWarningIntervalMs = 3_600_000;
 
 /** A write waits for several fsyncs, so clients notice this long before the disk counts as stalled. */
 const slowSyncMs = 500;
@@ -36,20 +38,29 @@ export class SlowSyncReporter {
   }
 }
 
-/** Reports each change of the NOSPACE alarm, and one that is active at the start. */
-export async function reportNoSpaceAlarm(
+/**
+ * Warns hourly while the store is near its quota. Also reports each change of the NOSPACE alarm, and
+ * one that is active at the start.
+ */
+export async function reportSpace(
   { options, machine, proposer, clock }: BaseMemberDeps,
   signal: AbortSignal,
 ): Promise<void> {
+  const { onNotice, quotaBytes } = options;
   let wasActive = false;
-  while (options.onNotice && !signal.aborted) {
+  let nextWarningMs = -Infinity;
+  while (onNotice && !signal.aborted) {
+    const { usedBytes } = proposer;
+    const fields = { usedBytes: String(usedBytes), 'quota-backend-bytes': String(quotaBytes) };
     const isActive = machine.hasAlarm('nospace');
     if (isActive !== wasActive)
-      options.onNotice(isActive ? 'NOSPACE alarm is active' : 'NOSPACE alarm has ended', {
-        usedBytes: String(proposer.usedBytes),
-        'quota-backend-bytes': String(options.quotaBytes),
-      });
+      onNotice(isActive ? 'NOSPACE alarm is active' : 'NOSPACE alarm has ended', fields);
     wasActive = isActive;
+    const isNear = !isActive && quotaBytes > 0 && isNearLimit(usedBytes, quotaBytes);
+    if (isNear && clock.monotonic() >= nextWarningMs) {
+      onNotice('store quota is near', fields);
+      nextWarningMs = clock.monotonic() + quotaWarningIntervalMs;
+    }
     await sleep(clock, pollIntervalMs, signal);
   }
 }

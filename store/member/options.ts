@@ -14,6 +14,7 @@ import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 import type { MemberStorage } from './member-storage.js';
 
 type MemberNotice =
+  | 'store quota is near'
   | 'NOSPACE alarm is active'
   | 'NOSPACE alarm has ended'
   | 'slow fdatasync'

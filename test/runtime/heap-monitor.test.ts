@@ -105,6 +105,18 @@ describe('HeapMonitor', () => {
     },
   );
 
+  it('warns once before the heap is full, but not because of garbage that is collected', async () => {
+    const { memory, clock, messages } = await startMonitor({ live: 50, garbage: 20 });
+    await clock.settle(59_000);
+    memory.garbage = 0;
+    await clock.settle(100);
+    memory.live = 61;
+    await clock.settle(59_000);
+    expect(messages).toEqual([]);
+    await clock.settle(120_000);
+    expect(messages).toEqual(['memory limit is near']);
+  });
+
   it('neither sheds watches nor rejects writes because of garbage', async () => {
     const { heap, messages } = await startMonitor({ live: 70, garbage: 25 }, 20);
     expect([heap.isFull, messages]).toEqual([false, []]);

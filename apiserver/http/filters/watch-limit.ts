@@ -14,6 +14,6 @@ export const tooManyWatches = (shortage: 'connections' | 'memory'): ApiError =>
 
 /** @throws ApiError 429. */
 export function checkWatchLimit({ isOverConnectionLimit }: RequestContext): void {
-  if (isOverConnectionLimit) throw tooManyWatches('connections');
   if (watchBudget.isExhausted) throw tooManyWatches('memory');
+  if (isOverConnectionLimit) throw tooManyWatches('connections');
 }

@@ -15,24 +15,19 @@ import type { Server } from 'node:https';
 import { setImmediate } from 'node:timers';
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../../../runtime/clock.js';
+import { isNearLimit } from '../../../runtime/near-limit.js';
 import { destroyOnReset } from '../../../runtime/net/http2-aborted-streams.js';
 import { maxHeaderCount } from './client-error.js';
+import type { ConnectionLimits } from './connection-limit.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Request, toHttpResponse } from './http2-adapter.js';
 import { bridgeSocket } from './socket-bridge.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 
-export interface Http2Limits {
+export interface Http2Limits extends Pick<ConnectionLimits, 'maxStreams' | 'onNear' | 'onReached'> {
   readonly maxStreamsPerConnection: number;
-  /**
-   * The limit across all connections, because a stream costs memory just as an HTTP/1.1 connection
-   * does. Beyond it, watches are refused, and `maxSpareStreams` are left for other requests.
-   */
-  readonly maxStreams: number;
-  /** Returns true for a connection that must close after its first request. */
+  /** Returns true for a connection that must close as soon as it has no request. */
   readonly isSpare: (socket: TLSSocket) => boolean;
-  /** Called for each stream beyond `maxStreams`. */
-  readonly onReached: () => void;
   readonly maxHeaderBytes: number;
   readonly idleTimeoutMs: number;
 }
@@ -49,6 +44,7 @@ export type RequestListener = (
   isOverStreamLimit?: boolean,
 ) => void;
 
+/** The streams beyond `maxStreams` that are left for requests other than watches. */
 const maxSpareStreams = 2_000;
 
 /** The flow-control windows for request bodies, per stream and per connection. */
@@ -70,6 +66,8 @@ const maxControlFrameBurst = 1_000;
 const maxControlFramesPerSecond = 33;
 /** How long a client may take to close the connection after GOAWAY. */
 const goAwayGraceMs = 1000;
+
+const ignore = (): void => undefined;
 
 interface Connection {
   readonly session: ServerHttp2Session;
@@ -118,6 +116,8 @@ export class Http2Connections {
     const session = performServerHandshake(bridgeSocket(socket), {
       ...keepsPaddedHeaders,
       maxSessionMemory: maxSessionMemoryMb,
+      // Each response has its own Audit-Id, so a table would hold 14 KiB of headers that never recur.
+      maxDeflateDynamicTableSize: 0,
       maxHeaderListPairs: maxHeaderCount,
       settings: {
         maxConcurrentStreams,
@@ -137,7 +137,7 @@ export class Http2Connections {
     this.#schedulePing(connection);
     this.#limitControlFrames(connection);
     // A protocol error has already closed the connection.
-    session.on('error', () => undefined);
+    session.on('error', ignore);
     const onStream = (
       stream: ServerHttp2Stream,
       headers: IncomingHttpHeaders,
@@ -160,11 +160,12 @@ export class Http2Connections {
     rawHeaders: readonly string[],
   ): void {
     // A client that disconnects mid-request is not a server error.
-    stream.on('error', () => undefined);
+    stream.on('error', ignore);
     if (stream.destroyed || stream.closed) return;
-    const { maxStreams, isSpare, onReached } = this.#limits;
+    const { maxStreams, isSpare, onNear, onReached } = this.#limits;
     const isOverLimit = this.#openStreams >= maxStreams;
-    if (isOverLimit) onReached();
+    if (isOverLimit) onReached?.();
+    else if (isNearLimit(this.#openStreams, maxStreams)) onNear?.('HTTP/2 streams', maxStreams);
     if (this.#openStreams >= maxStreams + maxSpareStreams) {
       stream.close(constants.NGHTTP2_REFUSED_STREAM);
       return;
@@ -172,7 +173,9 @@ export class Http2Connections {
     connection.cancelIdleTimer();
     connection.openStreams++;
     this.#openStreams++;
-    stream.once('close', () => {
+    stream.on('close', () => {
+      // Node.js 24 keeps a closed stream until a full garbage collection, but need not keep its request.
+      stream.removeAllListeners().on('error', ignore);
       connection.openStreams--;
       this.#openStreams--;
       if (connection.openStreams > 0) return;

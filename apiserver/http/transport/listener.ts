@@ -17,7 +17,7 @@ import type { KeyPair } from '../../pki/certificates.js';
 import { handleClientErrors, withHeaderLimit } from './client-error.js';
 import { RequestContext, type Handler } from '../request-context.js';
 import type { HttpResponse } from './types.js';
-import { ConnectionLimit } from './connection-limit.js';
+import { ConnectionLimit, type ConnectionLimits } from './connection-limit.js';
 import { Http2Connections, type RequestListener } from './http2.js';
 import { requestHeaderBytes } from '../request-headers.js';
 import { discardStaleTlsErrors } from './stale-tls-errors.js';
@@ -42,9 +42,7 @@ export interface ListenerConfig {
   readonly serving: KeyPair;
   /** The client CA certificates, in PEM. */
   readonly clientCas: readonly string[];
-  readonly maxConnections: number;
-  /** Called for each connection or HTTP/2 stream beyond `maxConnections`. */
-  readonly onConnectionLimit?: () => void;
+  readonly connectionLimits: ConnectionLimits;
   readonly requestTimeoutMs: number;
   /** 0 disables HTTP/2. */
   readonly maxHttp2Streams: number;
@@ -108,6 +106,7 @@ export class Listener {
     const requestGate = new RequestGate();
     const isSpare = (socket: Socket): boolean => connections.isSpare(socket);
     const begin: RequestListener = (request, response, isOverStreamLimit = false) => {
+      connections.onRequest(request.socket);
       requestGate.enter(request.socket, requestHeaderBytes(request), () => {
         // The client may have disconnected while queued, and its certificate is then unavailable.
         if (response.destroyed || request.socket.destroyed) return;
@@ -125,21 +124,20 @@ export class Listener {
     };
     server.on('request', withHeaderLimit(server, onHttp1Request));
     handleUpgrades(server, begin, config.isAggregated);
-    const { maxConnections, maxHttp2Streams, onConnectionLimit = () => undefined } = config;
+    const { connectionLimits, maxHttp2Streams } = config;
     if (maxHttp2Streams > 0) {
       const limits = {
+        ...connectionLimits,
         maxStreamsPerConnection: maxHttp2Streams,
-        maxStreams: maxConnections,
         maxHeaderBytes,
         idleTimeoutMs,
         isSpare,
-        onReached: onConnectionLimit,
       };
       listener.#http2 = new Http2Connections(limits, clock, begin);
       listener.#http2.attach(server);
     }
     // This must follow `attach`, which passes only HTTP/1.1 connections to earlier listeners.
-    const connections = new ConnectionLimit(server, maxConnections, onConnectionLimit);
+    const connections = new ConnectionLimit(server, connectionLimits, clock);
     discardStaleTlsErrors(server);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('connection', closeIfReserved);

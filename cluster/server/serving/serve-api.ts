@@ -16,6 +16,7 @@ import type { ApiListener } from '../server-host.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import { generatedKubeletClient } from '../certs/client-certificates.js';
 import { discloseCa } from '../certs/disclose-ca.js';
+import { chooseConnectionLimits } from './connection-limits.js';
 import { createFlowControl } from './flow-control.js';
 import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
 import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
@@ -47,12 +48,6 @@ const createFailureLog =
   ({ log }: ServerContext): FailureLog =>
   (message, error, { method, rawPath: path, auditId }) => {
     log(message, { method, path, auditId }, error);
-  };
-
-const logConnectionLimit =
-  ({ maxConnections }: Config, { log }: ServerContext) =>
-  (): void => {
-    log('connection limit reached', { 'max-connections': String(maxConnections) });
   };
 
 /** kube-apiserver listens on all addresses by default, so its flags often lack --bind-address. */
@@ -106,7 +101,7 @@ export async function serveApi(
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
   const listenOptions = {
     ...config,
-    onConnectionLimit: logConnectionLimit(config, context),
+    connectionLimits: chooseConnectionLimits(config, context),
     isAggregated: context.aggregator?.serves,
     serving: credentials.serving ?? pki.serving,
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { SlowSyncReporter } from '../../../store/member/notices.js';
+import { reportSpace, SlowSyncReporter } from '../../../store/member/notices.js';
 import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 
 it('a slow fsync is reported with its duration, at most once a minute', async () => {
@@ -14,4 +14,25 @@ it('a slow fsync is reported with its duration, at most once a minute', async ()
     ['slow fdatasync', { tookMs: '700', count: '1' }],
     ['slow fdatasync', { tookMs: '1200', count: '3' }],
   ]);
+});
+
+it('a store that is near its quota warns hourly, before its NOSPACE alarm', async () => {
+  const clock = new SteppedClock();
+  const notices = [];
+  const options = { quotaBytes: 1000, onNotice: (message) => notices.push(message) };
+  const proposer = { usedBytes: 800 };
+  const machine = { hasAlarm: () => proposer.usedBytes >= 1000 };
+  const stopping = new AbortController();
+  void reportSpace({ options, machine, proposer, clock }, stopping.signal);
+  await clock.settle(1000);
+  expect(notices).toEqual([]);
+  proposer.usedBytes = 801;
+  await clock.settle(5000);
+  expect(notices).toEqual(['store quota is near']);
+  clock.advance(3_600_000);
+  await clock.settle(1000);
+  proposer.usedBytes = 1000;
+  await clock.settle(1000);
+  stopping.abort();
+  expect(notices.slice(1)).toEqual(['store quota is near', 'NOSPACE alarm is active']);
 });

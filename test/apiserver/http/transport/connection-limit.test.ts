@@ -1,9 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { connect } from 'node:http2';
-import { expect, it } from '@jest/globals';
+import { Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it } from '@jest/globals';
+import { ConnectionLimit } from '../../../../apiserver/http/transport/connection-limit.js';
 import { startCluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/clients/api-client.js';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { until } from '../../../support/until.js';
 
@@ -67,4 +71,53 @@ it('at the limit of connections, a spare one serves a request but no watch, and 
   expect(await statusOf(spare, '/api/v1/namespaces')).toBe(200);
   await closed;
   expect(logged).toEqual(['connection limit reached']);
+});
+
+describe('ConnectionLimit', () => {
+  function create(limits) {
+    const [server, clock] = [new EventEmitter(), new SteppedClock()];
+    const limit = new ConnectionLimit(server, limits, clock);
+    const accept = (count) =>
+      Array.from({ length: count }, () => {
+        const socket = new Socket();
+        server.emit('secureConnection', socket);
+        return socket;
+      });
+    const countClosedAfter = async (ms, sockets) => {
+      clock.advance(ms);
+      await setImmediate();
+      return sockets.filter(({ destroyed }) => destroyed).length;
+    };
+    return { limit, accept, countClosedAfter };
+  }
+
+  it('warns before the limit, and closes only spare connections that send no request', async () => {
+    const events = [];
+    const { limit, accept, countClosedAfter } = create({
+      maxConnections: 20,
+      onNear: (...fields) => events.push(fields.join(' ')),
+      onReached: () => events.push('reached'),
+    });
+    const sockets = accept(22);
+    expect(events).toEqual([...Array(4).fill('connections 20'), 'reached', 'reached']);
+    limit.onRequest(sockets[20]);
+    expect(await countClosedAfter(2999, sockets)).toBe(0);
+    expect(await countClosedAfter(1, sockets)).toBe(1);
+    expect(sockets[21].destroyed).toBe(true);
+  });
+
+  it('treats many connections as spare while memory has run out, and keeps 100 new ones', async () => {
+    let isOutOfMemory = true;
+    const { limit, accept, countClosedAfter } = create({
+      maxConnections: 10_000,
+      isOutOfMemory: () => isOutOfMemory,
+    });
+    const [first] = accept(256);
+    expect(limit.isSpare(first)).toBe(false);
+    const further = accept(130);
+    expect(limit.isSpare(first)).toBe(true);
+    expect(await countClosedAfter(0, further)).toBe(30);
+    isOutOfMemory = false;
+    expect(limit.isSpare(first)).toBe(false);
+  });
 });

@@ -15,7 +15,7 @@ const config = {
   port: 0,
   serving: createCa('test', day),
   clientCas: [],
-  maxConnections: 10,
+  connectionLimits: { maxConnections: 10, maxStreams: 10 },
   requestTimeoutMs: 60_000,
   maxHttp2Streams: 10,
 };

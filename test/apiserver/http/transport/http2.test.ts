@@ -54,7 +54,7 @@ describe('idle sessions', () => {
     port: 0,
     serving,
     clientCas: [],
-    maxConnections: 10,
+    connectionLimits: { maxConnections: 10, maxStreams: 10 },
     requestTimeoutMs: 60_000,
     maxHttp2Streams: 10,
   };

@@ -1,6 +1,8 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectTcp, Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it } from '@jest/globals';
 import type { Output } from '../../../../apiserver/http/request-context.js';
@@ -15,7 +17,7 @@ const config = {
   port: 0,
   serving: createCa('test', { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 }),
   clientCas: [],
-  maxConnections: 10,
+  connectionLimits: { maxConnections: 10, maxStreams: 10 },
   requestTimeoutMs: 600_000,
   maxHttp2Streams: 10,
 };
@@ -52,6 +54,34 @@ it('ends an HTTP/2 watch when a write is the first to meet the reset connection'
 });
 
 describe('bridgeSocket', () => {
+  it('splits the first large writes of a connection, and sends every byte in order', async () => {
+    const writes = [];
+    const socket = new Duplex({
+      read: () => undefined,
+      writev(chunks, callback) {
+        writes.push(Buffer.concat(chunks.map(({ chunk }) => chunk)));
+        setImmediate(callback);
+      },
+    });
+    const bridge = bridgeSocket(socket);
+    const sent = [];
+    const send = async (sizes) => {
+      const frames = sizes.map((size) => randomBytes(size));
+      sent.push(Buffer.concat(frames));
+      const before = writes.length;
+      bridge.cork();
+      const written = frames.map((frame) => new Promise((resolve) => bridge.write(frame, resolve)));
+      bridge.uncork();
+      await Promise.all(written);
+      return writes.slice(before).map(({ length }) => length);
+    };
+    expect(await send([9, 15_991])).toEqual([16_000]);
+    expect(await send([9, 16_384, 9, 15_598, 100])).toEqual([16_000, 16_000, 100]);
+    expect(await send([9, 2 ** 20])).toEqual([9 + 2 ** 20]);
+    expect(await send([9, 16_384])).toEqual([16_393]);
+    expect(Buffer.concat(writes).equals(Buffer.concat(sent))).toBe(true);
+  });
+
   it.each(['end', 'close'])(
     'closes only a few bridges at once if many sockets %s',
     async (event) => {
