@@ -3,11 +3,11 @@
 import type * as V8 from 'node:v8';
 import { measureMemory } from 'node:vm';
 import type { Clock } from './clock.js';
+import { CollectorTuner } from './collector-tuner.js';
 import { readMemoryLimitBytes } from './container-memory.js';
 import { ContainerMonitor } from './container-monitor.js';
 import { fractionOf, type Usage } from './heap-level.js';
 import { heap } from './heap.js';
-import { tuneCollectorIfLarge } from './tune-collector.js';
 
 /** Below this share of a container, the room that a full one keeps free covers any fragmentation. */
 const avoidFragmentationAbove = 0.25;
@@ -34,6 +34,7 @@ export async function observeProcessMemory(clock: Clock): Promise<ProcessMemory>
     container.onCopy(bytes);
   };
   void container.run(clock);
+  const tuner = new CollectorTuner(v8);
 
   const collect = async (execution: 'eager' | 'default'): Promise<void> => {
     // Above 80%, V8 would abort as soon as four collections in a row take most of the time.
@@ -41,7 +42,11 @@ export async function observeProcessMemory(clock: Clock): Promise<ProcessMemory>
     await measureMemory({ execution });
   };
   return {
-    measure: () => measureCloserLimit(v8, container),
+    measure() {
+      const usage = measureCloserLimit(v8, container);
+      tuner.update(heap.usedBytes);
+      return usage;
+    },
     collectNow: () => collect('eager'),
     collectIncrementally() {
       const resized = new Promise<'resized'>((resolve) => {
@@ -58,7 +63,6 @@ function measureCloserLimit(v8: typeof V8, monitor: ContainerMonitor): Usage {
   const oldSpace = measureOldSpace(v8);
   const container = monitor.measure();
   heap.usedBytes = oldSpace.usedBytes;
-  tuneCollectorIfLarge(v8, oldSpace.usedBytes);
   heap.avoidsFragmentation =
     container !== undefined && container.usedBytes > avoidFragmentationAbove * container.limitBytes;
   return container && fractionOf(container) > fractionOf(oldSpace) ? container : oldSpace;

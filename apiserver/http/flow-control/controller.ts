@@ -50,7 +50,7 @@ interface Route {
 }
 
 /** The maximum number of flows (users or namespaces) cached per route. */
-const maxCachedFlows = 1000;
+const maxCachedFlows = 10_000;
 /**
  * Seats of requests that wait for webhooks count as free, up to this multiple of the mutating
  * limit.

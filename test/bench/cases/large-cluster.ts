@@ -67,7 +67,7 @@ async function measureList(load: Load, format: 'protobuf' | 'JSON'): Promise<Mea
 }
 
 async function countLeaderChanges({ target, clientsByPort }: Server): Promise<number> {
-  if (target.kind !== 'frontdesk') return NaN;
+  if (target.kind !== 'frontdesk') return 0;
   const name = 'etcd_server_leader_changes_seen_total';
   return sum(await Promise.all(clientsByPort.map((client) => client.getMetric(name))));
 }
@@ -85,7 +85,6 @@ async function measure(server: Server, layout: Layout, minutes: number): Promise
   const end: Measurement[] = [
     mebibytes('memory after those lists', server.anonymousBytes()),
     mebibytes('database', server.databaseBytes()),
-    { label: 'a member saw a new leader', value: changes, unit: 'times' },
     {
       label: 'failed requests, missed heartbeats and ended watches',
       value: sum([...load.failures.values()]),
@@ -93,6 +92,8 @@ async function measure(server: Server, layout: Layout, minutes: number): Promise
     },
     ...(await measureLoopDelay(server, 'since the controllers synced')),
   ];
+  if (server.target.kind === 'frontdesk')
+    end.push({ label: 'a member saw a new leader', value: changes, unit: 'times' });
   load.stop();
   for (const [description, count] of load.failures)
     console.error(`Warning: ${server.target.name} failed ${count} times: ${description}`);
