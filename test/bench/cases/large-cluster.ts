@@ -10,7 +10,7 @@ import { sum, type Server } from '../server.js';
 /** Each kubelet has renewed its Lease once after this time. */
 const settleMs = 10_000;
 
-const percentile99 = (values: readonly number[] = [0]): number =>
+const percentile99 = (values: readonly number[] = [NaN]): number =>
   values.toSorted((a, b) => a - b)[Math.ceil(values.length * 0.99) - 1]!;
 
 const seconds = (label: string, ms: number): Measurement => ({
@@ -32,9 +32,7 @@ async function timeMs(work: () => Promise<void>): Promise<number> {
 }
 
 async function measureStart(server: Server, load: Load): Promise<Measurement[]> {
-  await server.restart();
   const syncMs = server.startMs + (await timeMs(() => load.syncControllers()));
-  await measureLoopDelay(server, '');
   return [
     seconds('from the start until the controllers have synced', syncMs),
     seconds('until all Nodes have connected', await timeMs(() => load.connectNodes())),
@@ -46,10 +44,12 @@ async function measureSteady(server: Server, load: Load, minutes: number): Promi
   const cpuBeforeMs = server.cpuMs();
   await sleep(minutes * 60_000);
   const p99Of = (kind: Timed): number => percentile99(load.latencies.get(kind));
+  // A few Nodes may not report their status within a minute.
+  const writesP99 = writeKinds.filter((kind) => load.latencies.has(kind)).map(p99Of);
   const delayMs = median(load.latencies.get('event delay') ?? [NaN]);
   return [
     seconds('CPU time of a steady minute', (server.cpuMs() - cpuBeforeMs) / minutes),
-    seconds('p99 of the slowest kind of write', Math.max(...writeKinds.map(p99Of))),
+    seconds('p99 of the slowest kind of write', Math.max(p99Of('heartbeat'), ...writesP99)),
     seconds('p99 of small lists', p99Of('read')),
     { label: "median delay of an EndpointSlice's event", value: delayMs, unit: 'ms' },
     mebibytes('memory', server.anonymousBytes()),
@@ -74,13 +74,17 @@ async function countLeaderChanges({ target, clientsByPort }: Server): Promise<nu
 
 async function measure(server: Server, layout: Layout, minutes: number): Promise<Measurement[]> {
   const load = new Load(server, layout);
+  await server.restart();
+  // The first scrape starts the measurement of the event loop.
+  const changesBefore = await countLeaderChanges(server);
   const start = await measureStart(server, load);
   await sleep(settleMs);
-  const changesBefore = await countLeaderChanges(server);
   load.startChurn();
   const steady = await measureSteady(server, load, minutes);
   const lists = [...(await measureList(load, 'protobuf')), ...(await measureList(load, 'JSON'))];
   await sleep(settleMs);
+  // Each scrape resets the longest delay.
+  const loopDelay = await measureLoopDelay(server, 'after the start');
   const changes = (await countLeaderChanges(server)) - changesBefore;
   const end: Measurement[] = [
     mebibytes('memory after those lists', server.anonymousBytes()),
@@ -90,7 +94,7 @@ async function measure(server: Server, layout: Layout, minutes: number): Promise
       value: sum([...load.failures.values()]),
       unit: 'times',
     },
-    ...(await measureLoopDelay(server, 'since the controllers synced')),
+    ...loopDelay,
   ];
   if (server.target.kind === 'frontdesk')
     end.push({ label: 'a member saw a new leader', value: changes, unit: 'times' });

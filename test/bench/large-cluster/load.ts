@@ -33,6 +33,7 @@ export type Timed = (typeof writeKinds)[number] | 'read' | 'list of all Pods' | 
 const watchedConfigMaps = 5;
 /** The delay of events is recorded at one of this many nodes. */
 const nodesPerSample = 50;
+const maxInformerAttempts = 300;
 
 export class Load {
   /** The durations in milliseconds since the last `clear`. */
@@ -166,10 +167,11 @@ export class Load {
   /** Retries after a second, as an informer does. A watch that ends is not started again. */
   async #inform(client: ComponentClient, path: string, onData = (): void => {}): Promise<void> {
     const onEnded = (): void => this.#countFailure('ended watch');
-    while (!this.#isStopped) {
+    for (let attempt = 1; ; attempt++) {
       try {
         return await client.listAndWatch(path, { onData, onEnded });
       } catch (error) {
+        if (attempt >= maxInformerAttempts) throw error;
         this.#countFailure(`informer, status ${(error as ResponseError).status}`);
         await sleep(1000);
       }
