@@ -14,21 +14,23 @@ const growthPercent = 25;
 
 /** These versions of V8, from Node.js 24 to 26, are known to have the flags. */
 const versionsWithFlags = /^1[34]\./;
+const tunedFlags = /heap.growing.percent|external.memory.accounted/;
 
 export class CollectorTuner {
   readonly #v8: Pick<typeof V8, 'setFlagsFromString'>;
-  readonly #hasFlags: boolean;
+  readonly #isEnabled: boolean;
   #isLarge = false;
 
-  constructor(v8: Pick<typeof V8, 'setFlagsFromString'>, version = process.versions.v8) {
+  /** @param nodeFlags The flags of Node.js, which take precedence. */
+  constructor(v8: Pick<typeof V8, 'setFlagsFromString'>, nodeFlags: string, version: string) {
     this.#v8 = v8;
-    this.#hasFlags = versionsWithFlags.test(version);
+    this.#isEnabled = versionsWithFlags.test(version) && !tunedFlags.test(nodeFlags);
   }
 
   /** @param heapBytes The size of the old generation, including garbage. */
   update(heapBytes: number): void {
     const isLarge = heapBytes > (this.#isLarge ? smallBelowBytes : largeAboveBytes);
-    if (isLarge === this.#isLarge || !this.#hasFlags) return;
+    if (isLarge === this.#isLarge || !this.#isEnabled) return;
     this.#isLarge = isLarge;
     const prefix = isLarge ? '--' : '--no-';
     this.#v8.setFlagsFromString(`${prefix}external-memory-accounted-in-global-limit`);

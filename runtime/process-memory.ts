@@ -34,7 +34,7 @@ export async function observeProcessMemory(clock: Clock): Promise<ProcessMemory>
     container.onCopy(bytes);
   };
   void container.run(clock);
-  const tuner = new CollectorTuner(v8);
+  const tuner = new CollectorTuner(v8, nodeFlags, process.versions.v8);
 
   const collect = async (execution: 'eager' | 'default'): Promise<void> => {
     // Above 80%, V8 would abort as soon as four collections in a row take most of the time.

@@ -13,6 +13,10 @@ export class WatchBudget {
   #usedBytes = 0;
   #limitBytes = Infinity;
 
+  get count(): number {
+    return this.#watches.size;
+  }
+
   get usedBytes(): number {
     return this.#usedBytes;
   }

@@ -149,7 +149,14 @@ export class Codec {
   isSplicedOnRead(value: Uint8Array): boolean {
     const { pruneAndDefault, printMember } = this.form;
     const isVerbatim = pruneAndDefault === undefined && printMember === undefined;
-    return isVerbatim && this.#isSameForm && startsWith(value, this.#servedHead);
+    return isVerbatim && this.#canSplice(value);
+  }
+
+  #canSplice(value: Uint8Array): boolean {
+    const head = this.#servedHead;
+    // kube-apiserver ends its JSON with a newline, which must not get into a watch event.
+    const isCompact = value[head.length] !== closeBrace && value[value.length - 1] === closeBrace;
+    return this.#isSameForm && isCompact && startsWith(value, head);
   }
 
   /** A value in any other form than the served one is decoded, which adds the zero values. */
@@ -168,11 +175,8 @@ export class Codec {
 
   /** Like `toServedBytes`, for a value that needs no repair, such as one that was just encoded. */
   spliceResourceVersion(value: Uint8Array, revision: number): Uint8Array {
+    if (!this.#canSplice(value)) return this.print(this.decode(value, revision), revision);
     const head = this.#servedHead;
-    // kube-apiserver ends its JSON with a newline, which must not get into a watch event.
-    const isCompact = value[head.length] !== closeBrace && value[value.length - 1] === closeBrace;
-    if (!this.#isSameForm || !isCompact || !startsWith(value, head))
-      return this.print(this.decode(value, revision), revision);
     const version = `"resourceVersion":"${revision}",`;
     // Avoid Node's buffer pool, because these long-lived bytes would retain a whole slab.
     const length = value.length + version.length;

@@ -20,8 +20,8 @@ async function start(command) {
     Buffer.from(new RegExp(`${name}-data: (\\S+)`).exec(kubeconfig)[1], 'base64');
   const tls = { ca: pem('authority'), cert: pem('client-certificate'), key: pem('client-key') };
   const secureContext = createSecureContext(tls);
-  const connectHttp2 = () => {
-    const session = connect(server.url, { secureContext }).on('error', () => undefined);
+  const connectHttp2 = (settings = {}) => {
+    const session = connect(server.url, { secureContext, settings }).on('error', () => undefined);
     onTestFinished(() => session.destroy());
     return session;
   };
@@ -33,23 +33,35 @@ async function start(command) {
 }
 
 /** Resolves with 0 if the stream is closed without a response. */
-const openWatch = (session) =>
+const request = (session, path) =>
   new Promise((resolve) => {
     session
-      .request({ ':path': `${configmaps}?watch=1&fieldSelector=metadata.name%3Dnone` })
+      .request({ ':path': path })
       .on('response', (headers) => resolve(headers[':status']))
       .on('error', () => undefined)
       .on('close', () => resolve(0))
       .resume();
   });
 
-const openWatches = (session) => Promise.all(Array.from({ length: 250 }, () => openWatch(session)));
+const requestMany = (session, path) =>
+  Promise.all(Array.from({ length: 250 }, () => request(session, path)));
+
+const openWatches = (session) =>
+  requestMany(session, `${configmaps}?watch=1&fieldSelector=metadata.name%3Dnone`);
 
 describe('a server with default flags', () => {
   it('accepts more than 10,000 watches', async () => {
     const { connectHttp2 } = await start();
     for (let count = 0; count < 10_500; count += 250)
       expect(new Set(await openWatches(connectHttp2()))).toEqual(new Set([200]));
+  }, 120_000);
+
+  it('refuses streams once 12,000 responses are unread', async () => {
+    const { connectHttp2 } = await start();
+    const leaveUnread = () => requestMany(connectHttp2({ initialWindowSize: 0 }), '/version');
+    for (let count = 0; count < 12_000; count += 250)
+      expect(new Set(await leaveUnread())).toEqual(new Set([200]));
+    expect(new Set(await leaveUnread())).toEqual(new Set([0]));
   }, 120_000);
 
   it('answers a flood of watches with 429 if its heap is small, and still accepts writes', async () => {

@@ -1,9 +1,13 @@
 import { expect, it } from '@jest/globals';
 import { CollectorTuner } from '../../runtime/collector-tuner.js';
 
-function flagsAfter(version, sizesMiB) {
+function flagsAfter(version, sizesMiB, nodeFlags = '') {
   const flags = [];
-  const tuner = new CollectorTuner({ setFlagsFromString: (flag) => flags.push(flag) }, version);
+  const tuner = new CollectorTuner(
+    { setFlagsFromString: (flag) => flags.push(flag) },
+    nodeFlags,
+    version,
+  );
   for (const size of sizesMiB) tuner.update(size * 2 ** 20);
   return flags;
 }
@@ -23,4 +27,8 @@ it.each([
   ['a version of V8 without the flags is left alone', '12.4.254', [900], []],
 ])('%s', (_, version, sizesMiB, flags) => {
   expect(flagsAfter(version, sizesMiB)).toEqual(flags);
+});
+
+it('the flags of the operator are left alone', () => {
+  expect(flagsAfter('13.6.233', [900], '--heap-growing-percent=50')).toEqual([]);
 });

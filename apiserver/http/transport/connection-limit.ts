@@ -7,6 +7,8 @@ import type { Clock } from '../../../runtime/clock.js';
 import { descriptorUsageOf, isNearReserve } from '../../../runtime/file-descriptors.js';
 import { isNearLimit } from '../../../runtime/near-limit.js';
 
+export type LimitName = 'connections' | 'HTTP/2 streams' | 'open files' | 'memory';
+
 export interface ConnectionLimits {
   readonly maxConnections: number;
   /**
@@ -14,12 +16,14 @@ export interface ConnectionLimits {
    * more streams are left for other requests.
    */
   readonly maxStreams: number;
-  /** While this returns true, connections close after their requests, as spare ones do. */
+  /** Returns the number of streams that do not count toward `maxStreams`. */
+  readonly countExemptStreams?: () => number;
+  /** While this returns true, new connections are spare, and others close after their requests. */
   readonly isOutOfMemory?: () => boolean;
   /** Called for each connection or stream that is close to a limit. */
-  readonly onNear?: (limit: 'connections' | 'HTTP/2 streams' | 'open files', max: number) => void;
+  readonly onNear?: (limit: LimitName, max: number) => void;
   /** Called for each connection or stream beyond a limit. */
-  readonly onReached?: () => void;
+  readonly onReached?: (limit: LimitName) => void;
 }
 
 const maxSpareConnections = 100;
@@ -31,8 +35,9 @@ const spareIdleTimeoutMs = 3_000;
 export class ConnectionLimit {
   readonly #limits: ConnectionLimits;
   readonly #clock: Clock;
-  /** The value is false until the connection has sent a request. */
-  readonly #spare = new Map<Socket, boolean>();
+  readonly #spare = new Set<Socket>();
+  /** The spare connections that have not sent a request yet, oldest first. */
+  readonly #unused = new Set<Socket>();
   #openCount = 0;
 
   constructor(server: Server, limits: ConnectionLimits, clock: Clock) {
@@ -41,46 +46,65 @@ export class ConnectionLimit {
     const { maxConnections, onReached } = limits;
     const spareCount = Math.min(maxSpareConnections, Math.floor(maxConnections / 10));
     server.maxConnections = maxConnections + spareCount;
-    if (onReached) server.on('drop', onReached);
+    server.on('drop', () => onReached?.('connections'));
     const onClose = (): void => {
       this.#openCount--;
     };
     server.prependListener('secureConnection', (socket) => {
       // 'close' is emitted only once, and once() would keep a wrapper for each connection.
       socket.on('close', onClose);
-      const isOverLimit = ++this.#openCount > maxConnections || isNearReserve(socket);
-      if (isOverLimit || this.#isShedding()) this.#addSpare(socket);
-      else this.#warnIfNear(socket);
+      this.#openCount++;
+      const exceeded = this.#findExceededLimit(socket);
+      if (exceeded === undefined) this.#warnIfNear(socket);
+      else this.#addSpare(socket, exceeded);
     });
   }
 
-  /** Returns true if the connection must close as soon as it has no request. */
   isSpare(socket: Socket): boolean {
+    return this.#spare.has(socket);
+  }
+
+  /** Returns true if the connection must close as soon as it has no request. */
+  closesWhenIdle(socket: Socket): boolean {
     return this.#spare.has(socket) || this.#isShedding();
   }
 
   onRequest(socket: Socket): void {
-    if (this.#spare.has(socket)) this.#spare.set(socket, true);
+    this.#unused.delete(socket);
+  }
+
+  #findExceededLimit(socket: Socket): LimitName | undefined {
+    if (this.#openCount > this.#limits.maxConnections) return 'connections';
+    if (isNearReserve(socket)) return 'open files';
+    return this.#isShedding() ? 'memory' : undefined;
   }
 
   #isShedding(): boolean {
     return this.#openCount > minConnectionsToShed && this.#limits.isOutOfMemory?.() === true;
   }
 
-  #addSpare(socket: Socket): void {
-    this.#limits.onReached?.();
-    this.#spare.set(socket, false);
-    // The server's own limit does not apply if memory is what has run out.
-    const timeoutMs = this.#spare.size > maxSpareConnections ? 0 : spareIdleTimeoutMs;
-    const cancelTimer = this.#clock.after(timeoutMs, () => {
-      // A request that has arrived is read first, because the server itself may have been busy.
-      setImmediate(() => {
-        if (this.#spare.get(socket) === false) socket.destroy();
-      });
+  #addSpare(socket: Socket, exceeded: LimitName): void {
+    this.#limits.onReached?.(exceeded);
+    this.#spare.add(socket);
+    this.#unused.add(socket);
+    const cancelTimer = this.#clock.after(spareIdleTimeoutMs, () => {
+      this.#closeIfUnused(socket);
     });
     socket.once('close', () => {
       cancelTimer();
       this.#spare.delete(socket);
+      this.#unused.delete(socket);
+    });
+    // If memory is what has run out, the server itself drops no connection.
+    const excess = this.#spare.size - maxSpareConnections;
+    for (const oldest of [...this.#unused].slice(0, Math.max(0, excess)))
+      this.#closeIfUnused(oldest);
+  }
+
+  /** A request that has arrived is read first, because the server itself may have been busy. */
+  #closeIfUnused(socket: Socket): void {
+    setImmediate(() => {
+      if (this.#unused.has(socket)) socket.destroy();
     });
   }
 

@@ -100,9 +100,8 @@ const responseMethods = {
     // `writeHead` has already sent the headers.
   },
   /**
-   * If the request had a body, Node.js destroys the stream while its last write is still pending, and
-   * constructs an error that it reports nowhere. Unless the socket
-   * is full, the write ends within one iteration.
+   * Delays the destruction by one iteration, in which the last write usually ends. If the request had
+   * a body, Node.js would destroy the stream first, and construct an error that it reports nowhere.
    */
   destroy(this: ServerHttp2Stream, error?: Error): ServerHttp2Stream {
     const destroyNow = (): void => {

@@ -24,10 +24,10 @@ import { Http2Request, toHttpResponse } from './http2-adapter.js';
 import { bridgeSocket } from './socket-bridge.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 
-export interface Http2Limits extends Pick<ConnectionLimits, 'maxStreams' | 'onNear' | 'onReached'> {
+export interface Http2Limits extends ConnectionLimits {
   readonly maxStreamsPerConnection: number;
   /** Returns true for a connection that must close as soon as it has no request. */
-  readonly isSpare: (socket: TLSSocket) => boolean;
+  readonly closesWhenIdle: (socket: TLSSocket) => boolean;
   readonly maxHeaderBytes: number;
   readonly idleTimeoutMs: number;
 }
@@ -162,11 +162,12 @@ export class Http2Connections {
     // A client that disconnects mid-request is not a server error.
     stream.on('error', ignore);
     if (stream.destroyed || stream.closed) return;
-    const { maxStreams, isSpare, onNear, onReached } = this.#limits;
-    const isOverLimit = this.#openStreams >= maxStreams;
-    if (isOverLimit) onReached?.();
-    else if (isNearLimit(this.#openStreams, maxStreams)) onNear?.('HTTP/2 streams', maxStreams);
-    if (this.#openStreams >= maxStreams + maxSpareStreams) {
+    const { maxStreams, countExemptStreams, closesWhenIdle, onNear, onReached } = this.#limits;
+    const streamCount = this.#openStreams - (countExemptStreams?.() ?? 0);
+    const isOverLimit = streamCount >= maxStreams;
+    if (isOverLimit) onReached?.('HTTP/2 streams');
+    else if (isNearLimit(streamCount, maxStreams)) onNear?.('HTTP/2 streams', maxStreams);
+    if (streamCount >= maxStreams + maxSpareStreams) {
       stream.close(constants.NGHTTP2_REFUSED_STREAM);
       return;
     }
@@ -179,7 +180,7 @@ export class Http2Connections {
       connection.openStreams--;
       this.#openStreams--;
       if (connection.openStreams > 0) return;
-      if (isSpare(connection.socket)) this.#closeGracefully(connection);
+      if (closesWhenIdle(connection.socket)) this.#closeGracefully(connection);
       else this.#startIdleTimer(connection);
     });
     destroyOnReset(stream);

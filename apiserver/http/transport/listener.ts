@@ -104,21 +104,21 @@ export class Listener {
     const server = createHttpsServer(config);
     const listener = new Listener(server, config, clock);
     const requestGate = new RequestGate();
-    const isSpare = (socket: Socket): boolean => connections.isSpare(socket);
+    const closesWhenIdle = (socket: Socket): boolean => connections.closesWhenIdle(socket);
     const begin: RequestListener = (request, response, isOverStreamLimit = false) => {
       connections.onRequest(request.socket);
       requestGate.enter(request.socket, requestHeaderBytes(request), () => {
         // The client may have disconnected while queued, and its certificate is then unavailable.
         if (response.destroyed || request.socket.destroyed) return;
         const context = new RequestContext(request, response, clock);
-        context.isOverConnectionLimit = isOverStreamLimit || isSpare(request.socket);
+        context.isOverConnectionLimit = isOverStreamLimit || connections.isSpare(request.socket);
         void listener.#serve(context, handler, failures);
       });
     };
     const onHttp1Request = (request: IncomingMessage, response: ServerResponse): void => {
       // A client that disconnects mid-request is not a server error.
       response.on('error', () => response.destroy());
-      if (!listener.#allowsKeepAlive || isSpare(request.socket))
+      if (!listener.#allowsKeepAlive || closesWhenIdle(request.socket))
         response.setHeader('Connection', 'close');
       begin(request, response);
     };
@@ -131,7 +131,7 @@ export class Listener {
         maxStreamsPerConnection: maxHttp2Streams,
         maxHeaderBytes,
         idleTimeoutMs,
-        isSpare,
+        closesWhenIdle,
       };
       listener.#http2 = new Http2Connections(limits, clock, begin);
       listener.#http2.attach(server);

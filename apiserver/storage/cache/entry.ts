@@ -1,6 +1,7 @@
 // One object in the watch cache. Its served bytes, labels and selectable fields are computed
-// lazily. The served bytes then replace the stored bytes. On a full heap, labels and fields are not
-// kept, because one list with a selector would add them for every object.
+// lazily, except where that would fragment the memory. The served bytes then replace the stored
+// bytes. On a full heap, labels and fields are not kept, because one list with a selector would add
+// them for every object.
 import { heap } from '../../../runtime/heap.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';

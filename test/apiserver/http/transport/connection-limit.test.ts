@@ -106,18 +106,20 @@ describe('ConnectionLimit', () => {
     expect(sockets[21].destroyed).toBe(true);
   });
 
-  it('treats many connections as spare while memory has run out, and keeps 100 new ones', async () => {
+  it('sheds connections while memory has run out, but refuses watches only on new ones', async () => {
     let isOutOfMemory = true;
     const { limit, accept, countClosedAfter } = create({
       maxConnections: 10_000,
       isOutOfMemory: () => isOutOfMemory,
     });
     const [first] = accept(256);
-    expect(limit.isSpare(first)).toBe(false);
+    expect(limit.closesWhenIdle(first)).toBe(false);
     const further = accept(130);
-    expect(limit.isSpare(first)).toBe(true);
-    expect(await countClosedAfter(0, further)).toBe(30);
+    expect([limit.closesWhenIdle(first), limit.isSpare(first)]).toEqual([true, false]);
+    expect(limit.isSpare(further[129])).toBe(true);
+    expect(await countClosedAfter(0, further.slice(0, 30))).toBe(30);
+    expect(await countClosedAfter(0, further.slice(30))).toBe(0);
     isOutOfMemory = false;
-    expect(limit.isSpare(first)).toBe(false);
+    expect(limit.closesWhenIdle(first)).toBe(false);
   });
 });
