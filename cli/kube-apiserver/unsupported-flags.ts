@@ -32,7 +32,7 @@ const deprecatedValueFlags = `
 /** Each adds API versions or response headers, so a test that needs them fails. */
 const warnedSwitches = `emulation-forward-compatible runtime-config-emulation-forward-compatible`;
 const warnedValueFlags = `cors-allowed-origins strict-transport-security-directives`;
-const warnedHelp = 'Not implemented. It causes a warning.';
+const warnedHelp = 'Accepted and not used. It causes a warning.';
 
 const rejectedValueFlags = `
   etcd-servers-overrides tls-cipher-suites tls-sni-cert-key audit-webhook-config-file egress-selector-config-file

@@ -1,7 +1,7 @@
 // Validates --feature-gates for a release. The gates of apiserver/releases/gates.ts take effect, and
 // this file lists the others. Those that do not affect the API accept either value. Any other setting
-// is rejected if it would not have the effect that the user expects. A server only warns of it if
-// no test could pass wrongly as a result.
+// is rejected if it would not have the effect that the user expects. A server, unlike try and
+// validate, only warns of a setting that is safe to ignore.
 import { gates, isGateName, type Gate, type GateName } from '../../apiserver/releases/gates.js';
 import { defaultRelease, minorOf, Release } from '../../apiserver/releases/release.js';
 import { withUsageError } from '../../runtime/flag-parser.js';
@@ -66,7 +66,8 @@ const withoutEffect = namesOf(`
 /**
  * Gates with a fixed value here that a server accepts with the other value too. They concern other
  * components, internals or diagnostics, or they add a feature whose absence fails the request that
- * uses it. A gate that decides whether a field is stored or a request is denied does not belong here.
+ * uses it. A gate does not belong here if it decides whether a field is stored, a request is denied
+ * or a controller deletes an object. Some gates named after the kubelet also change authorization.
  */
 const safeToIgnore = namesOf(`
   APIResponseCompression APIServerIdentity APIServerTracing BtreeWatchCache CPUManager CPUManagerPolicyOptions
@@ -75,10 +76,9 @@ const safeToIgnore = namesOf(`
   DisableCloudProviders DisableKubeletCloudCredentialProviders DisableNodeKubeProxyVersion EfficientWatchResumption
   ExecProbeTimeout ExternalServiceAccountTokenSigner GitRepoVolumeDriver ImageMaximumGCAge InOrderInformers
   InTreePluginAWSUnregister InTreePluginAzureDiskUnregister InTreePluginAzureFileUnregister InTreePluginGCEUnregister
-  InTreePluginOpenStackUnregister InTreePluginPortworxUnregister InTreePluginRBDUnregister InTreePluginvSphereUnregister
-  KMSv1 KubeProxyDrainingTerminatingNodes KubeletCgroupDriverFromCRI KubeletFineGrainedAuthz KubeletPSI
-  KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletServiceAccountTokenForCredentialProviders
-  KubeletTracing LegacyServiceAccountTokenCleanUp LegacySidecarContainers LogarithmicScaleDown MemoryManager
+  InTreePluginOpenStackUnregister InTreePluginPortworxUnregister InTreePluginRBDUnregister
+  InTreePluginvSphereUnregister KMSv1 KubeProxyDrainingTerminatingNodes KubeletCgroupDriverFromCRI KubeletPSI
+  KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletTracing LegacySidecarContainers MemoryManager
   NFTablesProxyMode NewVolumeManagerReconstruction NodeLogQuery NodeSwap ResilientWatchCacheInitialization
   SchedulerQueueingHints SeparateTaintEvictionController SizeMemoryBackedVolumes StableLoadBalancerNodeSet
   StorageVersionAPI StorageVersionHash StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf

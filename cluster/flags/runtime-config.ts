@@ -35,6 +35,7 @@ function parseRuntimeConfig(text: string): readonly string[] {
   const items = list(text);
   for (const item of items) {
     const [name = '', value = 'true'] = item.split('=');
+    // The result is read later. This call only rejects a value that is not a boolean.
     boolean(value);
     checkVersion(name);
   }
@@ -86,7 +87,7 @@ export const runtimeConfigFlags = {
   ),
   'feature-gates': listFlag(
     featureGates,
-    'Feature gates as NAME=BOOL pairs, such as WatchList=false. A value that frontdesk cannot apply is an error, or a warning if no test could pass wrongly without it.',
+    'Feature gates as NAME=BOOL pairs, such as WatchList=false. A value that frontdesk cannot apply is an error. Except in try and validate, one that is safe to ignore causes only a warning.',
   ),
 } as const satisfies FlagTable;
 

@@ -287,3 +287,13 @@ it('a violated CEL rule is an error even if its message contains a variable', as
     stdout: expect.stringContaining(rule.message),
   });
 });
+
+it('rejects a gate that a server ignores with a warning, as the help of the flag says', async () => {
+  useFiles({ 'a.yaml': deployment });
+  expect(await validate('.', '--feature-gates=NodeSwap=false')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('NodeSwap cannot be disabled'),
+  });
+  const help = (await runCli(['help', 'try'])).stdout.replaceAll(/\s+/g, ' ');
+  expect(help).toContain('Except in try and validate');
+});
