@@ -52,11 +52,42 @@ const lenient = <T>(flag: Flag<T>, fallback: T): Flag<T> => ({
   },
 });
 
-/** As in kube-apiserver, 0 means no limit. It becomes the highest limit that frontdesk accepts. */
-const unlimitedAtZero = (flag: Flag<number>): Flag<number> => ({
+const highestInFlightLimit = 100_000;
+
+/** `resolveInFlightLimits` gives 0 its meaning. */
+const allowingZero = (flag: Flag<number>): Flag<number> => ({
   ...flag,
-  parse: (text) => flag.parse(text === '0' ? '100000' : text),
+  parse: (text) => (text === '0' ? 0 : flag.parse(text)),
 });
+
+/** As in kube-apiserver, APF adds the two limits, so 0 means no limit only without APF. */
+function resolveInFlightLimits({ inFlight, isApfEnabled }: Config): Config['inFlight'] {
+  const { maxReadOnlyInFlight, maxMutatingInFlight } = inFlight;
+  if (!isApfEnabled)
+    return {
+      maxReadOnlyInFlight: maxReadOnlyInFlight || highestInFlightLimit,
+      maxMutatingInFlight: maxMutatingInFlight || highestInFlightLimit,
+    };
+  if (maxReadOnlyInFlight + maxMutatingInFlight === 0)
+    throw new UsageError(
+      '--max-requests-inflight and --max-mutating-requests-inflight must add up to something positive',
+    );
+  return inFlight;
+}
+
+/** In kube-apiserver, an empty string is the default of these flags and of each that names a file. */
+const emptyByDefault =
+  /^(?:audit-log-path|emulated-version|tls-min-version|service-account-jwks-uri|oidc-(?:issuer-url|client-id))$/;
+
+/** Makes an empty value of those flags mean that the flag is not set. */
+const unsetIfEmpty = (table: FlagTable): FlagTable =>
+  Object.fromEntries(
+    Object.entries(table).map(([name, flag]) => {
+      if (flag.value !== 'FILE' && !emptyByDefault.test(name)) return [name, flag];
+      const parse = (text: string): unknown => (text === '' ? undefined : flag.parse(text));
+      return [name, { ...flag, parse }];
+    }),
+  );
 
 /** These plugins no longer exist, but suites for older releases still disable them. */
 const removedPlugins = ['PersistentVolumeLabel', 'PodSecurityPolicy', 'SecurityContextDeny'];
@@ -78,13 +109,13 @@ const garbageCollectorFlag: Flag<boolean> = {
   parse: boolean,
 };
 
-export const kubeApiserverFlags: FlagTable = {
+export const kubeApiserverFlags: FlagTable = unsetIfEmpty({
   ...unsupportedFlags,
   ...sharedFlags,
   'advertise-address': lenient(flags['advertise-address'], '0.0.0.0'),
   'shutdown-delay-duration': lenient(flags['shutdown-delay-duration'], 0),
-  'max-requests-inflight': unlimitedAtZero(flags['max-requests-inflight']),
-  'max-mutating-requests-inflight': unlimitedAtZero(flags['max-mutating-requests-inflight']),
+  'max-requests-inflight': allowingZero(flags['max-requests-inflight']),
+  'max-mutating-requests-inflight': allowingZero(flags['max-mutating-requests-inflight']),
   'disable-admission-plugins': disabledPluginsFlag,
   'enable-garbage-collector': lenient(garbageCollectorFlag, true),
   'emulated-version': {
@@ -95,7 +126,7 @@ export const kubeApiserverFlags: FlagTable = {
   },
   controllers: { ...flags.controllers, default: defaultControllers },
   'tracing-config-file': processFlags['tracing-config-file'],
-};
+});
 
 /** The only variables that are read, so that an unchanged test suite gets nodes, faults and a release. */
 const testVariables =
@@ -107,8 +138,7 @@ export function readConfig(
   env: NodeJS.ProcessEnv = {},
 ): Config & ProcessConfig {
   const variables = Object.entries(env).filter(([name]) => testVariables.test(name));
-  const args = withoutEmptyValues(argv);
-  const parse = (table: FlagTable) => parseArguments(table, args, Object.fromEntries(variables));
+  const parse = (table: FlagTable) => parseArguments(table, argv, Object.fromEntries(variables));
   const parsed = parse(kubeApiserverFlags);
   // Workloads on simulated nodes also need the garbage collector, ServiceAccounts and so on. The
   // arguments are then parsed again, with `*` as the default of --controllers.
@@ -128,22 +158,10 @@ export function readConfig(
   const ignoredFlags = Object.keys(warnedFlags).filter((name) => provided[name] !== undefined);
   return {
     ...config,
+    inFlight: resolveInFlightLimits(config),
     ignoredSettings: [...config.ignoredSettings, ...ignoredFlags.map((name) => `--${name}`)],
     ignoresPropagationPolicy: provided['enable-garbage-collector'] === false,
   };
-}
-
-/** In kube-apiserver, an empty string is the default of these flags and of each that names a file. */
-const emptyByDefault =
-  /^(?:audit-log-path|emulated-version|tls-min-version|service-account-jwks-uri|oidc-(?:issuer-url|client-id))$/;
-
-/** Drops each `--NAME=` that asks for the default, together with that flag's earlier values. */
-function withoutEmptyValues(argv: readonly string[]): readonly string[] {
-  return argv.reduce<string[]>((kept, arg) => {
-    const name = /^--([\w-]+)=$/.exec(arg)?.[1] ?? '';
-    const isDefault = kubeApiserverFlags[name]?.value === 'FILE' || emptyByDefault.test(name);
-    return isDefault ? kept.filter((earlier) => !earlier.startsWith(arg)) : [...kept, arg];
-  }, []);
 }
 
 /** The defaults of `serve` without --data-dir, so that files are written only where a flag says. */

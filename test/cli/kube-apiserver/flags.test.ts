@@ -1,6 +1,7 @@
 // Tests how `frontdesk kube-apiserver` handles upstream flags that it does not implement.
 import { expect, it } from '@jest/globals';
-import { readConfig } from '../../../cli/kube-apiserver/flags.js';
+import { kubeApiserverFlags, readConfig } from '../../../cli/kube-apiserver/flags.js';
+import { describeGroups } from '../../../cluster/flags/parser/help.js';
 
 it.each(['--tls-min-version=VersionTLS12', '--audit-log-mode=blocking', '--profiling=false'])(
   'accepts %s, which matches the built-in behavior',
@@ -70,7 +71,14 @@ it.each<[string, object]>([
   ['--cors-allowed-origins=.*', { ignoredSettings: ['--cors-allowed-origins'] }],
   ['--emulation-forward-compatible', { ignoredSettings: ['--emulation-forward-compatible'] }],
   ['--cloud-provider=external --default-watch-cache-size=0', { ignoredSettings: [] }],
-  ['--max-requests-inflight=0', { inFlight: { maxReadOnlyInFlight: 100_000 } }],
+  [
+    '--max-requests-inflight=0 --max-mutating-requests-inflight=10',
+    { inFlight: { maxReadOnlyInFlight: 0, maxMutatingInFlight: 10 } },
+  ],
+  [
+    '--max-requests-inflight=0 --max-mutating-requests-inflight=0 --enable-priority-and-fairness=false',
+    { inFlight: { maxReadOnlyInFlight: 100_000, maxMutatingInFlight: 100_000 } },
+  ],
   ['--token-auth-file=a --token-auth-file= --audit-log-path=', { tokenFile: undefined }],
   [
     '--disable-admission-plugins=PodSecurityPolicy --disable-admission-plugins=Priority',
@@ -79,4 +87,30 @@ it.each<[string, object]>([
 ])('starts with %s, as kube-apiserver does', (flags, config) => {
   const args = ['--etcd-servers=http://127.0.0.1:2379', ...flags.split(' ')];
   expect(readConfig(args)).toMatchObject(config);
+});
+
+it('rejects in-flight limits that leave APF no seat', () => {
+  const limits = ['--max-requests-inflight=0', '--max-mutating-requests-inflight=0'];
+  expect(() => readConfig(['--etcd-servers=http://127.0.0.1:2379', ...limits])).toThrow(
+    'must add up to something positive',
+  );
+});
+
+it.each([
+  [['--token-auth-file', 'a', '--token-auth-file='], []],
+  [['--token-auth-file=a', '--token-auth-file', ''], []],
+  [['--token-auth-file=', '--token-auth-file', 'a'], ['--token-auth-file=a']],
+  [['--audit-log-path', 'a', '--audit-log-path', ''], []],
+  [['--emulated-version', '1.31', '--emulated-version='], []],
+])('takes the last value of %j, which equals %j', (flags, equivalent) => {
+  const etcdServers = '--etcd-servers=http://127.0.0.1:2379';
+  expect(readConfig([etcdServers, ...flags])).toEqual(readConfig([etcdServers, ...equivalent]));
+});
+
+it('lists a flag that only causes a warning as ignored, and not as rejected', () => {
+  const [, ignored, rejected] = describeGroups(kubeApiserverFlags, 100).split(
+    /Accepted for compatibility and ignored:|Not implemented \(rejected if set\):/,
+  );
+  expect(ignored).toContain('--cors-allowed-origins');
+  expect(rejected).not.toContain('--cors-allowed-origins');
 });
