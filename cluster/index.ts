@@ -11,6 +11,7 @@ import { asClusterError, ClusterError } from './cluster-error.js';
 import { formatClusterEvent } from './server/raft-event-messages.js';
 import { KubeconfigFile } from './server/certs/kubeconfig-file.js';
 import { createLogger, type LogLine } from './server/logger.js';
+import { printWarning } from './server/print-warning.js';
 import type { ManifestSource } from './server/initial-objects/manifests.js';
 import { admin } from './server/serving/test-controls.js';
 import { debuggingConsole } from './server/serving/console.js';
@@ -111,7 +112,8 @@ export interface ClusterOptions extends FlagOptions {
   readonly console?: boolean | undefined;
   /**
    * Receives the server's log lines, and each distinct API warning once. `console.error` works as a
-   * value. Default: no logging, except that rules that never matched go to `console.warn`.
+   * value. Default: no logging, except that ignored settings and rules that never matched go to
+   * `console.warn`.
    */
   readonly log?: ((line: LogLine) => void) | undefined;
   /**
@@ -340,7 +342,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   checkOptions(options);
   const { crds = [], objects = [], log, clock = systemClock, random, signal, ...rest } = options;
   const { podBehavior, podBehaviorRules, console: hasConsole, ...flags } = rest;
-  const write = log ?? warnOfUnmatchedRule;
+  const write = log ?? printWarning;
   const logger = createLogger(write, clock);
   let server: RunningServer | undefined;
   try {
@@ -373,10 +375,6 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     signal?.throwIfAborted();
     throw asClusterError(error);
   }
-}
-
-function warnOfUnmatchedRule({ message, rule }: LogLine): void {
-  if (rule !== undefined) console.warn(`frontdesk: ${message}: ${rule}`);
 }
 
 function checkFailure(failure: Partial<TestFailure> | undefined): TestFailure {

@@ -69,7 +69,7 @@ export function warnOfUnservedVersions(
   const servedKeys = served.all().flatMap((it) => [versionOf(it), `${versionOf(it)}/${it.plural}`]);
   for (const [key = ''] of runtimeConfig.map((item) => item.split('='))) {
     const isResource = stableVersions.has(versionOfKey(key)) && key !== versionOfKey(key);
-    // A request for what is missing gets a 404, so no test can pass wrongly.
+    // A request for what is missing gets a 404, so a warning is enough.
     const mayBeMissing = isResource || isUnstableKey(key);
     if (
       mayBeMissing &&

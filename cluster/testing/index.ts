@@ -8,6 +8,7 @@ import {
   type TestFailure,
   type UnmatchedRule,
 } from '../index.js';
+import { printWarning } from '../server/print-warning.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.js';
 import { readReportDirectory, writeTestReport } from '../server/report-file.js';
 import { createWaits, withDiagnosis, type Wait } from '../test-controls/wait-for.js';
@@ -48,7 +49,7 @@ const startTimeoutMs = 120_000;
  *   });
  */
 export function testCluster(
-  { resetBetweenTests = true, log = printWarning, ...options }: TestClusterOptions = {},
+  { resetBetweenTests = true, log = printAllWarnings, ...options }: TestClusterOptions = {},
   framework: Framework = globalThis as Framework, // Safe because the hooks are checked below.
 ): TestCluster {
   const { beforeEach, beforeAll = framework.before, afterAll = framework.after } = framework;
@@ -114,9 +115,10 @@ function failOnUnmatchedRules(unmatched: readonly UnmatchedRule[] = []): void {
   throw new Error(`${[heading, ...rules].join('\n  ')}\n${hint}`);
 }
 
-/** Prints API warnings, which most clients discard, and rules that never matched. */
-function printWarning({ message, warning, rule }: LogLine): void {
-  if (rule !== undefined) console.warn(`frontdesk: ${message}: ${rule}`);
+/** Prints API warnings, which most clients discard, in addition to what `startCluster` prints. */
+function printAllWarnings(line: LogLine): void {
+  printWarning(line);
+  const { warning } = line;
   if (warning !== undefined) console.warn(warning);
 }
 

@@ -404,6 +404,7 @@ export const mayImport = {
   'cluster/testing': [
     'cluster/index',
     'cluster/server/keep-on-failure',
+    'cluster/server/print-warning',
     'cluster/server/report-file',
     'cluster/test-controls/wait-for',
     'cluster/test-controls/wait-types',

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { startCluster } from '../../cluster/index.js';
 import { ApiClient } from '../support/clients/api-client.js';
 import { onTestFinished } from '../support/cleanup.js';
@@ -289,5 +289,19 @@ it('a resource of --runtime-config that the release lacks is accepted, with a lo
   await cluster.stop();
   expect(lines.filter((line) => line.includes('are not served'))).toEqual([
     expect.stringContaining(resource),
+  ]);
+});
+
+it('without the log option, prints the gates and API versions that it ignores', async () => {
+  const warn = jest.spyOn(console, 'warn').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  const cluster = await startCluster({
+    featureGates: ['NodeSwap=false'],
+    runtimeConfig: ['resource.k8s.io/v1beta1=true'],
+  });
+  await cluster.stop();
+  expect(warn.mock.calls).toEqual([
+    ['frontdesk: settings are ignored: --feature-gates=NodeSwap=false'],
+    ['frontdesk: API versions of --runtime-config are not served: resource.k8s.io/v1beta1'],
   ]);
 });
