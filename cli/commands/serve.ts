@@ -1,6 +1,7 @@
 // `frontdesk serve` starts the server, prints the readiness line and shuts down gracefully on a
 // signal. A fatal error (disk failure, broken invariant, uncaught exception) is logged and exits
 // with code 1.
+import { once } from 'node:events';
 import {
   parseFlags,
   UsageError,
@@ -38,20 +39,20 @@ const spanFlushTimeoutMs = 1000;
 export const serve = (argv: readonly string[]): Promise<number> =>
   run(parseFlags(argv, process.env));
 
-/** `beforeReady` runs on the started server, before the readiness line is printed. */
+/**
+ * `beforeReady` runs on the started server, before the readiness line is printed. Its `stop` begins
+ * a graceful shutdown, and does not count as the first of two signals.
+ */
 export async function run(
   config: Config & ProcessConfig,
-  beforeReady?: (server: RunningServer, stopping: AbortSignal) => Promise<void>,
+  beforeReady?: (server: RunningServer, stopping: AbortSignal, stop: () => void) => Promise<void>,
   beforeMemoryStoreCloses?: ServerDeps['beforeMemoryStoreCloses'],
 ): Promise<number> {
   logUncaughtErrors();
   const { crds, objects } = config;
   const tracing = await loadTracingConfig(config);
-  const shutdown = new AbortController();
-  const shutdownRequested = waitForShutdownSignal(config.exitWith).then((cause) => {
-    logShutdownCause(cause);
-    shutdown.abort();
-  });
+  const shutdown = abortOnShutdownSignal(config);
+  const shutdownRequested = once(shutdown.signal, 'abort');
   // Fault injection is available to a parent with an IPC channel and to a console with control.
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
   const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
@@ -85,7 +86,8 @@ export async function run(
     config.console && (await server.openConsole(config.console).catch(stopAndRethrow));
   if (process.connected) connectToParent(server.link);
   const spans = tracing && (await startSpanExport(server, tracing).catch(stopAndRethrow));
-  await beforeReady?.(server, shutdown.signal).catch(stopAndRethrow);
+  const stop = shutdown.abort.bind(shutdown);
+  await beforeReady?.(server, shutdown.signal, stop).catch(stopAndRethrow);
   process.stdout.write(readyText[config.readyFormat](server, consoleServer?.newLink()));
   markStartupComplete();
   await Promise.race([
@@ -120,6 +122,15 @@ async function loadJoinTarget(
   if (config.joinKubeconfig === undefined) return undefined;
   const { createJoinTarget } = await import('./serve-join.js');
   return createJoinTarget(config, config.joinKubeconfig, signal);
+}
+
+function abortOnShutdownSignal({ exitWith }: Config & ProcessConfig): AbortController {
+  const shutdown = new AbortController();
+  void waitForShutdownSignal(exitWith).then((cause) => {
+    logShutdownCause(cause);
+    shutdown.abort();
+  });
+  return shutdown;
 }
 
 function logShutdownCause(cause: Awaited<ReturnType<typeof waitForShutdownSignal>>): void {

@@ -6,8 +6,16 @@ import { pipeline } from 'node:stream/promises';
 import type { EtcdConfig } from '../../cluster/flags/etcd-config.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { partSuffix, type Member } from '../../store/index.js';
-import { claimedMessage, claimPath, storeFileIn, storeFileState } from './embedded-store.js';
+import {
+  claimedMessage,
+  claimPath,
+  loopbackUrl,
+  memberPathIn,
+  storeFileIn,
+  storeFileState,
+} from './embedded-store.js';
 
+/** An etcd without a quorum accepts the connection, but does not respond. */
 const claimTimeoutMs = 10_000;
 
 export class StoreClaim {
@@ -22,11 +30,12 @@ export class StoreClaim {
 
   /**
    * Returns undefined unless the etcd is an unused placeholder. The server must then use it as an
-   * external etcd. That is safe after any failure, because a placeholder becomes a full etcd.
+   * external etcd. An unclaimed placeholder then becomes a full etcd. One that grants the claim only
+   * after the timeout, as on an overloaded machine, refuses the server, which then fails to start.
    * @throws UsageError if another API server has the data.
    */
   static async request({ endpoints }: EtcdConfig): Promise<StoreClaim | undefined> {
-    const [, host, port] = /^http:\/\/(127\.0\.0\.1|localhost):(\d+)$/.exec(endpoints.join()) ?? [];
+    const [, host, port] = loopbackUrl.exec(endpoints.join()) ?? [];
     if (host === undefined) return undefined;
     const connection = connect(Number(port), host);
     connection.write(`POST ${claimPath} HTTP/1.1\r\nHost: ${host}\r\nContent-Length: 0\r\n\r\n`);
@@ -62,7 +71,10 @@ export class StoreClaim {
 
   /** Lets the next API server start after this one has failed to. */
   async releaseIfUnused(): Promise<void> {
-    if (!this.#isUsed) await rm(storeFileIn(this.#dataDir), { force: true });
+    if (this.#isUsed) return;
+    // The store file goes last, because its absence permits the next claim.
+    await rm(memberPathIn(this.#dataDir), { force: true });
+    await rm(storeFileIn(this.#dataDir), { force: true });
   }
 }
 

@@ -4,8 +4,9 @@
 // keeps the data in its own memory. The store file in etcd's data directory is empty from the claim
 // on, and holds a snapshot once the API server has stopped. The next client makes the placeholder
 // start the full etcd from that snapshot. While the file is empty, clients get an error, because they
-// would otherwise find an empty store.
-import { statSync } from 'node:fs';
+// would otherwise find an empty store. For the same reason, `member` is a plain file from the claim
+// until the restore: any other etcd then fails to start on the directory.
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The scripts set this variable for both stand-ins. */
@@ -20,6 +21,16 @@ export const claimPath = '/frontdesk/claim-embedded-store';
 export const claimedMessage =
   'the data of this etcd is in the memory of a kube-apiserver that is running or was killed. ' +
   'To share it, run frontdesk envtest-assets without --embedded-store';
+
+/** Matches the URLs on which a placeholder listens, and captures the host and the port. */
+export const loopbackUrl = /^http:\/\/(127\.0\.0\.1|localhost):([1-9]\d*)$/;
+
+export const memberPathIn = (dataDir: string): string => join(dataDir, 'member');
+
+export function blockOtherEtcds(dataDir: string): void {
+  const note = 'Only the etcd of frontdesk envtest-assets can open the data of this directory.\n';
+  writeFileSync(memberPathIn(dataDir), note, { mode: 0o600 });
+}
 
 export const storeFileIn = (dataDir: string): string => join(dataDir, 'embedded-store.db');
 

@@ -3,13 +3,20 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
-import { join, resolve } from 'node:path';
-import { claimedMessage, claimPath, storeFileIn, storeFileState } from './embedded-store.js';
+import { resolve } from 'node:path';
+import {
+  blockOtherEtcds,
+  claimedMessage,
+  claimPath,
+  loopbackUrl,
+  memberPathIn,
+  storeFileIn,
+  storeFileState,
+} from './embedded-store.js';
 
 /** The flags that envtest passes by default. Any other one may need the full etcd. */
 const envtestFlag =
   /^--(?:advertise-client-urls|data-dir|listen-client-urls|listen-peer-urls|unsafe-no-fsync)=/;
-const loopbackUrl = /^http:\/\/(127\.0\.0\.1|localhost):([1-9]\d*)$/;
 const reconnectMs = 20;
 /** gRPC clients do not retry this status. */
 const failedPrecondition = 9;
@@ -72,7 +79,7 @@ function readSettings(
   const [, host, port] = loopbackUrl.exec(valueOf('--listen-client-urls=')) ?? [];
   const dataDir = valueOf('--data-dir=');
   if (host === undefined || dataDir === '') return undefined;
-  if (existsSync(join(dataDir, 'member')) || existsSync(storeFileIn(dataDir))) return undefined;
+  if (existsSync(memberPathIn(dataDir)) || existsSync(storeFileIn(dataDir))) return undefined;
   return { host, port: Number(port), dataDir: resolve(dataDir) };
 }
 
@@ -85,6 +92,7 @@ function respond(socket: Socket, firstBytes: Buffer, dataDir: string): boolean {
     socket.end(httpResponse('200 OK', { health: 'true', reason: '' }));
   } else if (state === 'absent' && isClaim) {
     writeFileSync(storeFileIn(dataDir), '', { mode: 0o600 });
+    blockOtherEtcds(dataDir);
     socket.write(httpResponse('200 OK', { dataDir }));
   } else if (state === 'claimed') {
     process.stderr.write(`etcd: refused a client: ${claimedMessage}\n`);

@@ -11,7 +11,7 @@ import { isStandalone } from '../process/own-command.js';
 
 const systemCertDir = '/etc/ssl/certs';
 
-/** V8's defaults suit a process that runs hot for long. A suite runs most code a few thousand times. */
+/** V8's defaults suit a long-running, busy process. A suite runs most code a few thousand times. */
 const v8Flags = [
   // Most startup allocations survive. With the default young generation, they cause a dozen garbage
   // collections that take 100 ms.

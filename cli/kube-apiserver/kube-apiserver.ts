@@ -37,7 +37,12 @@ async function runWithEmbeddedStore(
 ): Promise<number> {
   const { run } = await import('../commands/serve.js');
   const embeddedConfig = { ...config, etcd: undefined, inMemory: true };
-  const beforeReady = (_server: unknown, stopping: AbortSignal): Promise<void> => {
+  let failureCode: number | undefined;
+  const beforeReady = (
+    _server: unknown,
+    stopping: AbortSignal,
+    stop: () => void,
+  ): Promise<void> => {
     claim.markUsed();
     // A test of an etcd outage would pass wrongly if the server kept working.
     void claim.etcdStopped.then(() => {
@@ -45,12 +50,14 @@ async function runWithEmbeddedStore(
       logLine('stopping because etcd has stopped', {
         advice: 'to test an outage, run frontdesk envtest-assets without --embedded-store',
       });
-      process.kill(process.pid, 'SIGTERM');
+      failureCode = 1;
+      stop();
     });
     return Promise.resolve();
   };
   try {
-    return await run(embeddedConfig, beforeReady, (member) => claim.save(member));
+    const code = await run(embeddedConfig, beforeReady, (member) => claim.save(member));
+    return failureCode ?? code;
   } finally {
     await claim.releaseIfUnused();
   }

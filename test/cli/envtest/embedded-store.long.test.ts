@@ -2,12 +2,13 @@
 // that etcd does not have the data. None of them may find an empty store.
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { connectEtcd } from '../../../store/index.js';
@@ -104,7 +105,8 @@ async function readThroughGateway({ url }: Etcd): Promise<unknown> {
   return (await fetch(`${url}/v3/kv/range`, { method: 'POST', body })).json();
 }
 
-const hasOwnStore = ({ dataDir }: Etcd): boolean => existsSync(join(dataDir, 'member'));
+const hasOwnStore = ({ dataDir }: Etcd): boolean =>
+  statSync(join(dataDir, 'member'), { throwIfNoEntry: false })?.isDirectory() === true;
 
 async function writeAssets(...args: readonly string[]): Promise<string> {
   const command = [program, 'envtest-assets', ...args];
@@ -146,8 +148,20 @@ describe('while the API server has the data', () => {
     const server = await startApiServer(embedded, etcd);
     const created = await server.create();
     await etcd.stop();
-    await server.exited;
-    expect(server.stderr).toContain(advice);
+    expect([await server.exited, server.stderr]).toEqual([1, expect.stringContaining(advice)]);
+    const next = await startApiServer(plain, await startEtcd(plain, etcd.dataDir));
+    expect(await next.get()).toEqual(created);
+  });
+
+  it('saves the data if SIGTERM arrives while it stops because of etcd', async () => {
+    const etcd = await startEtcd(embedded);
+    const server = await startApiServer(embedded, etcd, '--shutdown-delay-duration=1500ms');
+    const created = await server.create();
+    await etcd.stop();
+    await until(() => server.stderr.includes(advice));
+    // Two signals within 500 ms would count as one.
+    await sleep(600);
+    expect(await server.stop()).toBe(1);
     const next = await startApiServer(plain, await startEtcd(plain, etcd.dataDir));
     expect(await next.get()).toEqual(created);
   });
@@ -193,12 +207,56 @@ describe('after the API server', () => {
   it('has failed to start, gives the store to the next one', async () => {
     const etcd = await startEtcd(embedded);
     const failed = await startApiServer(embedded, etcd, `--client-ca-file=${join(dir, 'absent')}`);
-    expect(await failed.exited).toBe(1);
+    expect([await failed.exited, await readdir(etcd.dataDir)]).toEqual([1, []]);
     const server = await startApiServer(embedded, etcd);
     expect([await server.create(), hasOwnStore(etcd)]).toMatchObject([
       { kind: 'ConfigMap' },
       false,
     ]);
+  });
+});
+
+describe('a data directory that outlives both stand-ins', () => {
+  async function saveStore() {
+    const etcd = await startEtcd(embedded);
+    const server = await startApiServer(embedded, etcd);
+    await server.create();
+    await server.stop();
+    await etcd.stop();
+    const { dataDir } = etcd;
+    return { dataDir, member: join(dataDir, 'member'), file: join(dataDir, 'embedded-store.db') };
+  }
+
+  it('has a file in the place of the directory that another etcd would create', async () => {
+    const { member } = await saveStore();
+    await expect(mkdir(join(member, 'snap'), { recursive: true })).rejects.toThrow('ENOTDIR');
+  });
+
+  it('keeps its data if a restore is interrupted before or after its rename', async () => {
+    const { dataDir, member, file } = await saveStore();
+    const snapshot = await readFile(file);
+    await rm(member);
+    await mkdir(join(dataDir, 'restored', 'member'), { recursive: true });
+    const first = await startEtcd(plain, dataDir);
+    expect(await readThroughGateway(first)).toMatchObject({ count: '1' });
+    const body = JSON.stringify({ key: key.toString('base64'), value: btoa('newer') });
+    await fetch(`${first.url}/v3/kv/put`, { method: 'POST', body });
+    await first.stop();
+
+    await writeFile(file, snapshot);
+    await mkdir(join(dataDir, 'restored'));
+    const second = await startEtcd(plain, dataDir);
+    expect(await readThroughGateway(second)).toMatchObject({ kvs: [{ value: btoa('newer') }] });
+    expect(await readdir(dataDir)).not.toContain('embedded-store.db');
+  });
+
+  it('is refused if another etcd has created a store beside the snapshot', async () => {
+    const { dataDir, member } = await saveStore();
+    await rm(member);
+    await mkdir(member);
+    const etcd = await startEtcd(plain, dataDir);
+    expect(etcd.stderr).toContain('hold different stores');
+    expect(await etcd.exited).toBe(1);
   });
 });
 
