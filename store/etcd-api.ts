@@ -19,7 +19,7 @@ import { lockService } from './etcd-server/services/lock-service.js';
 import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
 import { defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
 import { clusterVersion, etcdVersion } from './etcd-server/version.js';
-import { measureLoopDelay, type LoopDelayMonitor } from '../runtime/event-loop-monitor.js';
+import { measureLoopDelay } from '../runtime/event-loop-monitor.js';
 import { metric, type MetricFamily } from '../runtime/metrics.js';
 import type { MemberApi } from './member-api.js';
 
@@ -63,12 +63,8 @@ export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Pr
     extraHandlers: [...electionService(node), ...lockService(node)],
   };
   const { listenHttpUrls = [], listenMetricsUrls = [], report = () => undefined } = options;
-  // Measuring wakes the process 50 times a second, so it begins with the first scrape.
-  let delay: LoopDelayMonitor | undefined;
-  const metrics = (): MetricFamily[] => {
-    delay ??= measureLoopDelay();
-    return [...collectMetrics(node, counts), ...delay.families()];
-  };
+  const delay = measureLoopDelay();
+  const metrics = (): MetricFamily[] => [...collectMetrics(node, counts), ...delay.families()];
   const deps = { node, metrics, report };
   const pages = httpHandler(deps);
   const gateway = options.hasGateway !== false && createGateway(node, serverOptions);
@@ -78,8 +74,8 @@ export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Pr
   );
   const open: { close(graceMs?: number): Promise<void> }[] = [];
   const close = async (graceMs?: number): Promise<void> => {
+    delay.stop();
     await Promise.all(open.map((server) => server.close(graceMs)));
-    delay?.stop();
   };
   try {
     const http = listenHttpUrls.length === 0 ? { http: all } : {};

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { MemberApi } from '../../../../store/index.js';
 import { statusPage } from '../../../../store/etcd-server/http/health-endpoints.js';
@@ -130,4 +131,16 @@ describe('metrics', () => {
       `grpc_server_handled_total{${labels},grpc_code="OK"} 1`,
     );
   });
+});
+
+it('the first scrape reports the delay of the event loop since the start', async () => {
+  const fresh = await runApi();
+  try {
+    // Node.js samples the delay on a real timer of 20 ms, from its second tick on.
+    for (let tick = 0; tick < 3; tick++) await sleep(25);
+    const { text } = await get('/metrics', fresh.url);
+    expect(Number(/^nodejs_eventloop_lag_max_seconds (.+)$/m.exec(text)?.[1])).toBeGreaterThan(0);
+  } finally {
+    await fresh.close();
+  }
 });
