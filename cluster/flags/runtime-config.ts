@@ -111,6 +111,14 @@ export function isResourceEnabled(
 export const enablesLevel = (items: readonly string[], level: string): boolean =>
   firstSetting([`api/${level}`, 'api/all'], items) === true;
 
+/** Returns the alpha and beta versions that the items enable by name, and that are never served. */
+export const listEnabledUnstableVersions = (items: readonly string[]): string[] =>
+  items
+    .map((item) => item.replace(/=.*/, ''))
+    .filter((key) => isUnstableKey(key) && lastBooleanSetting(key, items) === true)
+    .map(versionOfKey)
+    .filter((version) => version !== migrationVersion);
+
 /** As in kube-apiserver, the version is not served while its gate is off. */
 export function servesStorageMigration(items: readonly string[], release: Release): boolean {
   if (!release.knows({ since: 35 }) || !release.isEnabled(migrationGate)) return false;

@@ -16,6 +16,7 @@ import type { ProtobufRenderer } from '../../../apiserver/http/response/protobuf
 import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-documents.js';
 import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
 import { openApiDocuments } from './openapi-documents.js';
+import { rejectUnservedVersions } from './unserved-versions.js';
 import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
 import { versionInfo } from '../../../apiserver/http/endpoints/version.js';
 import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
@@ -125,10 +126,14 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
     handlerDeps.onWarning,
   );
   const pathRoutes = createPathRoutes(handlerDeps);
-  const handleLocally: Handler = (context) =>
-    context.info.type === 'resource'
-      ? resourceRoutes.handle(context, context.info)
-      : pathRoutes.handle(context);
+  const handleLocally = rejectUnservedVersions(
+    handlerDeps.config.runtimeConfig,
+    apiDeps.resources.served,
+    (context) =>
+      context.info.type === 'resource'
+        ? resourceRoutes.handle(context, context.info)
+        : pathRoutes.handle(context),
+  );
   return aggregator === undefined
     ? handleLocally
     : (context) => aggregator.route(context, handleLocally);
