@@ -17,6 +17,8 @@ import {
 /** The flags that envtest passes by default. Any other one may need the full etcd. */
 const envtestFlag =
   /^--(?:advertise-client-urls|data-dir|listen-client-urls|listen-peer-urls|unsafe-no-fsync)=/;
+const noEffectMessage =
+  '--embedded-store has no effect, because etcd has further flags, ETCD_* variables or data';
 const reconnectMs = 20;
 /** gRPC clients do not retry this status. */
 const failedPrecondition = 9;
@@ -36,7 +38,10 @@ export async function runEtcdPlaceholder(
   env: NodeJS.ProcessEnv,
 ): Promise<'stopped' | 'needs-etcd'> {
   const settings = readSettings(args, env);
-  if (settings === undefined) return 'needs-etcd';
+  if (settings === undefined) {
+    process.stderr.write(`etcd: ${noEffectMessage}\n`);
+    return 'needs-etcd';
+  }
   const server = createServer();
   try {
     mkdirSync(settings.dataDir, { recursive: true, mode: 0o700 });

@@ -21,8 +21,11 @@ import {
 export async function restoreEmbeddedStore(dataDir: string, member: MemberConfig): Promise<void> {
   const state = storeFileState(dataDir);
   if (state === 'absent') return;
-  if (state === 'claimed') throw new Error(claimedMessage);
   const memberPath = memberPathIn(dataDir);
+  if (state === 'claimed')
+    throw new Error(
+      `${claimedMessage}. If it was killed, the data is lost: remove ${storeFileIn(dataDir)} and ${memberPath} to start afresh`,
+    );
   if (statSync(memberPath, { throwIfNoEntry: false })?.isDirectory() !== true)
     await restoreMemberDir(dataDir, member);
   else if (!wasMovedIntoPlace(dataDir))

@@ -25,26 +25,25 @@ export function normalizeArgs(argv: readonly string[]): string[] {
   });
 }
 
+/** Variables that etcd recognizes but that set no flag. CI jobs often export ETCD_VERSION. */
+const specialVariables = new Set(['ETCD_UNSUPPORTED_ARCH', 'ETCD_VERSION']);
+
 /** Returns the non-empty ETCD_* variables under their current names. */
 export function etcdVariables(env: Environment): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith(envPrefix) || text === undefined || text === '') continue;
+    if (specialVariables.has(variable)) continue;
     const name = variable.slice(envPrefix.length).toLowerCase().replaceAll('_', '-');
     variables[envVariableName(currentName(name), envPrefix)] = text;
   }
   return variables;
 }
 
-/** Variables that etcd recognizes but that are not flags. */
-const specialVariables = new Set(['ETCD_UNSUPPORTED_ARCH', 'ETCD_VERSION']);
-
 /** Returns the ETCD_* variables that match no flag. */
 export function unknownVariables(env: Environment, flags: readonly string[]): string[] {
   const known = new Set(flags.map((name) => envVariableName(name, envPrefix)));
-  return Object.keys(etcdVariables(env)).filter(
-    (variable) => !known.has(variable) && !specialVariables.has(variable),
-  );
+  return Object.keys(etcdVariables(env)).filter((variable) => !known.has(variable));
 }
 
 /** Maps the keys of the config file's nested sections to flag names. */

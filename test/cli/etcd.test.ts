@@ -113,6 +113,7 @@ describe('frontdesk etcd', () => {
         ETCD_NAME: 'variable',
         ETCD_DATA_DIR: join(etcdWorkDir, 'by-variable'),
         ETCD_NONSENSE: '1',
+        ETCD_VERSION: '3.5.0',
       },
     );
     const ready = await etcd.waitForLog('ready to serve client requests');
