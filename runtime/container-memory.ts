@@ -49,7 +49,7 @@ export function readAnonymousBytes(): number {
  * Estimates the memory that is not available for new data. malloc rarely returns freed memory to
  * the kernel, so by `anonymousBytes` alone, a deletion would never make room. Only half of the freed
  * memory counts as available, because it is fragmented, and V8's heap cannot grow into it.
- * @param allocatedBytes the size of the JavaScript heap and of all buffers.
+ * @param allocatedBytes the size of the JavaScript heap, and of all buffers and connections.
  */
 export function estimateUsedBytes(anonymousBytes: number, allocatedBytes: number): number {
   const freedBytes = Math.max(0, anonymousBytes - allocatedBytes - nativeBytes);

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { sleep, type Clock } from './clock.js';
 import { baseMemoryBytes, estimateUsedBytes, readAnonymousBytes } from './container-memory.js';
 import { collectAbove, fractionOf, type Usage } from './heap-level.js';
-import { heap } from './heap.js';
+import { clientConnections, heap } from './heap.js';
 
 /** The share of a full container that garbage may take before it is collected. */
 const maxGarbageShare = 0.03;
@@ -39,9 +39,11 @@ export class ContainerMonitor {
   measure(): Usage | undefined {
     const limitBytes = this.#limitBytes;
     if (!isMonitoredLimit(limitBytes)) return undefined;
+    const connectionBytes = clientConnections.count * clientConnections.bytesEach;
+    const allocatedBytes = this.#measureAllocatedBytes() + connectionBytes;
     return {
       setting: "the container's memory limit",
-      usedBytes: estimateUsedBytes(readAnonymousBytes(), this.#measureAllocatedBytes()),
+      usedBytes: estimateUsedBytes(readAnonymousBytes(), allocatedBytes),
       limitBytes,
       // Requests need little more room in a large container. This keeps 96 MiB of 512 free, and 576 MiB of 8 GiB.
       rangeBytes: Math.min(0.75 * limitBytes, 256 * 2 ** 20 + limitBytes / 4),

@@ -91,6 +91,10 @@ export class HeapMonitor {
     this.#deps = deps;
     this.#polled = deps.memory.measure();
     this.#lowAtMs = deps.clock.monotonic();
+    // The polls raise this limit while there is room. Without one, a burst of watches could fill a
+    // container so far that ending them would take the rest.
+    const minBytes = minWatchShare * this.#polled.rangeBytes;
+    deps.watchBudget.lowerLimit(deps.watchBudget.usedBytes + minBytes);
   }
 
   async run(): Promise<never> {
@@ -125,19 +129,20 @@ export class HeapMonitor {
     // If everything fits, garbage included, no collection is needed.
     if (nextHeapLevel(this.#level, used) === 'normal') this.#setLevel('normal', usage);
     this.#deps.heap.isShort = used > shortAbove;
-    this.#warnIfNearLimit(usage);
     if (this.#level !== 'normal' || used > collectAbove) {
       reclaimMemory();
       return 'collecting';
     }
     this.#deps.watchBudget.raiseLimit((admitWatchesBelow - used) * usage.rangeBytes);
+    this.#warnIfNearLimit(usage);
     return 'idle';
   }
 
   #warnIfNearLimit(usage: Usage): void {
     const nowMs = this.#deps.clock.monotonic();
-    if (fractionOf(usage) <= warnAbove || this.#level !== 'normal') this.#lowAtMs = nowMs;
-    if (nowMs - this.#lowAtMs < warnAfterMs || nowMs - this.#warnedAtMs < warningIntervalMs) return;
+    if (fractionOf(usage) <= warnAbove) this.#lowAtMs = nowMs;
+    const isNear = nowMs - this.#lowAtMs >= warnAfterMs || this.#deps.watchBudget.isNearLimit;
+    if (!isNear || nowMs - this.#warnedAtMs < warningIntervalMs) return;
     this.#warnedAtMs = nowMs;
     this.#deps.log('memory limit is near', logFields(usage));
   }

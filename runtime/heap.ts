@@ -22,6 +22,9 @@ export interface HeapState {
   onCopy?: (bytes: number) => void;
 }
 
+/** The open TLS connections of clients. V8's statistics omit most of their memory. */
+export const clientConnections = { count: 0, bytesEach: 96 * 1024 };
+
 export const heap: HeapState = { isFull: false, usedBytes: 0, limitBytes: 0 };
 
 /** While this is true, data that only saves time must not grow (see reclaimable.ts). */

@@ -1,5 +1,6 @@
-// Accounts for the memory of clients' watches. When memory is short, heap-monitor.ts ends the
-// newest ones and limits further ones, so that readers of one server do not stop a cluster's writes.
+// Accounts for the memory of clients' watches. heap-monitor.ts limits them, and ends the newest ones
+// when memory is short, so that readers of one server do not stop a cluster's writes.
+import { isNearLimit } from './near-limit.js';
 
 export interface OpenWatch {
   /** The estimated memory that the watch holds. */
@@ -24,6 +25,10 @@ export class WatchBudget {
   /** While this is true, new watches must be refused. */
   get isExhausted(): boolean {
     return this.#usedBytes >= this.#limitBytes;
+  }
+
+  get isNearLimit(): boolean {
+    return isNearLimit(this.#usedBytes, this.#limitBytes);
   }
 
   add(watch: OpenWatch): void {

@@ -117,6 +117,21 @@ describe('HeapMonitor', () => {
     expect(messages).toEqual(['memory limit is near']);
   });
 
+  it('warns of a burst of watches, and refuses further ones before any must be ended', async () => {
+    const { memory, clock, watchBudget, messages } = await startMonitor({ live: 30 });
+    const add = (percent) => {
+      watchBudget.add({ sizeBytes: (percent * memory.limitBytes) / 100, shed: () => undefined });
+      memory.live += percent;
+      return clock.settle(100);
+    };
+    await add(27);
+    expect(messages).toEqual([]);
+    await add(2);
+    expect([messages, watchBudget.isExhausted]).toEqual([['memory limit is near'], false]);
+    await add(7);
+    expect([messages, watchBudget.isExhausted]).toEqual([['memory limit is near'], true]);
+  });
+
   it('neither sheds watches nor rejects writes because of garbage', async () => {
     const { heap, messages } = await startMonitor({ live: 70, garbage: 25 }, 20);
     expect([heap.isFull, messages]).toEqual([false, []]);

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../../../runtime/clock.js';
 import { descriptorUsageOf, isNearReserve } from '../../../runtime/file-descriptors.js';
+import { clientConnections } from '../../../runtime/heap.js';
 import { isNearLimit } from '../../../runtime/near-limit.js';
 
 export type LimitName = 'connections' | 'HTTP/2 streams' | 'open files' | 'memory';
@@ -49,11 +50,13 @@ export class ConnectionLimit {
     server.on('drop', () => onReached?.('connections'));
     const onClose = (): void => {
       this.#openCount--;
+      clientConnections.count--;
     };
     server.prependListener('secureConnection', (socket) => {
       // 'close' is emitted only once, and once() would keep a wrapper for each connection.
       socket.on('close', onClose);
       this.#openCount++;
+      clientConnections.count++;
       const exceeded = this.#findExceededLimit(socket);
       if (exceeded === undefined) this.#warnIfNear(socket);
       else this.#addSpare(socket, exceeded);

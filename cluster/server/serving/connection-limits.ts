@@ -2,15 +2,13 @@
 // its process takes as many connections and watches as its memory and its open files allow.
 import { totalmem } from 'node:os';
 import type { ConnectionLimits } from '../../../apiserver/http/transport/connection-limit.js';
-import { readMemoryLimitBytes } from '../../../runtime/container-memory.js';
+import { baseMemoryBytes, readMemoryLimitBytes } from '../../../runtime/container-memory.js';
+import { clientConnections } from '../../../runtime/heap.js';
 import { watchBudget } from '../../../runtime/watch-budget.js';
 import type { Config } from '../../flags/config.js';
 import type { ServerContext } from '../server-context.js';
 
 const defaultLimit = 10_000;
-
-/** A connection takes up to 96 KiB, mostly outside the heap. All may take a quarter of the memory. */
-const memoryBytesPerConnection = 4 * 96 * 1024;
 
 export function chooseConnectionLimits(
   { maxConnections }: Pick<Config, 'maxConnections'>,
@@ -33,12 +31,18 @@ export function chooseConnectionLimits(
 }
 
 function limitsByMemory(heap: NonNullable<ServerContext['heap']>): Partial<ConnectionLimits> {
-  const memoryBytes = Math.min(totalmem(), readMemoryLimitBytes());
   return {
-    maxConnections: Math.max(defaultLimit, Math.floor(memoryBytes / memoryBytesPerConnection)),
+    maxConnections: maxConnectionsFor(Math.min(totalmem(), readMemoryLimitBytes())),
     // The heap monitor bounds only accepted watches. Other streams, which need no credentials, keep
     // their limit.
     countExemptStreams: () => watchBudget.count,
     isOutOfMemory: () => heap.isFull || watchBudget.isExhausted,
   };
+}
+
+/** Connections may take a quarter of the memory, or more if they need it to reach the default limit. */
+export function maxConnectionsFor(memoryBytes: number): number {
+  const countIn = (bytes: number): number => Math.floor(bytes / clientConnections.bytesEach);
+  const fitting = countIn(memoryBytes - baseMemoryBytes);
+  return Math.max(countIn(memoryBytes / 4), Math.min(defaultLimit, fitting));
 }

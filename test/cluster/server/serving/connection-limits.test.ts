@@ -1,7 +1,8 @@
-import { totalmem } from 'node:os';
 import { expect, it } from '@jest/globals';
-import { chooseConnectionLimits } from '../../../../cluster/server/serving/connection-limits.js';
-import { readMemoryLimitBytes } from '../../../../runtime/container-memory.js';
+import {
+  chooseConnectionLimits,
+  maxConnectionsFor,
+} from '../../../../cluster/server/serving/connection-limits.js';
 
 const fullHeap = { isFull: true, usedBytes: 0, limitBytes: 0 };
 const choose = (maxConnections, heap) =>
@@ -16,10 +17,16 @@ it.each([
   expect([limits.countExemptStreams, limits.isOutOfMemory]).toEqual([undefined, undefined]);
 });
 
-it('a server that owns its process follows the memory', () => {
-  const memoryBytes = Math.min(totalmem(), readMemoryLimitBytes());
-  const limits = choose(undefined, fullHeap);
-  expect(limits.maxConnections).toBe(Math.max(10_000, Math.floor(memoryBytes / (384 * 1024))));
-  expect(limits.isOutOfMemory()).toBe(true);
+it('a server that owns its process sheds connections while its heap is full', () => {
+  expect(choose(undefined, fullHeap).isOutOfMemory()).toBe(true);
   expect(choose(undefined, { ...fullHeap, isFull: false }).isOutOfMemory()).toBe(false);
+});
+
+it.each([
+  [192, 512],
+  [400, 2133],
+  [2048, 10_000],
+  [8192, 21_845],
+])('%d MiB of memory allow %d connections', (memoryMiB, count) => {
+  expect(maxConnectionsFor(memoryMiB * 2 ** 20)).toBe(count);
 });
