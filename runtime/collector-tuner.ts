@@ -10,7 +10,8 @@ import type * as V8 from 'node:v8';
 // the first size, so the defaults return once a collection has brought it below the second.
 const largeAboveBytes = 192 * 2 ** 20;
 const smallBelowBytes = 144 * 2 ** 20;
-const growthPercent = 25;
+/** At 5,000 Nodes, a collection then delays requests about every two minutes. Less saves memory. */
+const growthPercent = 60;
 
 /** These versions of V8, from Node.js 24 to 26, are known to have the flags. */
 const versionsWithFlags = /^1[34]\./;

@@ -12,7 +12,7 @@ function flagsAfter(version, sizesMiB, nodeFlags = '') {
   return flags;
 }
 
-const tuned = ['--external-memory-accounted-in-global-limit', '--heap-growing-percent=25'];
+const tuned = ['--external-memory-accounted-in-global-limit', '--heap-growing-percent=60'];
 const defaults = ['--no-external-memory-accounted-in-global-limit', '--heap-growing-percent=0'];
 
 it.each([
