@@ -21,6 +21,11 @@ export class BookmarkSchedule {
     this.#clock = clock;
   }
 
+  /** The last whole second of the monotonic clock. */
+  get currentSecond(): number {
+    return Math.floor(this.#clock.monotonic() / 1000);
+  }
+
   /** Returns the first whole second of the monotonic clock that is at least `delayMs` away. */
   secondAfter(delayMs: number): number {
     return Math.ceil((this.#clock.monotonic() + delayMs) / 1000);

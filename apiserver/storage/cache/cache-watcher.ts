@@ -406,7 +406,7 @@ export class CacheWatcher {
     const { bookmarkSchedule } = this.#cache;
     if (timeoutMs > lastBookmarkBeforeMs)
       this.#lastBookmarkSecond = bookmarkSchedule.secondAfter(timeoutMs - lastBookmarkBeforeMs);
-    this.#scheduleBookmarkAfter(bookmarkSchedule.secondAfter(0));
+    this.#scheduleBookmarkAfter(bookmarkSchedule.currentSecond);
   }
 
   #scheduleBookmarkAfter(second: number): void {
