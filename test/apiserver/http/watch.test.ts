@@ -8,7 +8,9 @@ import { ownMapsOnly } from '../../support/servers/flags.js';
 import { TestServer } from '../../support/servers/running-server.js';
 import type { ReceivedEvent, WatchStream } from '../../support/clients/watch-stream.js';
 
-const clock = new DeferredTimerClock();
+/** The time of a bookmark is rounded down to a whole second. */
+const minBookmarkDelayMs = 58_900;
+const clock = new DeferredTimerClock(minBookmarkDelayMs);
 let server: TestServer;
 let api: ApiClient;
 let namespaces = 0;
@@ -158,7 +160,7 @@ describe('a watch', () => {
     const stream = await watch(`allowWatchBookmarks=true&resourceVersion=${versionOf(last ?? {})}`);
     const elsewhere = await api.post('/api/v1/namespaces', { metadata: { generateName: 'n-' } });
     await api.get(configMaps);
-    clock.pass(60_000);
+    clock.pass(60_000, minBookmarkDelayMs);
     const { type, object } = await stream.next();
     expect(type).toBe('BOOKMARK');
     expect(object).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1' });

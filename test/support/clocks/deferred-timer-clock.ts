@@ -38,9 +38,10 @@ export class DeferredTimerClock implements Clock {
     return [...this.held].some((held) => held.delayMs === delayMs);
   }
 
-  /** Fires the held timers with exactly this delay. */
-  pass(delayMs: number): void {
-    for (const task of [...this.held].filter((held) => held.delayMs === delayMs)) {
+  /** Fires the held timers with exactly this delay, or with any from `minDelayMs` up to it. */
+  pass(delayMs: number, minDelayMs = delayMs): void {
+    const isDue = (held: Task): boolean => held.delayMs >= minDelayMs && held.delayMs <= delayMs;
+    for (const task of [...this.held].filter(isDue)) {
       this.held.delete(task);
       task.run();
     }
