@@ -67,7 +67,9 @@ const nodeOnlyFiles = [
   'cluster/server/serving/rotating-log-file',
   'cluster/server/storage-backend/external-etcd',
   'console/report/',
-  // The process: its metrics, descriptors, threads and children.
+  // The process: its metrics, memory, descriptors, threads and children.
+  'cluster/server/serving/connection-limits',
+  'runtime/container-memory',
   'runtime/event-loop-monitor',
   'runtime/file-descriptors',
   'runtime/programs',

@@ -11,6 +11,7 @@ import {
 } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { sleep, systemClock } from '../../../runtime/clock.js';
 import {
   maxHandshakesPerAddress,
   handshakeSlotMs,
@@ -276,7 +277,7 @@ describe('over TLS', () => {
         handshakes.waiting === maxHandshakesPerAddress,
     );
     // Real timers fire in this phase of the event loop, which the next poll follows.
-    await new Promise((resolve) => setTimeout(resolve));
+    await sleep(systemClock, 0);
     if (isFinished) for (const write of firstWrites) write();
     clock.advance(defaultHandshakeTimeoutMs - handshakeSlotMs);
     await until(() => done + errors.length === maxHandshakesPerAddress);
