@@ -202,7 +202,9 @@ describeWithBrowser('the console', (executablePath) => {
   it('does not open the Raft lab if the user goes back while it loads', async () => {
     await page.reload();
     await page.getByRole('tab', { name: 'Raft', exact: true }).waitFor();
-    const heldRequest = new Promise<Route>((hold) => void page.route('**/lab-dialog.js', hold));
+    let hold: (route: Route) => void;
+    const heldRequest = new Promise<Route>((resolve) => (hold = resolve));
+    await page.route('**/lab-dialog.js', (route) => hold(route));
     await page.evaluate(() => (location.hash = 'lab=split-vote'));
     const route = await heldRequest;
     await page.goBack();
