@@ -25,7 +25,7 @@ export const tierTable = [
       'cli/{command-table,lsp/typing,watch-commands}.long',
       'cluster/aggregator/aggregated-client.long',
       'controllers/{bulk-delete,custom-resource-yielding,workloads/pod-limit}.long',
-      'e2e/{client-flood,damaged-manifests,kubectl-history,limits}.long',
+      'e2e/{damaged-manifests,kubectl-history,limits}.long',
       'runtime/{concurrency-limiter,file-descriptors}.long',
     ],
   },
