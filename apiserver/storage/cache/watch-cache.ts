@@ -25,6 +25,12 @@ import { unpooled } from '../../../runtime/unpooled.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
+/**
+ * A loaded page's stored bytes are in use until all its entries are converted. A larger page is left
+ * as it is, because both copies might not fit into a container that is nearly full.
+ */
+const maxConvertedPageBytes = 16 * 2 ** 20;
+
 /** A snapshot of objects by path. */
 export interface KnownEntries {
   get(path: string): StoredEntry | undefined;
@@ -374,7 +380,8 @@ export class WatchCache {
     try {
       revision = await loadKind(this.#source.store, this.kind.prefix, (kvs) => {
         const page = kvs.map((kv) => this.entry(decodeKey(kv.key), kv.modRevision, kv.value));
-        for (const entry of page) entry.convertIfCheap();
+        const pageBytes = kvs.reduce((sum, { value }) => sum + value.length, 0);
+        if (pageBytes <= maxConvertedPageBytes) for (const entry of page) entry.convertIfCheap();
         entries.load(page);
       });
     } catch (error) {
