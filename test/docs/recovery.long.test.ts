@@ -350,7 +350,7 @@ describeAsRoot('a container with 300 MiB', () => {
 
 describe('too many watches', () => {
   itRuns(
-    'on one member are shed with 429, and every member keeps accepting writes',
+    'on one member are refused with 429, are shed as its objects grow, and every member keeps accepting writes',
     `
     ${setCluster}
     export FRONTDESK_MAX_CONNECTIONS=20000
@@ -359,7 +359,8 @@ describe('too many watches', () => {
     start_client {b,c}/kubeconfig
     export KUBECONFIG=a/kubeconfig
     node "$ROOT/dist/test/docs/watch-flood.js" 15000 > flood.log &
-    eventually grep -E 'refused [1-9][0-9]*, shed [1-9]' flood.log
+    eventually grep 'refused [1-9]' flood.log
+    until grep -q 'shed [1-9]' flood.log; do create_runaway_objects 1000 1; done
     has_logged 'watches were ended to free memory'
     kubectl get --raw /readyz
     kubectl create configmap through-a
