@@ -29,7 +29,7 @@ type SnapshotFit = 'before-log' | 'in-log' | 'replaces-log' | 'contradicts-log';
 
 /** A peer that may supply the snapshot. */
 interface Source {
-  /** Why it has not. */
+  /** The reason why this peer has not supplied a snapshot. */
   reason: string;
   failedTransfers: number;
   /** Resolves to true if the peer has accepted the latest request, and so verifies its data. */

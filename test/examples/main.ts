@@ -1,6 +1,6 @@
 // Implements `npm run examples`. Copies each project in docs/examples, installs the packed
 // frontdesk and the project's dependencies, and runs its tests. An example whose toolchain is
-// missing is reported as skipped. `npm run examples -- jest go` runs only the named examples.
+// missing is skipped, but fails in CI. `npm run examples -- jest go` runs only the named examples.
 //
 // The examples in other languages get the standalone executable or the wheel, and no Node.js.
 import { exec } from 'node:child_process';
@@ -145,7 +145,11 @@ async function runExample(
   const startMs = performance.now();
   const folder = join(parent, name);
   if (needs !== undefined && (await run(needs.probe, root, environment)) !== undefined) {
-    return report(folder, 'skipped', `${needs.name} is not installed`);
+    return report(
+      folder,
+      process.env['CI'] ? 'failed' : 'skipped',
+      `${needs.name} is not installed`,
+    );
   }
   const copy = join(workDir, name);
   cpSync(join(root, folder), copy, { recursive: true });

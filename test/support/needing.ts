@@ -1,5 +1,8 @@
 // Declares tests that need a program, a permission or git's history. If that is missing, they fail in
 // CI, which must provide it. Elsewhere they are skipped, and jest/plain-summary.mjs says why.
+//
+// Tests that CI cannot always run call `skip` themselves, and the summary names them too. They need
+// another operating system, another version of a program, or root for a real kubelet.
 import { describe, it } from '@jest/globals';
 
 type Declare<Body> = (title: string, body: Body, timeoutMs?: number) => void;
