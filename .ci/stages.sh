@@ -130,6 +130,7 @@ stage_node-versions() {
       test/apiserver/http/{watch,filters/authenticate,transport/http2}. \
       test/apiserver/{apimachinery/json/json,encryption/encryption,pki/pki}. \
       test/client/transport/http-transport. \
+      test/runtime/{collector-tuner,v8-thread-priority}. \
       test/runtime/net/{http1-pipelining,http2-aborted-streams,listen,tls-options}. \
       test/checkers/try/try. \
       test/store/etcd-server/{pipelining,server,unary-call}. \

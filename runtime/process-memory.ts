@@ -8,6 +8,7 @@ import { readMemoryLimitBytes } from './container-memory.js';
 import { ContainerMonitor } from './container-monitor.js';
 import { fractionOf, type Usage } from './heap-level.js';
 import { heap } from './heap.js';
+import { lowerV8ThreadPriority } from './v8-thread-priority.js';
 
 /** Below this share of a container, the room that a full one keeps free covers any fragmentation. */
 const avoidFragmentationAbove = 0.25;
@@ -34,7 +35,11 @@ export async function observeProcessMemory(clock: Clock): Promise<ProcessMemory>
     container.onCopy(bytes);
   };
   void container.run(clock);
-  const tuner = new CollectorTuner(v8, nodeFlags, process.versions.v8);
+  const tuner = new CollectorTuner(
+    { setFlagsFromString: v8.setFlagsFromString, lowerV8ThreadPriority },
+    nodeFlags,
+    process.versions.v8,
+  );
 
   const collect = async (execution: 'eager' | 'default'): Promise<void> => {
     // Above 80%, V8 would abort as soon as four collections in a row take most of the time.

@@ -74,6 +74,7 @@ const nodeOnlyFiles = [
   'runtime/file-descriptors',
   'runtime/programs',
   'runtime/prometheus',
+  'runtime/v8-thread-priority',
   'apiserver/http/metrics/',
   'apiserver/auth/authorization/webhook/webhook-metrics',
   'apiserver/rest/yaml-worker-client',
