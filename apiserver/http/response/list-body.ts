@@ -45,7 +45,11 @@ export function getListLayout({ group, version, kind, listKind, isCustom }: Reso
  */
 const entriesPerClockCheck = 100;
 const bytesPerClockCheck = 64 * 1024;
-const maxSliceMs = 8;
+/**
+ * A write passes through about ten iterations of the event loop, and holds its APF seat meanwhile.
+ * With longer slices, the seats of a large cluster's heartbeats would not suffice during a list.
+ */
+export const maxSliceMs = 2;
 const chunkBytes = 128 * 1024;
 const suffix = encodeUtf8(']}\n');
 

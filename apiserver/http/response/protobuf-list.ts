@@ -12,12 +12,11 @@ import { ChunkBuilder } from './chunk-builder.js';
 import {
   listMetadata,
   maxSingleWriteBytes,
+  maxSliceMs,
   throwReadError,
   type ListTypeMeta,
 } from './list-body.js';
 import type { ProtobufCache } from './protobuf-cache.js';
-
-const maxSliceMs = 8;
 
 export interface ProtobufList extends ListTypeMeta {
   readonly page: ListPage;
