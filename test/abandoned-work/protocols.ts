@@ -99,7 +99,8 @@ async function http2(url, request, { blocksSocket = false } = {}) {
   call.resetStream = (code) =>
     socket.write(Uint8Array.of(0, 0, 4, 3, 0, 0, 0, 0, 1, 0, 0, 0, code));
   call.finish = () => {
-    sendRest();
+    // A server that has rejected the request ends the upload. A write would then fail the stream.
+    if (!stream.writableEnded) sendRest();
     isReading = true;
     socket.resume();
     stream.resume();
