@@ -7,6 +7,7 @@ import { searchOptions } from './search.js';
 import { readSidebar } from './sidebar.js';
 
 const basePath = (process.env['SITE_BASE_PATH'] ?? '').replace(/\/$/, '');
+const sourceUrl = process.env['SITE_SOURCE_URL'];
 const fromRoot = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
 export default defineConfig({
@@ -30,12 +31,15 @@ export default defineConfig({
     config(markdown) {
       escapeInlineCode(markdown);
       linkToPlayground(markdown, `${basePath}/`);
-      rewriteLinks(markdown, process.env['SITE_SOURCE_URL']);
+      rewriteLinks(markdown, sourceUrl);
     },
   },
   themeConfig: {
-    // The target keeps VitePress's router from treating the playground as one of its pages.
-    nav: [{ text: 'Playground', link: '/../', target: '_self' }],
+    nav: [
+      // The target keeps VitePress's router from treating the playground as one of its pages.
+      { text: 'Playground', link: '/../', target: '_self' },
+      ...(sourceUrl ? [{ text: 'Source', link: sourceUrl }] : []),
+    ],
     sidebar: readSidebar(fromRoot('docs')),
     outline: [2, 3],
     search: { provider: 'local', options: searchOptions },
