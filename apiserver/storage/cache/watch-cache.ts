@@ -26,8 +26,8 @@ import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
 /**
- * A loaded page's stored bytes are in use until all its entries are converted. A larger page is left
- * as it is, because both copies might not fit into a container that is nearly full.
+ * While a page is converted to its served form, it is in memory twice. A page above this size is
+ * not converted at its load, because both copies might not fit into a container that is nearly full.
  */
 const maxConvertedPageBytes = 16 * 2 ** 20;
 

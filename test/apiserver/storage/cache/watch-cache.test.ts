@@ -12,6 +12,7 @@ import {
   settle,
   widgetResource,
 } from '../widget-storage.js';
+import { list, openCachedPods, putPod } from './cached-pods.js';
 
 const pathsOf = (entries) => entries.map(({ path }) => path).join(' ');
 const initial = { 'a/w': {}, 'a/x': {}, 'a/y': {}, 'b/w': {} };
@@ -315,5 +316,20 @@ describe('a list from the store', () => {
       await storage.get('c', 'x', fresh),
       cache.all(),
     ]).toEqual(['c/w', undefined, []]);
+  });
+});
+
+describe('the load of a kind', () => {
+  it.each([
+    ['converts a small page at once', 2, true],
+    ['does not hold a page of more than 16 MiB in memory twice', 17, false],
+  ])('%s', async (_, podCount, isConverted) => {
+    const { cache, write } = await openCachedPods();
+    const labels = { filler: 'x'.repeat(2 ** 20) };
+    for (let index = 0; index < podCount; index++) await write([putPod(`a/p${index}`, labels)]);
+    await list(cache, { limit: 1 });
+    // The served form is longer than the stored one, because it has a resourceVersion.
+    const storedBytes = putPod('a/p1', labels).value.length;
+    expect(cache.at('a/p1').sizeBytes > storedBytes).toBe(isConverted);
   });
 });
