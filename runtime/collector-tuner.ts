@@ -52,7 +52,8 @@ const tunings: readonly Tuning[] = [
     largeHeapFlags: ['--predictable'],
     defaultFlags: ['--no-predictable'],
   },
-  // In Node.js 20, only the marking task consults the clock, so this has the same effect.
+  // Node.js 20 follows that plan in a separate marking task. Without the task, the main thread still
+  // marks, but in shorter steps.
   {
     versions: /^11\.3\./,
     flagNames: /incremental.marking.task/,
