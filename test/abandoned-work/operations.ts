@@ -31,6 +31,8 @@ interface Operation {
   readonly outlivesClient?: boolean;
   /** A bounded cache that grows with each run, so that the row's objects cannot be counted. */
   readonly fills?: string;
+  /** Evicts what the runs have left in a bounded cache, so that the row's objects can be counted. */
+  readonly evict?: (server) => Promise<void>;
 }
 
 type Table = Record<string, Operation>;
@@ -114,6 +116,15 @@ async function storeHost(server) {
   return () => server.api('DELETE', `${hosts('v1')}/stored`);
 }
 
+/** The watch cache keeps the last 100 changes of a kind, and each of them keeps its conversion. */
+async function evictHosts(server) {
+  for (let changes = 0; changes < 100; changes += 2) {
+    const deleteHost = await storeHost(server);
+    await deleteHost();
+  }
+}
+const converted = { block: storeHost, evict: evictHosts, maxActive: 1, outlivesClient: true };
+
 export const kubernetesOperations: Table = {
   'upload of a create': upload(create(), 201),
   'chunked upload': upload(create({ isOpenEnded: true }), 201),
@@ -186,16 +197,8 @@ export const kubernetesOperations: Table = {
   'delete of a collection in a webhook': inWebhook(
     write('DELETE', `${core}/configmaps?labelSelector=hold=validating`, { dryRun: ['All'] }),
   ),
-  'list in a conversion webhook': inWebhook(
-    { path: hosts('v2') },
-    { block: storeHost, maxActive: 1, outlivesClient: true },
-  ),
-  'watch in a conversion webhook': inWebhook(undefined, {
-    ...watch(hosts('v2')),
-    block: storeHost,
-    maxActive: 1,
-    outlivesClient: true,
-  }),
+  'list in a conversion webhook': inWebhook({ path: hosts('v2') }, converted),
+  'watch in a conversion webhook': inWebhook(undefined, { ...watch(hosts('v2')), ...converted }),
   'watch in the token webhook': inWebhook(undefined, {
     ...idleWatch(as('unknown')),
     fills: "the limiter's 10,000 most recent connections",

@@ -16,14 +16,17 @@ export function describeAbandonedWork(title, setUp, operations) {
 
     /** Only the runs that have passed are repeated, so `-t 'ROW|counts'` selects a row. */
     const passed = [];
+    const evictions = new Set();
     describe.each(Object.entries(operations))('%s', (name, operation) => {
       it.each(runsOf(operation))('leaves nothing in use when it %s', async (group, run) => {
         await run(server);
         if (!operation.fills) passed.push([`${name} ${group}`, run]);
+        if (operation.evict) evictions.add(operation.evict);
       });
     });
 
     const countObjects = async () => {
+      for (const evict of evictions) await evict(server);
       // Caches and idle timers expire.
       await server.advanceClock(600);
       return server.run('countObjects');
