@@ -65,6 +65,12 @@ describe('entries and revisions', () => {
     expect(memory.column(1)?.revision).toBeUndefined();
   });
 
+  test("an entry has the time of its first append, even if a follower's report arrives first", () => {
+    const byFollower = (name, at) => ({ ...entry(1, at), member: name });
+    const memory = storeEvents(byFollower('member-2', 15), entry(1, 5), byFollower('member-3', 7));
+    expect(memory.column(memory.columnNumberOfEntry(1))?.at).toBe(5);
+  });
+
   test('ignores old entries that a lagging member applies', () => {
     const memory = storeEvents(
       entry(18, 1),
