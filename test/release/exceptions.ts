@@ -227,10 +227,18 @@ const lacksPeerFlags: Exception = {
   reason: 'such a member warned and never became ready, and now exits with the same advice',
 };
 
+const shedsWatchesInFlood: Exception = {
+  file: 'test/docs/recovery.long.test.ts',
+  title: /too many watches on one member are shed with 429/,
+  message: /timed out: grep -E refused .* flood\.log/,
+  reason: 'a flood of watches ended open ones, and is now refused before it fills the heap',
+};
+
 /** Each release whose tests can run has an entry. CI runs the oldest and the newest. */
 export const exceptions: Record<string, Exception[]> = {
   dbc38c73: [
     lacksPeerFlags,
+    shedsWatchesInFlood,
     {
       file: 'test/docs/membership.long.test.ts',
       title: /without etcdctl, a server grows to three/,
@@ -247,6 +255,7 @@ export const exceptions: Record<string, Exception[]> = {
   ],
   f4a24f27: [
     lacksPeerFlags,
+    shedsWatchesInFlood,
     ...showsNoCode,
     {
       file: 'test/cli/commands/help.test.ts',
@@ -255,9 +264,16 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'the list of commands has another line, for member',
     },
   ],
-  '2d926e4a': [lacksPeerFlags, ...showsNoCode, refusesPathPattern, startsWithDamagedData],
+  '2d926e4a': [
+    lacksPeerFlags,
+    shedsWatchesInFlood,
+    ...showsNoCode,
+    refusesPathPattern,
+    startsWithDamagedData,
+  ],
   '8d5ad49d': [
     lacksPeerFlags,
+    shedsWatchesInFlood,
     ...showsNoCode,
     startsWithDamagedData,
     refusesPathPattern,
@@ -284,6 +300,7 @@ export const exceptions: Record<string, Exception[]> = {
   ],
   '12faba05': [
     lacksPeerFlags,
+    shedsWatchesInFlood,
     ...showsNoCode,
     startsWithDamagedData,
     refusesPathPattern,
