@@ -168,10 +168,11 @@ describe('a full heap', () => {
     export KUBECONFIG=api/kubeconfig
     frontdesk etcd
     # Filling the heap through etcd takes minutes, so an array fills it while the file "full" exists.
+    # With the server's own 22 to 29 MiB, it is above 80% of the limit, and below the 85% that stop updates.
     echo "const ballast = [];
       setInterval(() => {
         if (!require('fs').existsSync('full')) ballast.length = 0;
-        else while (ballast.length < 190) ballast.push(new Array(2 ** 17).fill(0.5));
+        else while (ballast.length < 184) ballast.push(new Array(2 ** 17).fill(0.5));
       }, 100).unref();" > ballast.cjs
     NODE_OPTIONS='--max-old-space-size=256 --require=./ballast.cjs' \\
       frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
