@@ -4,6 +4,7 @@ import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { StoreError } from '../../store/index.js';
 import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn, TxnResult } from '../../store/index.js';
+import { until } from '../support/until.js';
 import { ModelStore } from './model-store.js';
 import { all, bytes, collect, plainBatch, plainRange, plainTxn, put, txnOf } from './operations.js';
 import type { RegisterCase } from './register-case.js';
@@ -240,7 +241,8 @@ export function randomCases(
       fc.asyncProperty(moves, async (list) => {
         const [store, model] = [await open(), new ModelStore()];
         try {
-          expect(await watchWhile(store, list)).toEqual(await watchWhile(model, list));
+          const expected = await watchWhile(model, list);
+          expect(await watchWhile(store, list, expected)).toEqual(expected);
         } finally {
           await Promise.all([store.close(), model.close()]);
         }
@@ -259,9 +261,11 @@ interface Watched {
   readonly back: number;
 }
 
-async function watchWhile(store: KeyValueStore, moves: readonly (Txn | Watched)[]) {
+/** Returns the batches of each watch. It waits until they are at least as many as in `expected`. */
+async function watchWhile(store: KeyValueStore, moves: readonly (Txn | Watched)[], expected = []) {
   const stop = new AbortController();
-  const reading: Promise<unknown[]>[] = [];
+  const received: unknown[][] = [];
+  const reading: Promise<void>[] = [];
   for (const move of moves) {
     if ('success' in move) {
       await runStep(store, { type: 'txn', txn: move });
@@ -271,18 +275,22 @@ async function watchWhile(store: KeyValueStore, moves: readonly (Txn | Watched)[
     const { revision: now } = await store.status();
     const startRevision = Math.max(1, now + 1 - back);
     const watch = store.watch({ ...range, ...compact(rest), startRevision }, stop.signal);
-    reading.push(readAll(watch));
+    received.push([]);
+    reading.push(readInto(received.at(-1), watch));
   }
   const marker = await put(store, 'z-end');
-  // Once a watch on all keys sees the marker, earlier watches have received their events.
+  // This gives surplus events time to arrive.
   await collect(store, { ...all, startRevision: marker }, marker);
+  // etcd serves the watches that are catching up in any order. After a timeout, the caller's
+  // comparison shows what is missing.
+  const hasAll = () => expected.every((batches, i) => received[i].length >= batches.length);
+  await until(hasAll).catch(() => undefined);
   for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   stop.abort();
-  return Promise.all(reading);
+  await Promise.all(reading);
+  return received;
 }
 
-async function readAll(watch: AsyncIterable<Parameters<typeof plainBatch>[0]>) {
-  const batches = [];
+async function readInto(batches, watch: AsyncIterable<Parameters<typeof plainBatch>[0]>) {
   for await (const batch of watch) batches.push(plainBatch(batch));
-  return batches;
 }
