@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { conditions, runLastingCondition } from './lasting-conditions.js';
 
 it.each(conditions)('a cluster keeps serving while $name', async (condition) => {
@@ -9,4 +9,18 @@ it.each(conditions)('a cluster keeps serving while $name', async (condition) => 
 it('distant members start and serve after two split votes', async () => {
   const condition = conditions.find(({ roundTripMs }) => roundTripMs === 800);
   expect(await runLastingCondition(condition, 1426624448)).toBeGreaterThan(50);
+});
+
+describe('members whose fsync exceeds the election timeout', () => {
+  const condition = conditions.find(({ failoverMs }) => failoverMs > 30_000);
+
+  it('usually serve within 15 s after the leader has crashed', async () => {
+    const usual = { ...condition, failoverMs: 15_000 };
+    for (let seed = 1; seed <= 10; seed++)
+      expect(await runLastingCondition(usual, seed)).toBeGreaterThan(50);
+  });
+
+  it('serve after seven failed elections', async () => {
+    expect(await runLastingCondition(condition, 1655082133)).toBeGreaterThan(50);
+  });
 });

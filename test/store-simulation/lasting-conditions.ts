@@ -86,7 +86,10 @@ const slowDisks = (syncMs: number): readonly Condition[] => [
       leader.kill();
       return [leader];
     },
-    failoverMs: 15_000,
+    // An election fails if the candidate times out before a voter has saved its vote. If an fsync
+    // exceeds the election timeout, that has a chance of about a half, and costs up to 3 s. So this
+    // allows 20 attempts.
+    failoverMs: syncMs > 1_000 ? 60_000 : 15_000,
     boundMs: 4 * syncMs + usualMs,
   },
 ];
