@@ -168,7 +168,8 @@ describe('a full heap', () => {
     export KUBECONFIG=api/kubeconfig
     frontdesk etcd
     # Filling the heap through etcd takes minutes, so an array fills it while the file "full" exists.
-    # With the server's own 22 to 29 MiB, it is above 80% of the limit, and below the 85% that stop updates.
+    # The server itself needs 22 to 29 MiB. The sum must exceed 80% of the limit to raise the alarm,
+    # and stay below 85%, where updates are rejected too.
     echo "const ballast = [];
       setInterval(() => {
         if (!require('fs').existsSync('full')) ballast.length = 0;

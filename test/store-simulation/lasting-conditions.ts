@@ -87,8 +87,8 @@ const slowDisks = (syncMs: number): readonly Condition[] => [
       return [leader];
     },
     // An election fails if the candidate times out before a voter has saved its vote. If an fsync
-    // exceeds the election timeout, that has a chance of about a half, and costs up to 3 s. So this
-    // allows 20 attempts.
+    // exceeds the election timeout, about half of the elections fail that way. Each takes up to 3 s,
+    // so a minute allows for 20.
     failoverMs: syncMs > 1_000 ? 60_000 : 15_000,
     boundMs: 4 * syncMs + usualMs,
   },

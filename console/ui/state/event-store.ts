@@ -251,7 +251,7 @@ export class EventStore {
       column.replaced = { term: column.term, at: column.at };
       Object.assign(column, { term, at, request: undefined, revision: undefined });
     }
-    // Each member sends its events in batches, so a follower's can arrive before the leader's.
+    // Members send their events in batches, so a follower can report an entry before the leader does.
     if (term === column.term) column.at = Math.min(at, column.at);
     const [first] = ids;
     if (first !== undefined) column.request = first;
