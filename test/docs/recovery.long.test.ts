@@ -167,19 +167,15 @@ describe('a full heap', () => {
     `
     export KUBECONFIG=api/kubeconfig
     frontdesk etcd
-    # Filling the heap through etcd takes minutes, so an array fills it while the file "full" exists.
-    # The server itself needs 22 to 29 MiB. The sum must exceed 80% of the limit to raise the alarm,
-    # and stay below 85%, where updates are rejected too.
-    echo "const ballast = [];
-      setInterval(() => {
-        if (!require('fs').existsSync('full')) ballast.length = 0;
-        else while (ballast.length < 184) ballast.push(new Array(2 ** 17).fill(0.5));
-      }, 100).unref();" > ballast.cjs
-    NODE_OPTIONS='--max-old-space-size=256 --require=./ballast.cjs' \\
+    # Filling the heap through etcd would take minutes.
+    cp "$ROOT/test/docs/heap-ballast.cjs" .
+    NODE_OPTIONS='--max-old-space-size=256 --require=./heap-ballast.cjs' \\
       frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
     start_client $KUBECONFIG
     create_runaway_objects 10 1
     touch full
+    # Writes before the alarm could raise the usage to the level at which updates are rejected.
+    eventually has_logged 'heap is nearly full'
     ${fillHeap}
     kubectl label namespace default updated=true
     ${deleteObjects}
