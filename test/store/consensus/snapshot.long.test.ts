@@ -49,6 +49,8 @@ const remove = ({ replica }: TestMember): Promise<unknown> =>
   });
 
 const hashes = async (c: TestCluster): Promise<Set<number>> => {
+  // A write is acknowledged before every follower has applied it.
+  for (const id of c.members.keys()) await c.caughtUp(id);
   const found = new Set<number>();
   for (const { replica } of c.members.values())
     found.add((await replica.machine.reader.hashKv()).hash);
