@@ -12,7 +12,9 @@ it('distant members start and serve after two split votes', async () => {
 });
 
 describe('members whose fsync exceeds the election timeout', () => {
-  const condition = conditions.find(({ failoverMs }) => failoverMs > 30_000);
+  const condition = conditions.find(
+    ({ name }) => name === 'every fsync takes 1200 ms, and the leader has crashed',
+  );
 
   it('usually serve within 15 s after the leader has crashed', async () => {
     const usual = { ...condition, failoverMs: 15_000 };
