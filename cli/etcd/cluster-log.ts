@@ -36,6 +36,7 @@ export function clusterLogLine(
       return line(formatClusterEvent(event), clusterFields, 'warn');
     case 'receiving-snapshot':
     case 'member-reachable':
+    case 'member-renamed':
     case 'peer-urls-updated':
       return line(formatClusterEvent(event), clusterFields);
     case 'hash-mismatch':

@@ -18,6 +18,8 @@ export function formatClusterEvent(event: ClusterEvent): string {
       return `cannot reach ${formatMembers([event.member])}: ${event.reason}`;
     case 'member-reachable':
       return `member ${nameOf(event.member)} is reachable again`;
+    case 'member-renamed':
+      return `member ${event.oldName} renamed to ${event.name}. To undo that, restart it with --name=${event.oldName}`;
     case 'peer-urls-updated':
       return `peer URL changed from ${event.member.peerUrls.join()} to ${event.peerUrls.join()}`;
     case 'peer-urls-outdated':

@@ -18,6 +18,8 @@ export type ClusterEvent =
   | { readonly type: 'member-unreachable'; readonly member: MemberInfo; readonly reason: string }
   /** A member that was reported as unreachable is connected again. */
   | { readonly type: 'member-reachable'; readonly member: MemberInfo }
+  /** This member has started under another name than the member list had. */
+  | { readonly type: 'member-renamed'; readonly oldName: string; readonly name: string }
   /** This member advertises `peerUrls`, and `member` is the entry that the member list had. */
   | {
       readonly type: 'peer-urls-updated' | 'peer-urls-outdated';

@@ -25,7 +25,7 @@ const retryMs = 100;
  * @throws StoreError 'stopped'.
  */
 export async function publishAttributes(
-  { machine, replica, options, clock, random }: BaseMemberDeps,
+  { machine, replica, options, clock, random, onEvent }: BaseMemberDeps,
   clientUrls = options.clientUrls,
 ): Promise<void> {
   const { name, peerUrls } = options;
@@ -54,6 +54,8 @@ export async function publishAttributes(
         ...firstStart,
       });
       mustPropose = false;
+      if (known !== undefined && hasStarted(known) && known.name !== name)
+        onEvent({ type: 'member-renamed', oldName: known.name, name });
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       if (error.code === 'member-not-found') return;

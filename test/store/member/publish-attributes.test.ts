@@ -27,3 +27,16 @@ it('a member that has moved updates its peer URL, but one that only advertises a
   expect(await listedUrls()).toEqual([nodes.urlOf('c')]);
   expect(nodes.log).toContainEqual(expect.stringContaining('c: peer URL changed from'));
 }, 30_000);
+
+it('a member logs a change of its name, but not its first name or an unchanged one', async () => {
+  const nodes = new TestNodes();
+  onTestFinished(() => nodes.close());
+  await nodes.bootstrap('a', 'b', 'c');
+  for (const name of ['c', 'default', 'default']) {
+    await nodes.stop('c');
+    await nodes.start('c', { name });
+  }
+  expect(nodes.log.filter((line) => line.includes('renamed'))).toEqual([
+    'c: member c renamed to default. To undo that, restart it with --name=c',
+  ]);
+}, 30_000);
