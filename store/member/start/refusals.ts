@@ -60,6 +60,7 @@ export const refusals = {
   ): string =>
     `this server is a cluster of its own, but the member at ${urls.join() || 'an unknown URL'} ` +
     'expects a member of its cluster at this peer URL. ' +
+    `If this server is that member, check --data-dir, which is ${pathOf(flags)}. ` +
     chooseCluster(flags, disk, 'or choose other --listen-peer-urls'),
 
   originalIsRunning: (flags: StartFlags, { self, runsAt }: StoredMember): string =>

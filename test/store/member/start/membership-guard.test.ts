@@ -108,6 +108,7 @@ it('a member that is alone does not become ready if another cluster dials it mea
   await clock.settle(50);
   expect(await ready).toBe('stopped');
   expect(failures).toEqual([expect.stringContaining('expects a member of its cluster')]);
+  expect(failures[0]).toContain('If this server is that member, check --data-dir, which is ');
 });
 
 it.each([
