@@ -67,11 +67,14 @@ stage_lint() {
 stage_tests() { npm test; }
 
 # One run of Jest keeps its workers warm, and fills the waits of the long tests with short ones.
+# These tests wait more than those of `npm test`, so they get one more worker.
 stage_gate-tests() {
   need_packages "${gate_programs[@]}"
   need_kubernetes
   prepare_offline_tests
-  node scripts/test.mjs gate --testPathIgnorePatterns="/$browser_tests"
+  local workers
+  workers=$(node -p 'Math.min(os.availableParallelism() + 2, 8)')
+  node scripts/test.mjs gate --maxWorkers="$workers" --testPathIgnorePatterns="/$browser_tests"
 }
 
 stage_all-tests() {

@@ -5,16 +5,33 @@ import { hasPassed } from './passed-files.mjs';
 
 /** These take minutes, mostly in other processes. */
 const slowest =
-  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|type-declarations|from-[\w-]+|power-cuts|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|admission-sweeps|apply|apply-deletions)\.long\./;
+  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|type-declarations|from-[\w-]+|power-cuts|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|operator-mistakes|admission-sweeps|apply|apply-deletions)\.long\./;
 
-/** The contracts, the comparisons and the smoke test are small files, but slow ones. */
-const slow = /\.long\.|\/test\/(contracts\/|differential\/|e2e\/smoke\.)/;
+/** These are small files, but slow ones. */
+const slow = /\/test\/(contracts\/|differential\/|e2e\/smoke\.|store\/upgrade\/)/;
 
-const rankOf = ({ path }) => Number(slowest.test(path)) + Number(slow.test(path));
+/** The long files have all started when this share of the short ones has. */
+const longFilesShare = 0.6;
+
+function groupOf({ path }) {
+  if (slowest.test(path)) return 'slowest';
+  if (path.includes('.long.')) return 'long';
+  return slow.test(path) ? 'slow' : 'short';
+}
+
+/** Gives each test a position in the run, at equal distances from 0 to `end`. */
+const spread = (tests, end) =>
+  tests.map((test, index) => ({ test, position: (end * index) / tests.length }));
 
 export default class SlowestFirst extends Sequencer {
   sort(tests) {
-    const remaining = tests.filter(({ path }) => !hasPassed(path));
-    return super.sort(remaining).toSorted((a, b) => rankOf(b) - rankOf(a));
+    const sorted = super.sort(tests.filter(({ path }) => !hasPassed(path)));
+    const group = (name) => sorted.filter((test) => groupOf(test) === name);
+    // Long files often wait for timers and elections, so short ones between them keep the cores busy.
+    const mixed = [
+      ...spread(group('long'), longFilesShare),
+      ...spread([...group('slow'), ...group('short')], 1),
+    ].sort((a, b) => a.position - b.position);
+    return [...group('slowest'), ...mixed.map(({ test }) => test)];
   }
 }
