@@ -11,6 +11,7 @@ import type { RouteDeps } from './routes.js';
 import { ChallengeAttempt, confirmSolved } from './challenge-attempt.js';
 import type { ChallengeResult } from './lessons/challenges/challenge.js';
 import { challenges } from './lessons/challenges/challenges.js';
+import { listDiscardedChanges } from './discarded-changes.js';
 import { EventBuffer } from './event-buffer.js';
 import { EventBatcher } from './event-batcher.js';
 import type { MemberLink, MemberProcesses } from './member-link.js';
@@ -75,7 +76,6 @@ export interface ConsoleBackendOptions {
  * the timeline.
  */
 const pastRevisions = 1000;
-const maxDiscardedChanges = 2;
 const retryDelayMs = 500;
 const maxRecoveryMs = 30_000;
 
@@ -332,14 +332,7 @@ export class ConsoleBackend {
       this.#membership.onDataReplaced();
     });
     const fileName = basename(file);
-    const discarded = recorded
-      .filter((event) => event.type === 'changed')
-      .filter((event) => event.revision > snapshotRevision)
-      .flatMap((event) =>
-        event.changes.map(({ key, type }) => ({ key, type, revision: event.revision })),
-      )
-      .filter(({ key }) => !/\/(?:master)?leases\/|\/events\//.test(key))
-      .slice(0, maxDiscardedChanges);
+    const discarded = listDiscardedChanges(recorded, snapshotRevision);
     this.#eventBuffer.discardBefore(at);
     // The revision may have gone back, below the one that the watch waits for.
     this.#restartKeyWatch();

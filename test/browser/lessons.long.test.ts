@@ -215,7 +215,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     const [saved] = /\d+/.exec(await ui.expectHeadline(/^Snapshot taken at revision \d+\.$/));
     const [, next] = /continues at revision (\d+)/.exec(await runThrough(4));
     await ui.expectHeadline(`Restored from backup.db at revision ${saved}.`);
-    await ui.page.getByRole('group', { name: 'Restore' }).getByText('deletion undone').waitFor();
+    const diagram = ui.page.getByRole('group', { name: 'Restore' });
+    expect(await diagram.textContent()).toMatch(/deletion undone\s*treasure,/);
     await ui.screenshot('lesson-7');
 
     expect(await textOf('#caption')).toContain(`continues at revision ${next}. It skips ahead`);
