@@ -25,6 +25,23 @@ function portsOf(servers) {
 const untilListed = (servers, timeoutMs) =>
   until(async () => String(await listedPorts(servers[0])) === String(portsOf(servers)), timeoutMs);
 
+/**
+ * Returns the ports that the Endpoints have listed at each revision so far. A server that read the
+ * registrations just before a change can overwrite a newer list, until it reads them again.
+ */
+async function listPortHistory({ api }) {
+  const path = '/api/v1/namespaces/default/endpoints?fieldSelector=metadata.name=kubernetes';
+  const history = [];
+  let { items } = (await api.get(path)).json;
+  while (items.length > 0) {
+    const [{ subsets, metadata }] = items;
+    history.push(subsets.map(({ ports }) => ports[0].port).sort());
+    const previous = `resourceVersion=${metadata.resourceVersion - 1}&resourceVersionMatch=Exact`;
+    ({ items } = (await api.get(`${path}&${previous}`)).json);
+  }
+  return history;
+}
+
 /** The leader is the hardest to drop, because it is the one that repairs the Service. */
 async function expectOnlyLiveServers(servers, leader) {
   const [first, second] = servers.filter((server) => server !== leader);
@@ -53,7 +70,9 @@ describeWithEtcd('three API servers on etcd', () => {
     onTestFinished(() => Promise.all(servers.map((server) => server.kill())));
     while (servers.length < 3) {
       servers.push(await ServerProcess.start([`--etcd-servers=${etcd.endpoint}`]));
-      expect(await listedPorts(servers.at(-1))).toEqual(portsOf(servers));
+      // A server publishes its address before it is ready.
+      expect(await listPortHistory(servers.at(-1))).toContainEqual(portsOf(servers)[0]);
+      await untilListed(servers);
     }
     await expectOnlyLiveServers(servers, servers[0]);
   }, 90_000);
