@@ -197,6 +197,8 @@ describeWithBrowser('the console', (executablePath) => {
     await page.waitForURL(/#lab=election&step=1$/);
     expect(await countRequests()).toBe(1);
     await page.keyboard.press('Escape');
+    // The dialog closes later, and a reload before that would open the lab again.
+    await page.waitForURL(/#$/);
   });
 
   it('does not open the Raft lab if the user goes back while it loads', async () => {
