@@ -30,6 +30,7 @@ import { formatEncryptionConfig } from '../../console/lessons/encryption-config.
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
+const maxStartAttempts = 3;
 /** A member that has just been killed can still write its files or, on Windows, lock them. */
 const removal = { recursive: true, force: true, maxRetries: 5 };
 
@@ -44,6 +45,23 @@ export async function learn(argv: readonly string[]): Promise<number> {
     });
   const shutdownRequested = waitForShutdownOrHangup();
   process.stderr.write('Starting the cluster...\n');
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await runCluster(flags, shutdownRequested);
+      return 0;
+    } catch (error) {
+      // A data directory fixes the ports. Without one, the next attempt chooses others.
+      const mayRetry = flags['data-dir'] === undefined && attempt < maxStartAttempts;
+      if (!mayRetry || !isMemberPortTaken(error)) throw error;
+    }
+  }
+}
+
+/** Another program can take a free port before the member that was given it starts to listen. */
+const isMemberPortTaken = (error: unknown): boolean =>
+  error instanceof Error && /exited during startup: .* is in use/.test(error.message);
+
+async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promise<void> {
   const dataDirFlag = flags['data-dir'];
   const dir =
     dataDirFlag === undefined
@@ -64,7 +82,6 @@ export async function learn(argv: readonly string[]): Promise<number> {
       for (const close of cleanups.reverse()) await close();
     });
   }
-  return 0;
 }
 
 type Flags = ReturnType<typeof parseArguments<typeof learnFlags>>['flags'];
