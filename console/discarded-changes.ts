@@ -1,17 +1,11 @@
 // Selects the changes that the diagram of a restore shows as undone.
 import type { ConsoleEvent, EventOfType } from './events.js';
+import { isWrittenByCluster } from './key-categories.js';
 
 /** The diagram has room for this many. */
 const maxChanges = 2;
 
-/** The cluster writes these keys on its own, and they would push the user's changes out of view. */
-const backgroundKeys: readonly RegExp[] = [
-  /^\/registry\/(?:events|leases)\//,
-  // A member that stops or starts changes its own records, and the addresses of the API servers.
-  /^\/registry\/\./,
-  /\/endpoint(?:slice)?s\/default\/kubernetes(?:-ipv[46]-\d+)?$/,
-];
-
+/** Leaves out the cluster's own writes, which would push the user's changes out of view. */
 export function listDiscardedChanges(
   recorded: readonly ConsoleEvent[],
   snapshotRevision: number,
@@ -20,6 +14,6 @@ export function listDiscardedChanges(
     .filter((event) => event.type === 'changed')
     .filter(({ revision }) => revision > snapshotRevision)
     .flatMap(({ changes, revision }) => changes.map(({ key, type }) => ({ key, type, revision })))
-    .filter(({ key }) => !backgroundKeys.some((pattern) => pattern.test(key)))
+    .filter(({ key }) => !isWrittenByCluster(key))
     .slice(0, maxChanges);
 }

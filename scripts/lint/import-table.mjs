@@ -343,9 +343,10 @@ export const mayImport = {
     'apiserver/http/endpoints/version',
     'store/index',
   ],
-  // Browser code may import only the types of its responses, its lessons and text formatting.
+  // Browser code may import only the types of its responses, its lessons and pure helpers.
   'console/ui': [
     'console/events',
+    'console/key-categories',
     'console/api-types',
     'console/report/report-types',
     'console/report/packed-report',

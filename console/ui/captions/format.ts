@@ -1,6 +1,5 @@
 // Formats kinds, durations and sizes for captions, and classifies keys.
 import { inflect } from '../../../runtime/pluralize.js';
-import type { KeyChange } from '../../events.js';
 
 const kindByResource: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',
@@ -50,16 +49,9 @@ export const shortKey = (key: string): string => key.replace(/^\/registry\//, ''
 export const pluralize = (count: number, one: string, many?: string): string =>
   `${count.toLocaleString('en')} ${inflect(count, one, many)}`;
 
-/** Events and Lease renewals are written all the time, and would push other changes out of view. */
-export const isBackgroundChange = ({ key, version }: Pick<KeyChange, 'key' | 'version'>): boolean =>
-  key.startsWith('/registry/events/') || (key.startsWith('/registry/leases/') && version > 1);
-
 /** The key of a custom resource starts with its API group. Few built-in resources do that. */
 export const isCustomResourceKey = (key: string): boolean =>
   /^\/registry\/(?!api(?:extensions|registration)\.k8s\.io\/)[^/]+\.[^/]+\//.test(key);
-
-/** The server's own records, such as the addresses of the API servers, are not API objects. */
-export const isInternalKey = (key: string): boolean => key.startsWith('/registry/.');
 
 export const isWorkloadKey = (key: string): boolean =>
   /^\/registry\/(?:deployments|replicasets|statefulsets|daemonsets|jobs|pods)\//.test(key);

@@ -17,7 +17,7 @@ import {
 import { lastIndexAtMost } from './monotonic-series.js';
 import { KeyHistoryIndex, revisionsOf } from './key-history.js';
 import type { ListedKey } from '../../api-types.js';
-import { isBackgroundChange } from '../captions/format.js';
+import { isBackgroundChange } from '../../key-categories.js';
 
 /** Older requests are evicted, except for open watches. */
 const maxRequests = 20_000;

@@ -1,6 +1,7 @@
 // Lists the keys that match a filter. If too many match, they are grouped by key prefix.
 import type { EventStore } from '../state/event-store.js';
-import { isInternalKey, shortKey } from '../captions/format.js';
+import { isInternalKey } from '../../key-categories.js';
+import { shortKey } from '../captions/format.js';
 import { stateAt } from '../state/key-history.js';
 
 export interface KeyListItem {
