@@ -16,7 +16,7 @@ import { createProcessControl } from './console-adapter.js';
 import { freePorts } from '../../runtime/net/free-ports.js';
 import { startTcpProxy } from './tcp-proxy.js';
 import { isStandalone } from '../process/own-command.js';
-import { MemberProcess, type MemberAddresses } from './member-process.js';
+import { MemberPortInUseError, MemberProcess, type MemberAddresses } from './member-process.js';
 import { createLocalHost } from '../client/local-host.js';
 import {
   readServerUrl,
@@ -50,16 +50,13 @@ export async function learn(argv: readonly string[]): Promise<number> {
       await runCluster(flags, shutdownRequested);
       return 0;
     } catch (error) {
+      if (!(error instanceof MemberPortInUseError)) throw error;
       // A data directory fixes the ports. Without one, the next attempt chooses others.
-      const mayRetry = flags['data-dir'] === undefined && attempt < maxStartAttempts;
-      if (!mayRetry || !isMemberPortTaken(error)) throw error;
+      if (flags['data-dir'] !== undefined || attempt === maxStartAttempts) throw error;
+      process.stderr.write(`${error.message}. Starting again with other ports...\n`);
     }
   }
 }
-
-/** Another program can take a free port before the member that was given it starts to listen. */
-const isMemberPortTaken = (error: unknown): boolean =>
-  error instanceof Error && /exited during startup: .* is in use/.test(error.message);
 
 async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promise<void> {
   const dataDirFlag = flags['data-dir'];

@@ -22,6 +22,9 @@ export interface MemberAddresses {
   readonly clientUrl: string;
 }
 
+/** Another program can take a free port before the member that was given it starts to listen. */
+export class MemberPortInUseError extends Error {}
+
 const stopTimeoutMs = 3_000;
 /** Characters of stderr to retain. The last lines explain why a process exited. */
 const maxLogTailLength = 4_000;
@@ -106,10 +109,7 @@ export class MemberProcess implements MemberLink {
     child.stdout?.resume();
     const outcome = await Promise.race([ready, exited]);
     if (child.exitCode === 0) return;
-    if (outcome !== 'ready')
-      throw new Error(
-        `${this.name} exited during startup: ${this.#log.trim().split('\n').at(-1) ?? ''}`,
-      );
+    if (outcome !== 'ready') throw this.#startupError();
     this.#send({ type: 'follow' });
     for (const command of this.#activeFaults.values()) this.#send({ type: 'command', command });
     this.#setState('running');
@@ -165,6 +165,15 @@ export class MemberProcess implements MemberLink {
   sendCommand(command: MemberControlCommand): void {
     if (lastingCommands.includes(command.type)) this.#activeFaults.set(command.type, command);
     this.#send({ type: 'command', command });
+  }
+
+  #startupError(): Error {
+    const lastLine = this.#log.trim().split('\n').at(-1) ?? '';
+    // The rest of that line suggests a flag of `serve`, which `learn` does not have.
+    const portInUse = /\S+ is in use by another program/.exec(lastLine)?.[0];
+    return portInUse === undefined
+      ? new Error(`${this.name} exited during startup: ${lastLine}`)
+      : new MemberPortInUseError(`${this.name} exited during startup: ${portInUse}`);
   }
 
   #send(message: ToMember): void {
