@@ -1,4 +1,4 @@
-// Tells the keys that the cluster writes on its own from those that users write.
+// Recognizes the keys that the cluster writes on its own.
 import type { KeyChange } from './events.js';
 
 const isEventKey = (key: string): boolean => key.startsWith('/registry/events/');

@@ -51,7 +51,7 @@ export async function learn(argv: readonly string[]): Promise<number> {
       return 0;
     } catch (error) {
       if (!(error instanceof MemberPortInUseError)) throw error;
-      // A data directory fixes the ports. Without one, the next attempt chooses others.
+      // A data directory records the ports, so another attempt would use the same ones.
       if (flags['data-dir'] !== undefined || attempt === maxStartAttempts) throw error;
       process.stderr.write(`${error.message}. Starting again with other ports...\n`);
     }
