@@ -81,7 +81,7 @@ stage_all-tests() {
   need_packages "${gate_programs[@]}" prometheus
   need_kubernetes
   need_flux
-  export TEST_STALLED_WATCH=1 TEST_ALL_UPGRADES=1 DELETION_KILLS=20
+  export TEST_STALLED_WATCH=1 DELETION_KILLS=20
   export PROPERTY_SEED=$seed
   export FIELD_CASES=${FIELD_CASES:-30000}
   export APPLY_HISTORIES=${APPLY_HISTORIES:-30}
@@ -141,18 +141,16 @@ stage_node-versions() {
   done
 }
 
-# Programs that were written against a release must keep working. The releases between these two
-# are covered by their recorded data and public surface, in test/store/upgrade.
+# What the manual of the last release shows must keep working, apart from the upgrade steps.
 stage_release() {
   need_packages "${gate_programs[@]}" prometheus
   need_flux
-  npm run --silent test:release -- --oldest-and-newest
+  npm run --silent test:release
 }
 
 stage_release-sample() {
   prepare_offline_tests
-  npm run --silent test:release -- test/e2e/readme. test/cluster/testing/ \
-    test/cli/commands/{apply,delete,describe,get,serve,wait}
+  npm run --silent test:release -- test/e2e/readme. test/docs/{examples,library,own-manifests}.
 }
 
 # The GitHub workflow also runs this on macOS and Windows.

@@ -11,7 +11,7 @@ import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { recordedCommits } from '../store/upgrade/server.js';
+import { lastRelease } from '../release/releases.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -106,7 +106,7 @@ const medianOf = (samples, metric: string) =>
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    baseline: { type: 'string', default: recordedCommits.at(-1) },
+    baseline: { type: 'string', default: lastRelease },
     runs: { type: 'string', default: '3' },
   },
 });

@@ -3,6 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { lastRelease } from '../release/releases.js';
 import type { Case, Measurement, Scale } from './case.js';
 import { cases } from './cases/index.js';
 import { formatValue, Report } from './report.js';
@@ -19,10 +20,13 @@ import {
 const namesOf = (list: readonly Case[]): string => list.map(({ name }) => name).join(', ');
 const defaultCases = cases.filter(({ isOptional }) => !isOptional);
 
+/** `release` is the last release of frontdesk. */
+const defaultServers = ['frontdesk', 'real', 'release', 'bare'];
+
 const usage = `Usage: npm run bench -- [OPTIONS]
 
   --cases LIST      Cases to run, or "all".
-  --servers LIST    Any of frontdesk, real, bare and executable. Default: the first three.
+  --servers LIST    Any of frontdesk, real, release, bare and executable. Default: the first four.
   --against BUILD   Also run an earlier commit, or a built checkout in a directory. Repeatable.
   --variant=FLAGS   Also run this build with these space-separated flags. Repeatable.
   --rounds COUNT    Measurements per case and server. Default: 3, or fewer for slow cases.
@@ -75,8 +79,8 @@ function selectCases(list: string | undefined): readonly Case[] {
 }
 
 function selectTargets({ servers, against = [], variant = [], profile }: Options): Target[] {
-  const names = servers?.split(',') ?? ['frontdesk', 'real', 'bare'];
-  const unknown = names.find((name) => !['frontdesk', 'real', 'bare', 'executable'].includes(name));
+  const names = servers?.split(',') ?? defaultServers;
+  const unknown = names.find((name) => ![...defaultServers, 'executable'].includes(name));
   if (unknown !== undefined) failUsage(`Unknown server ${unknown}.`);
   const real = names.includes('real') ? realServer() : undefined;
   if (names.includes('real') && real === undefined) {
@@ -91,6 +95,7 @@ function selectTargets({ servers, against = [], variant = [], profile }: Options
     variant.map((flags) => currentBuild({ name: flags, flags: flags.split(' ') })),
     names.includes('executable') ? standaloneExecutable() : [],
     real ?? [],
+    names.includes('release') ? earlierBuild(lastRelease) : [],
     against.map(earlierBuild),
     names.includes('bare') ? bareServer : [],
   ].flat();

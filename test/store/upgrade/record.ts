@@ -1,4 +1,4 @@
-// Records the compatibility fixtures of a release from a built checkout of it:
+// Records the data directory of a release from a built checkout of it:
 //
 //   unshare -un sh -c 'hostname localhost; ip link set lo up;
 //     node dist/test/store/upgrade/record.js CHECKOUT COMMIT'
@@ -6,18 +6,10 @@
 // The namespaces keep the machine's name and addresses out of the certificates and the store. The
 // keys in the data directory are generated for the fixture and protect nothing.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import {
-  base64,
-  fixturePath,
-  readRecordedSurface,
-  readStore,
-  startFixtureServer,
-} from './server.js';
-import { readSurface } from './surface.js';
+import { archiveFixture, base64, readStore, startFixtureServer } from './server.js';
 
 const [checkout, commit] = process.argv.slice(2);
 const main = resolve(checkout, 'dist/bundle/frontdesk/main.js');
@@ -119,11 +111,6 @@ async function writeKeys({ etcd }, name, leaseId) {
   await etcd('auth/role/delete', { role: 'temporary' });
 }
 
-function archive(name, from, ...paths) {
-  const flags = ['--owner=0', '--group=0', '--numeric-owner', '--exclude=lock-*'];
-  execFileSync('tar', ['-czf', fixturePath(name), ...flags, '-C', from, ...paths]);
-}
-
 const first = await startFixtureServer(main, directory);
 await writeObjects(first, 'applied');
 await writeKeys(first, 'applied', 100);
@@ -157,13 +144,5 @@ cpSync(join(directory, 'db'), database);
 rmSync(join(directory, 'data/kubeconfig'));
 const expected = { store, objects, compactedRevision, token: status.token };
 writeFileSync(join(directory, 'expected.json'), JSON.stringify(expected));
-archive(`data-${commit}.tgz`, directory, 'data', 'expected.json');
+archiveFixture(`data-${commit}.tgz`, directory, ['data', 'expected.json']);
 rmSync(directory, { recursive: true });
-
-archive(`types-${commit}.tgz`, checkout, 'package.json', 'dist/bundle/types');
-
-// The recorded surface only grows, so that a release cannot drop what an earlier one offered.
-const surface = readRecordedSurface();
-for (const [part, entries] of Object.entries(await readSurface(resolve(checkout))))
-  surface[part] = [...new Set([...(surface[part] ?? []), ...entries])].sort();
-writeFileSync(fixturePath('surface.json'), `${JSON.stringify(surface, null, 2)}\n`);

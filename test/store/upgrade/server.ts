@@ -1,36 +1,21 @@
 // Runs `serve` of any frontdesk version, with clients for both the Kubernetes API and etcd's JSON
 // gateway. It uses only flags and output that every supported version has.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { ApiClient } from '../../support/clients/api-client.js';
 import { freePorts } from '../../support/network/free-ports.js';
 
-/** The releases whose data and public surface are recorded in this directory. */
-export const recordedCommits = [
-  '3bf1aeac',
-  '2733fdb1',
-  'c5eb6fc0',
-  '6a4228fd',
-  'e6d70b6f',
-  'f2188568',
-  '31766d5b',
-  '12faba05',
-  '8d5ad49d',
-  '2d926e4a',
-  'f4a24f27',
-  'dbc38c73',
-];
-
 export const fixturePath = (name) =>
   fileURLToPath(new URL(`../../../../test/store/upgrade/${name}`, import.meta.url));
 
-/** Returns everything that any of the recorded releases offered. See surface.ts. */
-export const readRecordedSurface = () =>
-  JSON.parse(readFileSync(fixturePath('surface.json'), 'utf8'));
+export function archiveFixture(name, directory, paths) {
+  const flags = ['--owner=0', '--group=0', '--numeric-owner', '--exclude=lock-*'];
+  execFileSync('tar', ['-czf', fixturePath(name), ...flags, '-C', directory, ...paths]);
+}
 
 export const base64 = (text) => Buffer.from(text).toString('base64');
 export const allKeys = { key: base64('\0'), range_end: base64('\0') };

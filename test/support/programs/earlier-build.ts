@@ -1,6 +1,6 @@
 // Builds frontdesk at an earlier commit from the Git history.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
@@ -20,7 +20,6 @@ export function buildEarlier(commit: string, directory: string): string {
   mkdirSync(directory, { recursive: true });
   execFileSync('tar', ['-x', '-C', directory], { input: files });
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
-  if (commit === '6aae9dd') fixTemporaryFileRace(directory);
   buildSync({
     absWorkingDir: directory,
     entryPoints: ['cli/main.ts'],
@@ -32,22 +31,5 @@ export function buildEarlier(commit: string, directory: string): string {
     packages: 'external',
     logLevel: 'error',
   });
-  // 3bf1aeac generates its validators at build time; 6aae9dd does not.
-  if (existsSync(join(directory, 'cli/type-checks.mjs'))) {
-    const script = `import('./cli/type-checks.mjs').then((step) =>
-      step.writeTypeChecks(process.cwd(), require('esbuild')))`;
-    execFileSync(process.execPath, ['-e', script], { cwd: directory });
-  }
   return join(directory, 'dist/bundle/frontdesk/main.js');
-}
-
-/**
- * A server of 6aae9dd can exit at startup if another member's CA arrives while it writes its
- * kubeconfig, because both writes use one temporary file. That has nothing to do with the stored
- * data or the peer protocol, so the build gets the unique name that later versions use.
- */
-function fixTemporaryFileRace(directory: string): void {
-  const file = join(directory, 'apiserver/auth/pki.ts');
-  const source = readFileSync(file, 'utf8');
-  writeFileSync(file, source.replace('`${path}.new`', '`${path}.${crypto.randomUUID()}.new`'));
 }

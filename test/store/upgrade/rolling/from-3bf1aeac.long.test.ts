@@ -1,3 +1,0 @@
-import { describeRollingUpgrade } from './rolling-upgrade.js';
-
-describeRollingUpgrade('3bf1aeac');

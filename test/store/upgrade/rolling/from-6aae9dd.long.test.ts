@@ -1,3 +1,0 @@
-import { describeRollingUpgrade } from './rolling-upgrade.js';
-
-describeRollingUpgrade('6aae9dd');

@@ -1,3 +1,0 @@
-import { describeRollingUpgrade } from './rolling-upgrade.js';
-
-describeRollingUpgrade('dbc38c73');
