@@ -7,6 +7,7 @@ import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/programs.js';
+import { InputTooLargeError, maxInputBytes } from '../runtime/read-input.js';
 import { fallBackOnError } from './fall-back-on-error.js';
 
 export type CommandOutput =
@@ -27,7 +28,7 @@ export type CommandOutput =
       /** Longer lines are cut off. The default is 500 characters. */
       readonly maxLineLength?: number;
     }
-  /** The result has the whole output. */
+  /** The result has the whole output. A program whose output is too large is killed. */
   | { readonly type: 'capture' };
 
 export interface CommandOptions {
@@ -134,8 +135,13 @@ export class Command {
   async #waitForEnd(program: string, output: CommandOutput): Promise<CommandEnd> {
     const child = this.#child;
     const echoStdoutTo = output.type === 'terminal' && output.stdout === 1 ? 'stdout' : 'stderr';
-    const finishStdout = startReading(child.stdout, output, { echoTo: echoStdoutTo });
-    const finishStderr = startReading(child.stderr, output, { echoTo: 'stderr' });
+    const tooLarge = new AbortController();
+    const onTooLarge = (): void => {
+      tooLarge.abort();
+      void this.kill();
+    };
+    const finishStdout = startReading(child.stdout, output, { echoTo: echoStdoutTo, onTooLarge });
+    const finishStderr = startReading(child.stderr, output, { echoTo: 'stderr', onTooLarge });
     const pipesClosed = new Promise((resolve) => child.once('close', resolve));
     const exit = await waitForExit(child);
     // The program has exited, but its children may still be running.
@@ -147,7 +153,16 @@ export class Command {
     const stdout = finishStdout();
     const stderr = finishStderr();
     if (exit.type === 'error') return describeStartFailure(program, exit.error);
-    return { ...exit, stdout, stderr };
+    if (!tooLarge.signal.aborted) return { ...exit, stdout, stderr };
+    const { message } = new InputTooLargeError(`the output of ${program}`);
+    const description = `was stopped, because ${message}`;
+    return {
+      type: 'exited',
+      exitCode: exitCodeFor('SIGKILL'),
+      description,
+      stdout: '',
+      stderr: '',
+    };
   }
 
   /** Kills the program if it is still running, and returns `ended`. */
@@ -227,13 +242,13 @@ type FinishReading = () => string;
 function startReading(
   stream: Readable | null,
   output: CommandOutput,
-  { echoTo }: { readonly echoTo: 'stdout' | 'stderr' },
+  { echoTo, onTooLarge }: { readonly echoTo: 'stdout' | 'stderr'; readonly onTooLarge: () => void },
 ): FinishReading {
   if (stream === null) return () => '';
   stream.setEncoding('utf8');
   switch (output.type) {
     case 'capture':
-      return captureText(stream);
+      return captureText(stream, onTooLarge);
     case 'lines':
       return readLines(stream, output.onLine, output.maxLineLength);
     case 'terminal':
@@ -242,10 +257,13 @@ function startReading(
   }
 }
 
-function captureText(stream: Readable): FinishReading {
+function captureText(stream: Readable, onTooLarge: () => void): FinishReading {
   let text = '';
+  let size = 0;
   stream.on('data', (chunk: string) => {
-    text += chunk;
+    size += Buffer.byteLength(chunk);
+    if (size > maxInputBytes) onTooLarge();
+    else text += chunk;
   });
   return () => {
     stream.destroy();

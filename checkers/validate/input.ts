@@ -5,7 +5,7 @@
 //
 // A "root" is a kustomization that no other includes. A "delivery" is a Flux or Argo CD object that
 // applies manifests. An object is "written" in its own file, and "built" in kustomize's output.
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import {
   decodeText,
   findEncodingError,
@@ -16,7 +16,12 @@ import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import { emptyResult, type FileResult } from '../../client/diagnostics/file-result.js';
 import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
 import { isError } from '../../client/diagnostics/problem.js';
-import { maxFileBytes } from '../repository/files/source-files.js';
+import {
+  InputTooLargeError,
+  maxInputBytes,
+  readInputFile,
+  readInputStream,
+} from '../../runtime/read-input.js';
 import type { Fact, FoundDiagnostic, WithFacts } from './findings/facts.js';
 
 export const stdinName = '<stdin>';
@@ -136,8 +141,8 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
   const readContent = (): Content => {
     if (unsavedText !== undefined) return toContent(unsavedText);
     if (pipedContent !== undefined) return pipedContent;
-    const { content, isPipe } = readFile(name);
-    if (isPipe) pipedContent = content;
+    const content = readFile(name);
+    if (!statSync(name).isFile()) pipedContent = content;
     return content;
   };
   // Two callbacks are wrapped to record their answers, so that an editor can say what was skipped.
@@ -168,7 +173,7 @@ export function fileInput(name: string, own: FileOptions, unsavedText: string | 
 }
 
 export async function stdinInput(): Promise<Input> {
-  const content = await readStdin();
+  const content = await readInputStream(process.stdin, stdinName).catch(markTooLarge);
   return {
     name: stdinName,
     role: 'complete',
@@ -215,39 +220,18 @@ export const findingInput = (diagnostic: Diagnostic, root: string | undefined): 
 });
 
 const toContent = (text: string): Content =>
-  Buffer.byteLength(text) > maxFileBytes ? 'too-large' : Buffer.from(text);
+  Buffer.byteLength(text) > maxInputBytes ? 'too-large' : Buffer.from(text);
 
-async function readStdin(): Promise<Content> {
-  const stdin: AsyncIterable<Buffer> = process.stdin;
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of stdin) {
-    size += chunk.length;
-    if (size > maxFileBytes) return 'too-large';
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+function markTooLarge(error: unknown): Content {
+  if (error instanceof InputTooLargeError) return 'too-large';
+  throw error;
 }
 
-function readFile(name: string): { content: Content; isPipe: boolean } {
-  const file = openSync(name, 'r');
+function readFile(name: string): Content {
   try {
-    const stats = fstatSync(file);
-    const isPipe = !stats.isFile();
-    if (stats.size > maxFileBytes) return { content: 'too-large', isPipe };
-    // A pipe's size is unknown, so its buffer has one extra byte to detect too much input. The
-    // pages of the buffer that are never written take no memory.
-    const bytes = Buffer.allocUnsafe(isPipe ? maxFileBytes + 1 : stats.size);
-    let size = 0;
-    while (size < bytes.length) {
-      const count = readSync(file, bytes, size, bytes.length - size, null);
-      if (count === 0) break;
-      size += count;
-    }
-    const content = size > maxFileBytes ? 'too-large' : bytes.subarray(0, size);
-    return { content, isPipe };
-  } finally {
-    closeSync(file);
+    return readInputFile(name);
+  } catch (error) {
+    return markTooLarge(error);
   }
 }
 
@@ -265,7 +249,7 @@ function checkContent(
         range: { line: 1, column: 1, endColumn: 2 },
         severity: 'error',
         code: 'too-large',
-        message: `the file is larger than ${maxFileBytes >> 20} MiB`,
+        message: `the file is larger than ${maxInputBytes >> 20} MiB`,
         hint: 'split it, or leave it out with --exclude',
       },
     ]);

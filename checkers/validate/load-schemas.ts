@@ -5,7 +5,7 @@
 // 2. If the kind is still unknown, each --schema-location is tried in turn, as for
 //    `cert-manager.io/certificate_v1.json`. A missing file, a 404 or a response that is not JSON
 //    leads to the next location. Any other failure is an error of the run.
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { parseJson } from '../../apiserver/apimachinery/json/json.js';
@@ -29,6 +29,7 @@ import { errorMessage } from '../../runtime/error-message.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { download, isHttpUrl } from '../../runtime/net/download.js';
 import { hideUrlSecrets } from '../../runtime/sanitize.js';
+import { readInputFile } from '../../runtime/read-input.js';
 import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { leadsOut } from '../repository/files/root.js';
 import {
@@ -206,7 +207,7 @@ async function readCrds(
 function readInside(repositoryRoot: string | undefined, file: string): string {
   if (repositoryRoot !== undefined && leadsOut(repositoryRoot, file))
     throw new Error('it leaves the repository');
-  return decodeText(readFileSync(file));
+  return decodeText(readInputFile(file));
 }
 
 function parseCrds(text: string, name: string): KubeObject[] {

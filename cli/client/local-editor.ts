@@ -1,10 +1,11 @@
 // Runs the user's editor on a temporary file, which only the user can read.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isWindows } from '../../runtime/programs.js';
+import { readInputFile } from '../../runtime/read-input.js';
 import type { TextEditor } from './host.js';
 
 async function writeTemporary(content: string | Uint8Array): Promise<string> {
@@ -25,7 +26,7 @@ export const localEditor: TextEditor = {
       const env = { ...process.env, FRONTDESK_EDITED_FILE: path };
       const child = spawn(`${command} "${variable}"`, { shell: true, stdio: 'inherit', env });
       await once(child, 'exit');
-      const saved = await readFile(path);
+      const saved = readInputFile(path);
       if (child.exitCode === 0) return saved;
       const advice = saved.equals(Buffer.from(text))
         ? 'choose one with $KUBE_EDITOR or $EDITOR'

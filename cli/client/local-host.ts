@@ -1,5 +1,5 @@
 // The client commands' host on this machine: the process's streams, its files and the network.
-import { mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { HttpTransport } from '../../client/transport/http-transport.js';
@@ -11,6 +11,7 @@ import {
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { localInputs } from '../../client/manifests/local-manifests.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
+import { readInputFile } from '../../runtime/read-input.js';
 import { screenOf, stdoutScreen } from '../output/screen.js';
 import { markStartupComplete } from '../process/startup-complete.js';
 import { reportWarning, type ClientHost } from './host.js';
@@ -41,7 +42,7 @@ export const createLocalHost = (): ClientHost => ({
   },
   renderKustomization: async (directory) =>
     (await import('../../checkers/repository/kustomize/program.js')).renderKustomization(directory),
-  readFile: (path) => readFile(path),
+  readFile: (path) => Promise.resolve(path).then(readInputFile),
   listFiles,
   kubeconfigs: {
     current: process.env['KUBECONFIG'] ?? '',

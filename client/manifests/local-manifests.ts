@@ -1,10 +1,10 @@
 // Reads the manifests that -f names from this machine's files, standard input or a URL.
 import { existsSync } from 'node:fs';
-import { readFile, realpath } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
+import { realpath } from 'node:fs/promises';
 import { errorMessage } from '../../runtime/error-message.js';
 import { expandGlob, findManifestFiles } from '../../runtime/glob.js';
 import { hideUrlSecrets } from '../../runtime/sanitize.js';
+import { readInputFile, readInputStream } from '../../runtime/read-input.js';
 import type { ManifestInputs } from './manifests.js';
 
 export const localInputs: ManifestInputs = {
@@ -26,7 +26,7 @@ async function* readInputs(
     const paths = await expandGlob(argument);
     if (paths.length === 0) throw new Error(`${argument} does not exist`);
     for (const file of await findManifestFiles(paths, { recursive }))
-      yield [file, await readFile(file)];
+      yield [file, readInputFile(file)];
   }
 }
 
@@ -35,7 +35,7 @@ function readStandardInput(): Promise<Uint8Array> {
     const keys = process.platform === 'win32' ? 'Ctrl-Z and Enter' : 'Ctrl-D';
     process.stderr.write(`frontdesk: reading manifests from the terminal; end them with ${keys}\n`);
   }
-  return buffer(process.stdin);
+  return readInputStream(process.stdin, 'standard input');
 }
 
 async function* readSkipped(
@@ -63,7 +63,7 @@ async function* readSkipped(
   for (const directory of directories) {
     if (!(await visit(directory))) continue;
     for (const file of await findManifestFiles([directory], { recursive: true, onSkip }))
-      if (existsSync(file) && (await visit(file))) yield [file, await readFile(file)];
+      if (existsSync(file) && (await visit(file))) yield [file, readInputFile(file)];
   }
 }
 

@@ -9,12 +9,12 @@ import { connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { forwardAbort } from '../any-signal.js';
 import { errorMessage } from '../error-message.js';
+import { readInputStream } from '../read-input.js';
 import { systemTimer, type Timer } from '../timer.js';
 import { hostAndPort } from './host-and-port.js';
 import { chooseProxy, openTunnel } from './proxy.js';
 
 const idleTimeoutMs = 30_000;
-const maxMebibytes = 128;
 const maxRedirects = 20;
 const redirectStatuses = [301, 302, 303, 307, 308];
 /** The wait before each retry, unless the server asks for a longer one. */
@@ -82,18 +82,19 @@ async function downloadOnce(
       attempt.abort(new Error(`no response within ${idleTimeoutMs / 1000} s`));
     });
   let cancelTimeout = startTimeout();
-  try {
-    const chunks: Buffer[] = [];
-    let size = 0;
-    for await (const chunk of bodyOf(await followRedirects(new URL(url), attempt.signal))) {
+  async function* restartingTimeout(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of body) {
       cancelTimeout();
       cancelTimeout = startTimeout();
-      size += chunk.length;
-      if (size > maxMebibytes << 20) throw new Error(`it is larger than ${maxMebibytes} MiB`);
-      chunks.push(chunk);
+      yield chunk;
     }
+  }
+  try {
+    const body = bodyOf(await followRedirects(new URL(url), attempt.signal));
+    // The callers name the URL, without its secrets.
+    const bytes = await readInputStream(restartingTimeout(body), 'it');
     attempt.signal.throwIfAborted();
-    return Buffer.concat(chunks);
+    return bytes;
   } catch (error) {
     attempt.signal.throwIfAborted();
     throw explain(error);

@@ -1,9 +1,10 @@
 // Finds the YAML and JSON files of a path. The calls are synchronous, because for many small files
 // that takes a fraction of the CPU time.
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { describeFailure } from '../../../client/describe-failure.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 import { kustomizationNames } from '../kustomize/fields.js';
 import { expandPathPattern } from './path-pattern.js';
 import { findRepositoryRoot, isInside, portablePath, resolveInside, resolveLinks } from './root.js';
@@ -158,7 +159,7 @@ const compile = (patterns: string): Ignore =>
 
 function readFilter(directory: string, prefix: string): Filter[] {
   const file = join(directory, '.gitignore');
-  return existsSync(file) ? [{ patterns: compile(readFileSync(file, 'utf8')), prefix }] : [];
+  return existsSync(file) ? [{ patterns: compile(readInputFile(file).toString()), prefix }] : [];
 }
 
 /** Returns the `.gitignore` files above a directory, the nearest first. */

@@ -2,7 +2,7 @@
 //
 // The file may come from an untrusted pull request. So its schema has no field for a command, a URL
 // or an output file, and each of its paths must stay within the repository.
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -19,6 +19,7 @@ import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
 import { printable } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 import { findRepositoryRoot, isInside, leadsOut } from './root.js';
 import { pathNameOf } from './working-directory.js';
 
@@ -142,7 +143,7 @@ function withoutEmptySettings(content: Json): Json {
 }
 
 function readYamlFile(file: string): { bytes: Buffer; documents: DocumentWithText[] } {
-  const bytes = withUsageError(file, () => readFileSync(file));
+  const bytes = withUsageError(file, () => readInputFile(file));
   try {
     return { bytes, documents: readDocumentsWithText(bytes, file) };
   } catch (error) {

@@ -1,5 +1,5 @@
 // Reads the YAML files of a repository once, as values that remember where they are written.
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { LRUCache } from 'lru-cache';
 import {
   parseDocument,
@@ -20,9 +20,8 @@ import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 import { foldKey } from '../kustomize/fields.js';
-
-export const maxFileBytes = 128 << 20;
 
 /** A value, and its place in a file. */
 export interface SourceField {
@@ -164,10 +163,7 @@ export class SourceFiles {
 
 /** The text is empty if the file is too large or cannot be read. */
 export const readText = (file: string): string =>
-  fallBackOnError('', () => {
-    const stats = statSync(file);
-    return stats.isFile() && stats.size <= maxFileBytes ? decodeText(readFileSync(file)) : '';
-  });
+  fallBackOnError('', () => (statSync(file).isFile() ? decodeText(readInputFile(file)) : ''));
 
 function flattenList(field: SourceField): SourceField[] {
   const items = fieldAt(field, 'items');
@@ -177,7 +173,7 @@ function flattenList(field: SourceField): SourceField[] {
 
 /** A directory or a URL has no objects. */
 export const readObjects = (file: string): JsonObject[] =>
-  fallBackOnError([], () => (statSync(file).isFile() ? readDocuments(readFileSync(file)) : []))
+  fallBackOnError([], () => (statSync(file).isFile() ? readDocuments(readInputFile(file)) : []))
     .map(({ value }) => value)
     .filter(isJsonObject);
 

@@ -1,8 +1,8 @@
 // Unpacks, lists and copies a chart that the user has named, or that `confineTree` has accepted.
 // https://helm.sh/docs/topics/charts/#the-chartyaml-file
 /* oxlint-disable no-restricted-imports -- Archives and temporary copies are outside the repository. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { cp, mkdtemp, readdir, readFile, realpath, rm, unlink } from 'node:fs/promises';
+import { createReadStream, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { cp, mkdtemp, readdir, realpath, rm, unlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
@@ -11,6 +11,7 @@ import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { InputTooLargeError, readInputFile, readInputStream } from '../../../runtime/read-input.js';
 import { isInside, portablePath } from '../files/root.js';
 import { readText } from '../files/source-files.js';
 import type { ChartValues } from '../model/chart.js';
@@ -35,10 +36,10 @@ export class UnsafeArchive extends Error {
 /** An archive that cannot be read is left to tar, which reports it. */
 async function exceedsSizeLimit(archive: string): Promise<boolean> {
   try {
-    await promisify(gunzip)(await readFile(archive), { maxOutputLength: maxUnpackedBytes });
+    await promisify(gunzip)(readInputFile(archive), { maxOutputLength: maxUnpackedBytes });
     return false;
   } catch (error) {
-    return error instanceof RangeError;
+    return error instanceof RangeError || error instanceof InputTooLargeError;
   }
 }
 
@@ -85,7 +86,7 @@ export interface ChartMetadata {
 
 export async function readChartMetadata(chart: string): Promise<ChartMetadata> {
   const file = join(chart, 'Chart.yaml');
-  const value = readDocuments(await readFile(file), file)[0]?.value;
+  const value = readDocuments(await readInputStream(createReadStream(file), file), file)[0]?.value;
   const metadata = isJsonObject(value) ? value : {};
   const field = (name: string): string => getText(metadata, name);
   return { name: field('name'), version: field('version'), appVersion: field('appVersion') };
@@ -128,7 +129,7 @@ export const readValuesCopies = (
     const copy = valuesCopies.get(name) ?? name;
     const file = name.startsWith(inlineValuesPrefix) ? undefined : resolve(name);
     return isFile(copy)
-      ? { content: readFileSync(copy), file }
+      ? { content: readInputFile(copy), file }
       : { content: Buffer.alloc(0), file, location: copy };
   });
 

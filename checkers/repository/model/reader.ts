@@ -1,6 +1,7 @@
 // Reads the files that a repository's own content names, which may come from an untrusted pull request.
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { readInputFile } from '../../../runtime/read-input.js';
 import { portablePath, resolveInside } from '../files/root.js';
 import { NotRendered } from './not-rendered.js';
 
@@ -14,7 +15,7 @@ export class RepositoryReader {
 
   /** @throws NotRendered if the file is outside the repository. */
   read(file: string): Buffer {
-    return readFileSync(this.confine(file));
+    return readInputFile(this.confine(file));
   }
 
   /** Names a path in a message. */

@@ -2,7 +2,6 @@
 // `--sample a.yaml --sample b.yaml` gives these steps: 0 starts the controller, 1 applies a.yaml,
 // 2 applies b.yaml, and 3 deletes the objects of both.
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
 import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -17,6 +16,7 @@ import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { InputError, isString } from '../../../runtime/fields.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 import { toPodProgramRule, type PodProgramEntry } from '../model/rule-flags.js';
 import type { Action, Scenario, Step } from '../model/scenario.js';
 import type { Sample } from './samples.js';
@@ -93,7 +93,7 @@ function validateAndSort(manifests: readonly SourceManifest[], path: string): So
 /** @throws UsageError that names the file and the invalid field. */
 export async function loadScenario(path: string): Promise<Scenario> {
   const warn = (warning: string) => process.stderr.write(`Warning: ${warning}\n`);
-  const documents = readDocuments(await readFile(path), path, warn);
+  const documents = readDocuments(readInputFile(path), path, warn);
   try {
     if (documents.length !== 1) throw new Error(`expected one document, not ${documents.length}`);
     return await parseScenario(documents[0]?.value, dirname(path));

@@ -1,7 +1,6 @@
 // Reads the objects of one --sample, which is a file or a directory that test-controller applies to
 // give the controller work. A directory with a kustomization stands for what `kubectl apply -k`
 // applies, because kubebuilder projects keep alternatives and drafts beside it.
-import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -14,6 +13,7 @@ import { loadSources } from '../../../cluster/server/initial-objects/manifests.j
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findStrings } from '../../repository/files/source-files.js';
 import { findKustomizationFile, renderKustomization } from '../../repository/kustomize/program.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 import type { SweepNote } from '../model/remark-types.js';
 
 export interface Sample {
@@ -51,7 +51,7 @@ async function fallBackToPlainFiles(path: string, reason: string): Promise<Sampl
 /** Returns the manifest files in a kustomization's directory that it does not list. */
 async function findUnlistedFiles(kustomization: string): Promise<string[]> {
   const directory = join(kustomization, '..');
-  const listedPaths = await readListedPaths(kustomization, directory);
+  const listedPaths = readListedPaths(kustomization, directory);
   const isListed = (file: string): boolean =>
     listedPaths.some((path) => resolve(file) === path || isBelow(file, path));
   const files = await findManifestFiles([directory], { recursive: true });
@@ -62,9 +62,9 @@ async function findUnlistedFiles(kustomization: string): Promise<string[]> {
  * Returns the absolute paths of the files and subdirectories that a kustomization may list. Many
  * fields can name one, such as a resource, a patch or a generator's input, so every string counts.
  */
-async function readListedPaths(kustomization: string, directory: string): Promise<string[]> {
+function readListedPaths(kustomization: string, directory: string): string[] {
   const ignoreWarning = (): void => undefined;
-  const documents = readDocuments(await readFile(kustomization), kustomization, ignoreWarning);
+  const documents = readDocuments(readInputFile(kustomization), kustomization, ignoreWarning);
   const strings = documents.flatMap(({ value }) => findStrings(value, () => true));
   // A generator's file may have the form KEY=PATH.
   const paths = strings.map((text) => resolve(directory, text.replace(/^[^=]*=/, '')));

@@ -1,6 +1,6 @@
 // Accounts for every changed file: a manifest, a kustomization or a part of a chart that no case has
 // read gets the warning `upgrade-not-checked`. This covers generators and tools that `try` does not know.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -22,6 +22,7 @@ import type { TryReport } from '../types.js';
 import { isBuiltDependency, pathsReadBy } from './changes.js';
 import { ChartUsage, isAuxiliary, type UncheckedReason } from './chart-usage.js';
 import type { GitRepository } from '../../repository/programs/git.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 import type { Selection } from './select-cases.js';
 import type { TryCase } from './types.js';
 
@@ -73,7 +74,7 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
   );
   const isReadable = (path: string): boolean => isFile(path) && !leadsOut(git.root, path);
   const isNewManifest = (path: string): boolean =>
-    mayBeManifest(path) && isReadable(path) && isManifest(readFileSync(path));
+    mayBeManifest(path) && isReadable(path) && isManifest(readInputFile(path));
   const findChart = (path: string): string | undefined => {
     if (path === git.root) return undefined;
     const chartFile = join(dirname(path), 'Chart.yaml');
@@ -84,7 +85,7 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
   const toChartFile = (path: string): ChartFile | undefined => {
     const chart = findChart(path);
     if (chart === undefined) return undefined;
-    const content = isReadable(path) ? readFileSync(path) : oldTexts.get(path);
+    const content = isReadable(path) ? readInputFile(path) : oldTexts.get(path);
     return { path, chart, text: content?.toString() ?? '' };
   };
   // A file that only the old kustomization names is covered by the change to that kustomization.
@@ -93,7 +94,7 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
     [...oldEntries.keys()]
       .filter((file) => isKustomizationFile(file) && isReadable(file))
       .filter((file) => {
-        const text = readFileSync(file, 'utf8');
+        const text = readInputFile(file).toString();
         return names.some((name) => text.includes(name));
       })
       .flatMap((file) => listNamedFiles(dirname(file))),

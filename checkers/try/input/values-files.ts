@@ -1,9 +1,9 @@
 // Helm runs several times, but a values file may be a pipe that can be read only once. So each local
 // values file is read once, and Helm gets a copy.
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { isUrl } from '../../repository/model/project-format.js';
+import { readInputFile, readInputStream } from '../../../runtime/read-input.js';
 import type { TryOptions } from '../types.js';
 
 /** Returns the values of an option that takes one string or several. */
@@ -24,7 +24,10 @@ export async function copyValuesFiles(
   for (const file of new Set(valuesFilesOf(values, upgradeValues))) {
     if (isUrl(file)) continue;
     const copy = join(directory, `values-${copies.size}.yaml`);
-    await writeFile(copy, await (isStandardInput(file) ? buffer(process.stdin) : readFile(file)));
+    const content = isStandardInput(file)
+      ? await readInputStream(process.stdin, 'standard input')
+      : readInputFile(file);
+    await writeFile(copy, content);
     copies.set(file, copy);
   }
   return copies;

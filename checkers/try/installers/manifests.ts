@@ -1,7 +1,6 @@
 // The steps for a project of plain or already rendered manifests. They do the work of `kubectl
 // apply` and `kubectl delete`. Before an apply, stand-ins are created for what the manifests expect
 // to exist, such as the CRD of a ServiceMonitor.
-import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -21,6 +20,8 @@ import { getOrCompute } from '../../../runtime/collections.js';
 import { findManifestFiles } from '../../../runtime/glob.js';
 import { toSource, type Rendering } from '../../repository/model/rendering.js';
 import { toApplicable } from '../../repository/overlay/render-overlay.js';
+import { readInputFile } from '../../../runtime/read-input.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { expandFilename } from '../input/sources.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
 import { withoutUnservedApis } from '../prerequisites/unserved-apis.js';
@@ -218,9 +219,7 @@ async function readSkippedManifests(filename: string) {
   const allFiles = await findManifestFiles(paths, { recursive: true }).catch(() => []);
   const skipped: { directory: string; kind: string }[] = [];
   for (const file of allFiles.filter((it) => !alreadyRead.has(resolve(it)))) {
-    const manifests = await readFile(file)
-      .then((bytes) => readManifests(bytes, file))
-      .catch(() => []);
+    const manifests = fallBackOnError([], () => readManifests(readInputFile(file), file));
     for (const { object } of manifests)
       skipped.push({ directory: dirname(file), kind: object.kind });
   }

@@ -1,5 +1,4 @@
 // Loads the `crds` and `objects` options of startCluster: files, directories, globs and objects.
-import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -13,6 +12,7 @@ import {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
 import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
+import { readInputFile } from '../../../runtime/read-input.js';
 
 /** A path, a glob (`test/**\/*.yaml`), the URL of a file or directory, or an object. */
 export type ManifestSource =
@@ -57,15 +57,15 @@ async function loadPath(pattern: string): Promise<SourceManifest[]> {
     throw new Error(`no file or directory matches ${pattern} (${resolve(pattern)})`);
   const files = await findManifestFiles(paths, { recursive: true });
   if (files.length === 0) throw new Error(`no .yaml, .yml or .json file in ${pattern}`);
-  return (await Promise.all(files.map(loadFile))).flat();
+  return files.flatMap(loadFile);
 }
 
 function warn(message: string): void {
   process.emitWarning(message, { type: 'FrontdeskWarning', code: 'FRONTDESK_INVALID_ENCODING' });
 }
 
-const loadFile = async (path: string): Promise<SourceManifest[]> =>
-  readDocuments(await readFile(path), path, warn).flatMap((document) =>
+const loadFile = (path: string): SourceManifest[] =>
+  readDocuments(readInputFile(path), path, warn).flatMap((document) =>
     manifestsIn(document.value, describeSource(path, document)),
   );
 
