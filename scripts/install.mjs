@@ -28,11 +28,30 @@ const npmInstall = [
   '--prefer-offline',
   '--loglevel=error',
   '--global=false',
+  '--location=project',
+  '--install-links=false',
   '--dry-run=false',
 ];
 
 /** This overrides NODE_ENV=production. */
 const includeDev = '--include=dev';
+
+/**
+ * npm builds a git dependency with a second `npm install` in a temporary clone, which inherits
+ * --global. That command links the clone into the global prefix, and the link dangles once npm has
+ * deleted the clone. If this script fails, npm removes the link.
+ */
+export function refuseGlobalLinkToClone() {
+  const { env } = process;
+  const isTemporaryClone = env['_PACOTE_NO_PREPARE_'] !== undefined;
+  const isGlobal = env['npm_config_global'] === 'true' || env['npm_config_location'] === 'global';
+  if (!isTemporaryClone || !isGlobal || env['npm_config_install_links'] === 'true') return;
+  console.error(
+    'frontdesk: from a git URL, npm install --global would link to a clone that it then deletes.\n' +
+      'Run the same command with --install-links, or install the tarball that npm pack builds.',
+  );
+  process.exit(1);
+}
 
 /** @param {{ needsTypes: boolean }} options */
 export async function installBuildPackages({ needsTypes }) {

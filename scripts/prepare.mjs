@@ -10,7 +10,12 @@
 //   --clean         Rebuild dist/bundle from scratch, for `npm pack`.
 import { existsSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installBuildPackages, installPackagesOf, installTools } from './install.mjs';
+import {
+  installBuildPackages,
+  installPackagesOf,
+  installTools,
+  refuseGlobalLinkToClone,
+} from './install.mjs';
 import { findModelPackage } from './model-package.mjs';
 import { fromRoot, sourceDirectories } from './project.mjs';
 import { runIfNeeded, runStep } from './run-step.mjs';
@@ -86,6 +91,8 @@ const hasFlag = (flag) => process.argv.includes(flag);
 
 // An install below triggers the package's `prepare` script, which is this file again.
 if (process.env['FRONTDESK_PREPARING'] !== undefined) process.exit(0);
+
+refuseGlobalLinkToClone();
 
 const needsTypes = !hasFlag('--no-types') && !hasFlag('--assets-only');
 

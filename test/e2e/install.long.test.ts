@@ -2,7 +2,7 @@
 // with npm, pnpm and Yarn 1. These tests need an npm registry.
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -114,4 +114,34 @@ it.concurrent.each([
     expect(await typesOf('cluster')).toContain('function startCluster');
   },
   timeoutMs,
+);
+
+async function installGlobally(...args) {
+  const prefix = await mkdtemp(join(directory, 'prefix-'));
+  const installed = run(directory, ...managers.npm, `--prefix=${prefix}`, ...args);
+  return { prefix, installed };
+}
+
+it.concurrent.each([
+  ['the tarball', []],
+  ['a git URL', ['--install-links']],
+])(
+  'npm installs the command globally from %s',
+  async (source, flags) => {
+    const { prefix, installed } = await installGlobally('--global', ...flags, sources[source]);
+    await installed;
+    const pod = join(prefix, 'lib/node_modules/frontdesk/manifests/examples/pod.yaml');
+    expect(await run(prefix, 'bin/frontdesk', 'validate', pod)).toContain('No errors');
+  },
+  timeoutMs,
+);
+
+it.each(['--global', '--location=global'])(
+  'npm install %s of a git URL fails with the remedy, and leaves no link',
+  async (flag) => {
+    const { prefix, installed } = await installGlobally(flag, sources['a git URL']);
+    await expect(installed).rejects.toThrow('Run the same command with --install-links');
+    const names = await readdir(prefix, { recursive: true });
+    expect(names.filter((name) => name.endsWith('frontdesk'))).toEqual([]);
+  },
 );
