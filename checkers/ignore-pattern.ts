@@ -1,6 +1,7 @@
 // The syntax of --ignore, which `try` and `validate` share: a name, and after a colon an object or
 // a path. For example, `missing-secret:deploy/web-*`.
 import type { Resource } from '../apiserver/kinds/resource.js';
+import { escapeRegExp } from '../runtime/escape-regexp.js';
 
 interface NamedObject {
   readonly kind: string;
@@ -19,8 +20,8 @@ export const isObjectPath = (path: string): boolean => /^[^/]+(\/[^/]+){1,2}$/.t
 
 /** `*` stands for any text without a slash. Case does not matter, as in kubectl's kinds. */
 export function compileWildcards(path: string): RegExp {
-  const escaped = path.replace(/^\.\/|\/$/g, '').replace(/[^\w*]/g, '\\$&');
-  return new RegExp(`^${escaped.replace(/\*+/g, '[^/]*')}$`, 'i');
+  const trimmed = path.replace(/^\.\/|\/$/g, '');
+  return new RegExp(`^${trimmed.split(/\*+/).map(escapeRegExp).join('[^/]*')}$`, 'i');
 }
 
 /** Returns each way in which a pattern can name the object. */

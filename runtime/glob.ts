@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { lstat, readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';
+import { escapeRegExp } from './escape-regexp.js';
 
 /** These directories rarely hold manifests, and walking them takes seconds. */
 const skipped = new Set(['node_modules', '.git']);
@@ -80,7 +81,7 @@ const isDirectory = (path: string): Promise<boolean> =>
 /** Translates one path segment with `*`, `?` and `{a,b}` to a regular expression. */
 function expressionOf(segment: string): RegExp {
   const source = segment
-    .replace(/[.+^$()|[\]\\]/g, '\\$&')
+    .replace(/[^*?{},]+/g, escapeRegExp)
     .replaceAll('*', '.*')
     .replaceAll('?', '.')
     .replace(/\{([^}]*)\}/g, (_, names: string) => `(?:${names.replaceAll(',', '|')})`);

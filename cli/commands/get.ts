@@ -26,6 +26,7 @@ import {
 } from '../output/json-path-template.js';
 import { sortByField } from '../output/sort-by-field.js';
 import { parseTrustedJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';
 
 const tableMediaType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
@@ -368,7 +369,10 @@ async function printListThenChanges(
   const { format, template, columns } = output;
   const query = selectorQuery(flags);
   if (name !== undefined)
-    query.set('fieldSelector', [`metadata.name=${name}`, ...query.getAll('fieldSelector')].join());
+    query.set(
+      'fieldSelector',
+      [`metadata.name=${escapeFieldValue(name)}`, ...query.getAll('fieldSelector')].join(),
+    );
   const request = (): { path: string; accept?: string } => ({
     path: `${resourcePath(resource, namespace)}?${query.toString()}`,
     ...(isTable(format) ? { accept: tableMediaType } : {}),

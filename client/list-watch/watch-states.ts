@@ -4,6 +4,7 @@ import type { Stored } from '../../apiserver/apimachinery/local-client-types.js'
 import { systemClock } from '../../runtime/clock.js';
 import { DeadConnectionError } from './deadline.js';
 import { isOutage, listAndWatch, statusCodeOf, type WatchedCollection } from './list-and-watch.js';
+import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';
 
 /**
  * Yields the object's current state, even if the signal has aborted, and every later one until it
@@ -17,7 +18,7 @@ export async function* watchStates<T>(
   signal: AbortSignal,
   onRetry?: (error: unknown) => void,
 ): AsyncGenerator<Stored<T> | undefined> {
-  const selectors = { fieldSelector: `metadata.name=${name.replace(/[\\,=]/g, '\\$&')}` };
+  const selectors = { fieldSelector: `metadata.name=${escapeFieldValue(name)}` };
   let hasListed = false;
   const collection: WatchedCollection<T> = {
     // A list has one page, and the first does not take the signal.

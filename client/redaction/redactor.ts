@@ -8,6 +8,7 @@ import {
 } from '../../apiserver/apimachinery/kube-object.js';
 import { append } from '../../runtime/collections.js';
 import { encodingsOf, partsOf } from './secret-forms.js';
+import { escapeRegExp } from '../../runtime/escape-regexp.js';
 
 /** A shorter value is hidden in its Secret, but cannot be recognized in other text. */
 const minLength = 4;
@@ -71,7 +72,7 @@ export class Redactor {
       if (value.length < minLength || /^(?:true|false|null)$/.test(value)) continue;
       append(this.#byPrefix, value.slice(0, minLength), value);
     }
-    const escaped = [...this.#byPrefix.keys()].map((prefix) => prefix.replace(/\W/g, '\\$&'));
+    const escaped = [...this.#byPrefix.keys()].map(escapeRegExp);
     this.#prefixes = escaped.length > 0 ? new RegExp(`(?=${escaped.join('|')})`, 'g') : undefined;
   }
 

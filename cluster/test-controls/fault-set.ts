@@ -26,6 +26,7 @@ import type {
   FaultRule,
   RequestRecord,
 } from '../../apiserver/apimachinery/test-control-types.js';
+import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';
 
 export class FaultSet {
   /** Removed rules stay until `clear()`, so that those that never applied are reported. */
@@ -280,6 +281,6 @@ function asExactList(request: RestRequest, revision: number): RestRequest {
   query.set('resourceVersion', String(revision));
   query.set('resourceVersionMatch', 'Exact');
   if (request.name !== undefined)
-    query.set('fieldSelector', `metadata.name=${request.name.replace(/[\\,=]/g, '\\$&')}`);
+    query.set('fieldSelector', `metadata.name=${escapeFieldValue(request.name)}`);
   return withRequestChanges(request, { verb: 'list', name: undefined, query });
 }

@@ -9,6 +9,7 @@ import {
 } from '../../apimachinery/selectors/field-selector.js';
 import type { Resource } from '../../kinds/resource.js';
 import { checkField } from '../selector-predicate.js';
+import { escapeFieldValue } from '../../apimachinery/selectors/escape-field-value.js';
 
 export interface ConvertedFields {
   /** The query to run against the stored objects. */
@@ -45,5 +46,5 @@ type Requirement = FieldSelector['requirements'][number];
 
 const formatSelector = (requirements: readonly Requirement[]): string =>
   requirements
-    .map(({ path, operator, value }) => path + operator + value.replace(/[\\,=]/g, '\\$&'))
+    .map(({ path, operator, value }) => path + operator + escapeFieldValue(value))
     .join(',');

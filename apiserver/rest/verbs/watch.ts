@@ -10,6 +10,7 @@ import {
 import type { RestRequest, RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
+import { escapeFieldValue } from '../../apimachinery/selectors/escape-field-value.js';
 
 export async function watch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, name, query } = request;
@@ -39,7 +40,7 @@ export async function watch(deps: RestDeps, request: RestRequest): Promise<RestR
 }
 
 const withName = (selector: string, name: string): string =>
-  `${selector === '' ? '' : `${selector},`}metadata.name=${name.replace(/[\\,=]/g, '\\$&')}`;
+  `${selector === '' ? '' : `${selector},`}metadata.name=${escapeFieldValue(name)}`;
 
 /** An unset or "0" resourceVersion starts with the current state, as does sendInitialEvents. */
 function startingPoint(parameters: ListParameters): WatchStart {

@@ -40,6 +40,7 @@ import { hasManifests, readFiles, renderOverlay } from '../overlay/render-overla
 import { locateRemoteChart } from '../helm/locate-remote-chart.js';
 import { findArgoChart } from './argo-remote-chart.js';
 import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
+import { escapeRegExp } from '../../../runtime/escape-regexp.js';
 
 const group = 'argoproj.io';
 
@@ -260,7 +261,7 @@ function matchesPattern(pattern: string, file: string): boolean {
 
 function matchesWildcards(pattern: string, file: string): boolean {
   // `app-?.*` is escaped to `app\-?\.*`, and then becomes the regular expression `app\-.\..*`.
-  const escaped = pattern.replace(/[^\w*?]/g, '\\$&');
+  const escaped = pattern.replace(/[^*?]+/g, escapeRegExp);
   const expression = escaped.replace(/\*+/g, '.*').replaceAll('?', '.');
   return new RegExp(`^${expression}$`).test(file);
 }

@@ -24,6 +24,7 @@ import {
   type Constants,
   type TimeContext,
 } from './varying-text.js';
+import { escapeRegExp } from '../../../runtime/escape-regexp.js';
 
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];
@@ -172,11 +173,10 @@ function createNameAndUidReplacer(
  */
 function patternMatchingAny(namesAndUids: readonly string[]): RegExp {
   const isUid = (text: string): boolean => text.replace(uidPattern, '') === '';
-  const escapeForPattern = (name: string): string => name.replace(/[^\w-]/g, '\\$&');
   const names = namesAndUids
     .filter((text) => !isUid(text))
     .sort((a, b) => b.length - a.length)
-    .map(escapeForPattern);
+    .map(escapeRegExp);
   return new RegExp([...names, uidPattern.source].join('|'), 'g');
 }
 

@@ -26,6 +26,7 @@ import {
   type SourceFiles,
 } from '../../repository/files/source-files.js';
 import { isSelected, type Candidate } from './target.js';
+import { escapeRegExp } from '../../../runtime/escape-regexp.js';
 
 /** One field of one object, against which an edit is matched. */
 export interface EditedField extends Candidate {
@@ -231,7 +232,8 @@ function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: Target
     explicitTarget ??
     readTarget({
       kind: getString(patch.value, 'kind'),
-      name: toLiteralPattern(getString(patch.value, 'metadata', 'name')),
+      // The name of a target is a regular expression.
+      name: escapeRegExp(getString(patch.value, 'metadata', 'name')),
       namespace: getString(patch.value, 'metadata', 'namespace'),
     });
   // A merge patch mirrors the whole object, so no keys lead to its value.
@@ -239,9 +241,6 @@ function toPatchEdits(patch: SourceField, entry: SourceField, readTarget: Target
     isSelected(field, target) && !identifiesObject(field.path) ? 0 : undefined;
   return [{ type: 'merge', at: patch, target, match }];
 }
-
-/** Escapes `a.b` as `a\.b`, because the `name` of a target is a regular expression. */
-const toLiteralPattern = (name: string): string => name.replaceAll(/\W/g, '\\$&');
 
 /**
  * Whether a path is that of the whole object, or of its apiVersion, kind, name or namespace. A
@@ -377,7 +376,7 @@ const toReplicasEdit = (entry: SourceField): Edit => ({
  */
 function listGeneratorEdits(content: SourceField, kind: string): Edit[] {
   return selectFields(content, `${kind}Generator`).flatMap((entry) => {
-    const target = { kind, name: toLiteralPattern(selectString(entry, 'name')) };
+    const target = { kind, name: escapeRegExp(selectString(entry, 'name')) };
     const toEdit = (at: SourceField, keys: readonly string[]): Edit => ({
       type: 'derive',
       at,

@@ -17,8 +17,7 @@ import { customReferencesOf, listReferences } from './list-references.js';
 import { isInScope } from './monitors.js';
 import { targetOf } from './ports.js';
 import { findSimilarName } from '../../../suggest-name.js';
-
-const escapeRegExp = (text: string): string => text.replace(/\W/g, '\\$&');
+import { escapeRegExp } from '../../../../runtime/escape-regexp.js';
 
 /** A "setting" is a text that may hold an address: an argument, a variable, or a config value. */
 function settingsOf({ snapshot }: Subject): string[] {

@@ -3,6 +3,7 @@ import { isJsonObject, type Json } from '../../../../../apiserver/apimachinery/k
 import type { FieldPath } from '../../../../../apiserver/apimachinery/yaml/source-map.js';
 import { hasHiddenValue } from '../../../../repository/model/hidden-values.js';
 import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
+import { escapeRegExp } from '../../../../../runtime/escape-regexp.js';
 
 /**
  * Whether an error has the field's whole path, in one of the notations of the server and of Helm:
@@ -12,7 +13,7 @@ function namesField(error: string, path: FieldPath): boolean {
   const segments = path.map((segment, index) => {
     if (typeof segment === 'number')
       return String.raw`(\[${segment}\]|[./]${segment}|\[\w+=[^\]]*\])?`;
-    return (index === 0 ? '' : '[./]') + segment.replace(/\W/g, '\\$&');
+    return (index === 0 ? '' : '[./]') + escapeRegExp(segment);
   });
   const field = segments.join('');
   const withRoot = String.raw`(\.?[A-Z]\w*)?[./]${field}(?=[:'"> ]|$)`;
