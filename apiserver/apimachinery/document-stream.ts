@@ -2,6 +2,7 @@
 import { JsonSyntaxError, parseJson } from './json/json.js';
 import { endOfString } from './json/util.js';
 import type { Json } from './kube-object.js';
+import type { AliasExpansion } from './yaml/alias-limit.js';
 import { columnAt, LineCounter, YamlSyntaxError } from './yaml/syntax-error.js';
 import { parseYamlDocument } from './yaml/yaml.js';
 
@@ -20,6 +21,8 @@ export interface ParsedDocument extends DocumentText {
   readonly error: YamlSyntaxError | undefined;
   /** Whether a key is set twice, which may also be the effect of a merge key. */
   readonly overwritesKeys: boolean;
+  /** Undefined without aliases. */
+  readonly aliases?: AliasExpansion | undefined;
 }
 
 type Parser = (source: DocumentText) => ParsedDocument;
@@ -55,6 +58,10 @@ export function parseDocument(source: DocumentText, maxLength = Infinity): Parse
   const onDuplicate = (): void => {
     overwritesKeys = true;
   };
+  let aliases: AliasExpansion | undefined;
+  const onAliases = (expansion: AliasExpansion): void => {
+    aliases = expansion;
+  };
   try {
     if (text.length > maxLength)
       throw new DocumentTooLargeError(
@@ -64,9 +71,18 @@ export function parseDocument(source: DocumentText, maxLength = Infinity): Parse
     const value =
       format === 'json'
         ? parseJson(text, { onDuplicate })
-        : parseYamlDocument(text, { firstLine, onDuplicate });
+        : parseYamlDocument(text, { firstLine, onDuplicate, onAliases });
     if (format === 'yaml') requireOneDocument(text, firstLine);
-    return { text, format, firstLine, firstColumn, value, error: undefined, overwritesKeys };
+    return {
+      text,
+      format,
+      firstLine,
+      firstColumn,
+      value,
+      error: undefined,
+      overwritesKeys,
+      aliases,
+    };
   } catch (cause) {
     if (cause instanceof YamlSyntaxError) return withError(source, cause);
     if (!(cause instanceof JsonSyntaxError)) throw cause;

@@ -1,6 +1,7 @@
 // Reads manifest files as kubectl does: YAML documents or a stream of JSON values.
 import { contentLineOf, parseDocuments, type ParsedDocument } from './document-stream.js';
 import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
+import { ManifestBudget } from './manifest-budget.js';
 import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';
 import type { FieldPath } from './yaml/field-line.js';
 
@@ -80,18 +81,23 @@ export const readDocuments = (
   bytes: Uint8Array,
   sourceName = 'input',
   onWarning?: OnWarning,
+  budget?: ManifestBudget,
 ): SourceDocument[] =>
-  readDocumentsWithText(bytes, sourceName, onWarning).map(({ value, document, line }) => ({
+  readDocumentsWithText(bytes, sourceName, onWarning, budget).map(({ value, document, line }) => ({
     value,
     document,
     line,
   }));
 
-/** Like `readDocuments`, but keeps the text of each document. */
+/**
+ * Like `readDocuments`, but keeps the text of each document.
+ * @param budget The budget of a set of files, to which the caller has added this one.
+ */
 export function readDocumentsWithText(
   bytes: Uint8Array,
   sourceName: string,
   onWarning?: OnWarning,
+  budget = new ManifestBudget().addFile(sourceName, bytes),
 ): DocumentWithText[] {
   const text = decodeText(bytes);
   const invalid = findEncodingError(bytes, text);
@@ -109,6 +115,7 @@ export function readDocumentsWithText(
       const message = `${sourceName}, document ${document}, ${error.message}`;
       throw new ManifestError(message, { cause: error, line: error.line });
     }
+    if (parsed.aliases !== undefined) budget.addAliases(sourceName, parsed.aliases);
     if (value !== null) documents.push({ value, document, line: contentLineOf(parsed), parsed });
   }
   return documents;

@@ -167,7 +167,7 @@ export const clientFlags = {
   'prune-allowlist': {
     value: 'GROUP/VERSION/KIND',
     default: undefined,
-    help: "Kind to prune, such as core/v1/ConfigMap, in place of kubectl's default kinds. Repeatable.",
+    help: 'Kind to prune, such as core/v1/ConfigMap, in place of the default kinds. Repeatable.',
     isRepeated: true,
     parse: list,
   },

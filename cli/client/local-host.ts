@@ -36,6 +36,7 @@ export const createLocalHost = (): ClientHost => ({
   },
   manifests: {
     ...localInputs,
+    rejectsLostContent: true,
     onWarning: (text, diagnostic) => {
       reportWarning(createLocalHost(), text, diagnostic);
     },

@@ -1,9 +1,10 @@
 // `apply --prune` and `diff --prune`: finds and deletes the objects that an earlier client-side
-// apply created and that are not in the manifests. The rules are those of kubectl, in
+// apply created and that are not in the manifests. The rules are based on kubectl's, in
 // https://kubernetes.io/docs/tasks/manage-kubernetes-objects/declarative-config/#alternative-kubectl-apply-f-directory-prune
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { isNamespace } from '../../client/apply/apply-order.js';
 import {
   deleteObject,
   warnOfFinalizers,
@@ -70,7 +71,10 @@ export class Pruner {
   }
 
   /** Lists all candidates before any is deleted, so that a failed list leaves nothing half done. */
-  async findCandidates(applied: readonly AppliedManifest[]): Promise<PruneCandidate[]> {
+  async findCandidates(
+    applied: readonly AppliedManifest[],
+    onWarning: (text: string) => void,
+  ): Promise<PruneCandidate[]> {
     const { selector: labelSelector } = this.#flags;
     // The name also identifies an object that a dry run did not send. The UID also identifies one
     // that two groups serve, such as an Event.
@@ -87,10 +91,24 @@ export class Pruner {
         if (annotations?.[lastAppliedAnnotation] === undefined || seenUids.has(uid)) continue;
         if (keptNames.has(objectPathOf(object, namespace))) continue;
         seenUids.add(uid);
-        candidates.push({ resource, object });
+        const reason = this.#findReasonToKeep({ resource, object }, applied);
+        const label = formatObjectName(resource, object.metadata.name ?? '');
+        if (reason === undefined) candidates.push({ resource, object });
+        else onWarning(`${label} is not pruned, because ${reason}`);
       }
     }
     return candidates;
+  }
+
+  /** kubectl prunes these too, so that one application's manifests delete another's namespace. */
+  #findReasonToKeep(
+    { resource, object }: PruneCandidate,
+    applied: readonly AppliedManifest[],
+  ): string | undefined {
+    if (isNamespace(object) && applied.some((it) => it.namespace === object.metadata.name))
+      return 'the manifests have objects in it';
+    if (resource.namespaced || this.#flags['prune-allowlist'] !== undefined) return undefined;
+    return `that can delete the data in it; to prune it, pass --prune-allowlist=core/v1/${object.kind}`;
   }
 
   /** Yields the collections in the namespaces of the manifests and of -n, then the others. */

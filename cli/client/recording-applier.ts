@@ -1,16 +1,22 @@
 // Applies manifests, and keeps each object as it was before and after, for `apply -o` and `diff`.
-import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.js';
+import {
+  parseApiVersion,
+  type Json,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { ApiClient } from '../../client/api-client.js';
 import { Applier, type ApplierOptions, type AppliedLine } from '../../client/apply/applier.js';
-import { HttpEndpoint } from '../../client/object-endpoint.js';
+import type { ObjectEndpoint, WriteOptions } from '../../client/object-endpoint.js';
+import { formatObjectName } from '../../client/rest-mapper.js';
 import { diagnose } from './host.js';
 import type { OfflineCheck } from './offline-check.js';
 
 export interface AppliedManifest extends AppliedLine {
   /** Undefined for a new object. */
   readonly before: KubeObject | undefined;
-  /** The server's response. If nothing was sent, it is the live object, or else the manifest. */
+  /** The object that is stored, or that the dry run would have stored. */
   readonly after: KubeObject;
 }
 
@@ -22,18 +28,21 @@ export class RecordingApplier {
   readonly #openOfflineCheck: () => Promise<OfflineCheck>;
   #offlineCheck: OfflineCheck | undefined;
   readonly #mutators: KubeObject[] = [];
+  readonly #manifestsByName = new Map<string, SourceManifest>();
+  readonly #onWarning: (text: string) => void;
   #endpoint: RecordingEndpoint | undefined;
 
   constructor(client: ApiClient, options: ApplierOptions) {
     const isStrict = (options.validate ?? 'strict') === 'strict';
     const { onWarning } = options;
+    this.#onWarning = onWarning;
     // The check loads the server's rules, which most dry runs do not need.
     this.#openOfflineCheck = async () =>
       (await import('./offline-check.js')).OfflineCheck.open(client, { isStrict, onWarning });
     this.#applier = new Applier(client, {
       ...options,
-      endpointOf: (_object, writeOptions, path) =>
-        (this.#endpoint = new RecordingEndpoint(client, path, writeOptions)),
+      endpointOf: (_object, _options, standard) =>
+        (this.#endpoint = new RecordingEndpoint(standard)),
     });
   }
 
@@ -49,40 +58,71 @@ export class RecordingApplier {
         await this.#offlineCheck.check(manifest, { crd, mutators: this.#mutators });
       });
       if (mutatorKinds.includes(manifest.object.kind)) this.#mutators.push(manifest.object);
+      this.#warnIfRepeated(manifest, result.namespace);
       const { before, after = manifest.object } = recorded() ?? {};
       return { ...result, before, after };
     } catch (error) {
       throw await diagnose(error, manifest, recorded()?.before);
     }
   }
+
+  /** As in kubectl, the last copy of an object counts. Bundles often repeat one unchanged. */
+  #warnIfRepeated(manifest: SourceManifest, namespace: string | undefined): void {
+    const { apiVersion, kind, metadata } = manifest.object;
+    const key = [parseApiVersion(apiVersion).group, kind, namespace, metadata.name].join('/');
+    const earlier = this.#manifestsByName.get(key);
+    this.#manifestsByName.set(key, manifest);
+    if (earlier !== undefined && !equalJson(earlier.object, manifest.object))
+      this.#onWarning(
+        `${manifest.source} replaces the ${kind} of the same name in ${earlier.source}`,
+      );
+  }
 }
 
-class RecordingEndpoint extends HttpEndpoint {
+class RecordingEndpoint implements ObjectEndpoint {
+  readonly options: WriteOptions;
   before: KubeObject | undefined;
   after: KubeObject | undefined;
-  #hasAppliedInDryRun = false;
+  readonly #endpoint: ObjectEndpoint;
+  #hasWritten = false;
 
-  override async get(): Promise<KubeObject | undefined> {
-    this.before = await super.get();
-    this.after = this.before;
-    return this.before;
+  constructor(endpoint: ObjectEndpoint) {
+    this.options = endpoint.options;
+    this.#endpoint = endpoint;
   }
 
-  override async create(object: Json): Promise<KubeObject | undefined> {
-    // Safe because the applier sends a whole object.
-    this.after = object as KubeObject;
-    const created = await super.create(object);
-    this.after = created ?? this.after;
-    return created;
+  async get(): Promise<KubeObject | undefined> {
+    const live = await this.#endpoint.get();
+    if (!this.#hasWritten) {
+      if (live !== undefined) rejectIfBeingDeleted(live);
+      this.before = live;
+    }
+    this.after = live;
+    return live;
   }
 
-  override async patch(
-    ...args: Parameters<HttpEndpoint['patch']>
-  ): Promise<KubeObject | undefined> {
-    const patched = await super.patch(...args);
-    // A dry run stores nothing, so the result of a second patch would lack the applied changes.
-    if (!this.#hasAppliedInDryRun) this.after = patched ?? this.after;
-    this.#hasAppliedInDryRun ||= args[0] === 'apply' && this.options.dryRun === 'server';
-    return patched;
+  async create(object: Json): Promise<KubeObject | undefined> {
+    return this.#record(await this.#endpoint.create(object));
   }
+
+  async patch(...args: Parameters<ObjectEndpoint['patch']>): Promise<KubeObject | undefined> {
+    return this.#record(await this.#endpoint.patch(...args));
+  }
+
+  #record(written: KubeObject | undefined): KubeObject | undefined {
+    this.#hasWritten = true;
+    this.after = written;
+    return written;
+  }
+}
+
+/** kubectl only warns and succeeds, although the applied object then disappears. */
+function rejectIfBeingDeleted({ apiVersion, kind, metadata }: KubeObject): void {
+  const { name = '', namespace, deletionTimestamp } = metadata;
+  if (deletionTimestamp === undefined) return;
+  const label = formatObjectName({ groupVersion: apiVersion, singular: kind.toLowerCase() }, name);
+  const target = namespace === undefined ? label : `${label} -n ${namespace}`;
+  throw new Error(
+    `${label} is being deleted, so the applied object would disappear; run \`frontdesk wait --for=delete ${target}\`, and apply it again`,
+  );
 }

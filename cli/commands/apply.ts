@@ -103,12 +103,6 @@ async function applyAll(
   for (const manifest of manifests) {
     try {
       const result = await applier.apply(manifest);
-      const { name = '', deletionTimestamp } = result.after.metadata;
-      if (result.before !== undefined && deletionTimestamp !== undefined)
-        reportWarning(
-          host,
-          `Detected changes to resource ${name} which is currently being deleted.`,
-        );
       if (printer === undefined) host.stdout(`${result.line}\n`);
       applied.push(result);
     } catch (error) {
@@ -129,9 +123,12 @@ async function pruneAll(
   input: ApplyInput,
   applied: readonly AppliedManifest[],
 ): Promise<number> {
+  const onWarning = (text: string): void => {
+    reportWarning(host, text);
+  };
   let candidates: PruneCandidate[];
   try {
-    candidates = await pruner.findCandidates(applied);
+    candidates = await pruner.findCandidates(applied, onWarning);
   } catch (error) {
     reportError(host, error);
     reportNotPruned(host, 'a kind could not be listed; --prune-allowlist chooses the kinds');
@@ -142,9 +139,6 @@ async function pruneAll(
     reportNotPruned(host, reason);
     return 1;
   }
-  const onWarning = (text: string): void => {
-    reportWarning(host, text);
-  };
   if (flags.namespace !== undefined && candidates.some(({ resource }) => !resource.namespaced))
     onWarning('pruning cluster-scoped resources, not scoped to the provided namespace');
   const writer = printer ?? (await loadPrinter(flags, host));

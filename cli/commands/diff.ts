@@ -62,6 +62,9 @@ async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
     host.stdout(text);
     if (text !== '') exitCode = Math.max(exitCode, exitCodes.different);
   };
+  const onWarning = (text: string): void => {
+    reportWarning(host, text);
+  };
   const client = await connect(host, flags);
   try {
     const pruner = flags.prune ? await Pruner.open(client, flags) : undefined;
@@ -71,9 +74,7 @@ async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
       serverSide: serverSideOf(flags),
       forceConflicts: flags['force-conflicts'],
       fieldManager: flags['field-manager'],
-      onWarning: (text) => {
-        reportWarning(host, text);
-      },
+      onWarning,
     });
     const applied: AppliedManifest[] = [];
     for (const manifest of manifests) {
@@ -88,7 +89,7 @@ async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
     }
     if (pruner === undefined) return exitCode;
     if (exitCode === exitCodes.failed) return reportNotPruned(host, 'of the errors above');
-    const candidates = await pruner.findCandidates(applied);
+    const candidates = await pruner.findCandidates(applied, onWarning);
     const reason = await explainIncompleteInput(candidates, input, flags, host.manifests);
     if (reason !== undefined) return reportNotPruned(host, reason);
     for (const { object } of candidates) print(formatRemoval(object, host.screen));

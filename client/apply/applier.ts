@@ -1,10 +1,14 @@
 // Applies a set of manifests as `kubectl apply` does.
+import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.js';
+import { getOrCompute } from '../../runtime/collections.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { isCrd, isNamespace, namesConflictOf } from './apply-order.js';
 import { ServerError, type ApiClient } from '../api-client.js';
-import { applyClientSide, applyServerSide } from './apply-object.js';
+import { applyClientSide, applyServerSide, type ApplyResult } from './apply-object.js';
+import { DryRunEndpoint } from './dry-run-endpoint.js';
+import { UnstoredObjects } from './unstored-objects.js';
 import { dryRunSuffixes, nameOf, namespaceOf } from '../manifests/manifests.js';
 import {
   fieldValidations,
@@ -31,9 +35,9 @@ export interface ApplierOptions extends Pick<
   /** Makes the apply client-side. */
   readonly force?: boolean | undefined;
   readonly fieldManager?: string | undefined;
-  /** Replaces HTTP for the objects. Discovery always uses it. */
+  /** Replaces or wraps the `standard` endpoint of each object. Discovery always uses HTTP. */
   readonly endpointOf?:
-    | ((object: KubeObject, options: WriteOptions, path: string) => ObjectEndpoint)
+    | ((object: KubeObject, options: WriteOptions, standard: ObjectEndpoint) => ObjectEndpoint)
     | undefined;
 }
 
@@ -43,10 +47,12 @@ export interface ApplierOptions extends Pick<
  */
 type CheckOffline = (newCrd: KubeObject | undefined) => Promise<void>;
 
-interface SkippedObject {
+interface Target {
+  readonly object: KubeObject;
+  readonly resource: ServedResource;
+  readonly path: string;
+  /** Names the object, as in `pod/web`. */
   readonly label: string;
-  readonly missing: 'namespace' | 'CRD';
-  readonly checkOffline: CheckOffline | undefined;
 }
 
 export interface AppliedLine {
@@ -56,19 +62,22 @@ export interface AppliedLine {
   readonly namespace: string | undefined;
 }
 
-interface AppliedObject {
+interface AppliedCrd {
   readonly object: KubeObject;
   readonly endpoint: ObjectEndpoint;
+  /** Whether a server dry run has changed its versions, so that the server uses other schemas. */
+  readonly isOutdated: boolean;
 }
 
-/** Applies the objects of one set, and remembers the Namespaces and CRDs that later ones need. */
+/** Applies the objects of one set, and remembers those that later ones need. */
 export class Applier {
   readonly #client: ApiClient;
   readonly #options: ApplierOptions;
   readonly #writeOptions: WriteOptions;
   readonly #resources: RestMapper;
-  readonly #crds: AppliedObject[] = [];
-  readonly #createdNamespaces = new Set<string | undefined>();
+  readonly #crds: AppliedCrd[] = [];
+  readonly #unstored = new UnstoredObjects();
+  readonly #dryRunEndpoints = new Map<string, DryRunEndpoint>();
 
   constructor(client: ApiClient, options: ApplierOptions) {
     const { fieldManager = 'frontdesk', validate = 'strict', dryRun = 'none', onWarning } = options;
@@ -103,8 +112,11 @@ export class Applier {
       const namespace = namespaceOf(manifest, { namespaced }, namespaces);
       const singular = manifest.kind.toLowerCase();
       const label = formatObjectName({ groupVersion: manifest.apiVersion, singular }, name);
-      const line = await this.#skipInDryRun(manifest, { label, missing: 'CRD', checkOffline });
-      return { namespace, line };
+      if (dryRun === 'server') {
+        await checkOffline?.(crd);
+        this.#warnOfSkippedCheck(label, 'CRD does not exist yet');
+      }
+      return { namespace, line: this.#formatLine(label, 'created', 'client') };
     }
     const namespace = namespaceOf(manifest, resource, namespaces);
     const object = { ...manifest, metadata: { ...manifest.metadata } };
@@ -112,38 +124,97 @@ export class Applier {
     else object.metadata.namespace = namespace;
     const label = formatObjectName(resource, name);
     const path = resourcePath(resource, namespace, name);
-    const endpoint =
-      this.#options.endpointOf?.(object, this.#writeOptions, path) ??
-      new HttpEndpoint(this.#client, path, this.#writeOptions);
-    let result: string;
-    try {
-      if (this.#options.force === true) {
-        // This module loads the rules of quotas, which no other apply needs.
-        const { applyWithForce } = await import('./force-apply.js');
-        const context = { client: this.#client, endpoint, resource, path, label };
-        result = await applyWithForce(context, object);
-      } else result = await this.#applyObject(endpoint, object);
-    } catch (error) {
-      const isNotFound = error instanceof ServerError && error.code === 404;
-      if (!isNotFound || dryRun === 'none' || !this.#createdNamespaces.has(namespace)) throw error;
-      const line = await this.#skipInDryRun(manifest, {
-        label,
-        missing: 'namespace',
-        checkOffline,
-      });
-      return { namespace, line };
-    }
-    if (isCrd(object)) this.#crds.push({ object, endpoint });
-    if (isNamespace(object) && result === 'created') this.#createdNamespaces.add(name);
-    if (this.#options.serverSide === true) result = 'serverside-applied';
-    return { namespace, line: `${label} ${result}${dryRunSuffixes[dryRun]}` };
+    const target = { object, resource, path, label };
+    const line = await (dryRun === 'server'
+      ? this.#applyInServerDryRun(target, checkOffline)
+      : this.#write(target, dryRun).then((result) => this.#formatLine(label, result, dryRun)));
+    return { namespace, line };
   }
 
-  #crdOf(object: KubeObject): AppliedObject | undefined {
+  /** The client stands in for the server where that lacks an earlier object of the set. */
+  async #applyInServerDryRun(target: Target, checkOffline?: CheckOffline): Promise<string> {
+    const { object, label } = target;
+    const crd = this.#crdOf(object);
+    const outdatedReason = 'CRD is not updated yet';
+    let result: ApplyResult;
+    try {
+      result = await this.#write(target, 'server');
+    } catch (error) {
+      const missingKind = this.#unstored.findCause(error, object);
+      // A server-side apply reports an unknown field with a 500.
+      const isInvalid = error instanceof ServerError && [400, 422, 500].includes(error.code);
+      if (missingKind === undefined && !(isInvalid && crd?.isOutdated === true)) throw error;
+      await checkOffline?.(crd?.object);
+      const missing = missingKind === 'Namespace' ? 'namespace' : missingKind;
+      const reason = missing === undefined ? outdatedReason : `${missing} does not exist yet`;
+      this.#warnOfSkippedCheck(label, reason);
+      return this.#formatLine(label, await this.#write(target, 'client'), 'client');
+    }
+    if (crd?.isOutdated === true) {
+      // An update may keep a value that the new schema rejects, so only a creation is checked.
+      if (result === 'created') await checkOffline?.(crd.object);
+      this.#warnOfSkippedCheck(label, outdatedReason);
+    }
+    return this.#formatLine(label, result, 'server');
+  }
+
+  #warnOfSkippedCheck(label: string, reason: string): void {
+    this.#options.onWarning(`${label} was not validated: its ${reason}`);
+  }
+
+  #formatLine(label: string, result: ApplyResult, dryRun: WriteOptions['dryRun']): string {
+    const outcome = this.#options.serverSide === true ? 'serverside-applied' : result;
+    return `${label} ${outcome}${dryRunSuffixes[dryRun]}`;
+  }
+
+  async #write(target: Target, dryRun: WriteOptions['dryRun']): Promise<ApplyResult> {
+    const { object, resource, path, label } = target;
+    const endpoint = this.#endpointOf(target, { ...this.#writeOptions, dryRun });
+    let result: ApplyResult;
+    if (this.#options.force === true) {
+      // This module loads the rules of quotas, which no other apply needs.
+      const { applyWithForce } = await import('./force-apply.js');
+      const context = { client: this.#client, endpoint, resource, path, label };
+      result = await applyWithForce(context, object);
+    } else result = await this.#applyObject(endpoint, object);
+    if (dryRun !== 'none' && result === 'created') this.#unstored.add(object);
+    if (isCrd(object)) {
+      const mayBeOutdated = dryRun === 'server' && result === 'configured';
+      const isOutdated = mayBeOutdated && (await this.#changesVersions(path, endpoint));
+      this.#crds.push({ object, endpoint, isOutdated });
+    }
+    return result;
+  }
+
+  #endpointOf({ object, resource, path }: Target, options: WriteOptions): ObjectEndpoint {
+    const client = this.#client;
+    const http = new HttpEndpoint(client, path, options);
+    const schemas = { client, plural: resource.plural, crd: this.#crdOf(object)?.object };
+    const standard =
+      options.dryRun === 'none'
+        ? http
+        : getOrCompute(
+            this.#dryRunEndpoints,
+            `${options.dryRun} ${path}`,
+            () => new DryRunEndpoint(http, schemas),
+          );
+    return this.#options.endpointOf?.(object, options, standard) ?? standard;
+  }
+
+  async #changesVersions(path: string, dryRunEndpoint: ObjectEndpoint): Promise<boolean> {
+    const live = await new HttpEndpoint(this.#client, path, this.#writeOptions).get();
+    const preview = await dryRunEndpoint.get();
+    return !equalJson(
+      getObjects(live, 'spec', 'versions'),
+      getObjects(preview, 'spec', 'versions'),
+    );
+  }
+
+  #crdOf(object: KubeObject): AppliedCrd | undefined {
     return this.#crds.find((applied) => servesKindOf(applied.object, object));
   }
 
-  #applyObject(endpoint: ObjectEndpoint, object: KubeObject): Promise<string> {
+  #applyObject(endpoint: ObjectEndpoint, object: KubeObject): Promise<ApplyResult> {
     const { fieldManager: manager, forceConflicts: force } = this.#options;
     // Scripts use these two flags without --server-side and rely on field ownership.
     const isServerSide = this.#options.serverSide ?? (manager ?? force) !== undefined;
@@ -151,18 +222,6 @@ export class Applier {
     const adoptsFromKubectl =
       manager === kubectlManager || (this.#options.serverSide === true && manager === undefined);
     return applyServerSide(endpoint, object, { force: force ?? false, adoptsFromKubectl });
-  }
-
-  /** A dry run stores no Namespace or CRD, so the server cannot check the objects that need one. */
-  async #skipInDryRun(
-    object: KubeObject,
-    { label, missing, checkOffline }: SkippedObject,
-  ): Promise<string> {
-    if (this.#writeOptions.dryRun === 'server') {
-      await checkOffline?.(this.#crdOf(object)?.object);
-      this.#options.onWarning(`${label} was not validated: its ${missing} does not exist yet`);
-    }
-    return `${label} created${dryRunSuffixes.client}`;
   }
 
   /** Waits for a kind that this set defines. In a dry run, resolves to undefined instead. */

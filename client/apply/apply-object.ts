@@ -110,7 +110,6 @@ async function patchAfterServerSide(
   if (applied instanceof ServerError) {
     // The patch can remove the cause, such as the defaults of a Deployment's previous strategy.
     const isChanged = await patchLive(endpoint, desired, live);
-    if (endpoint.options.dryRun !== 'none') return isChanged;
     applied = await removeDroppedFields((await endpoint.get()) ?? live);
     if (applied instanceof ServerError) {
       endpoint.options.onWarning(
@@ -163,7 +162,7 @@ export async function applyServerSide(
   manifest: KubeObject,
   { force, adoptsFromKubectl }: ServerSideOptions,
 ): Promise<ApplyResult> {
-  const { fieldManager, dryRun } = endpoint.options;
+  const { fieldManager } = endpoint.options;
   let live: KubeObject | undefined;
   try {
     live = await endpoint.get();
@@ -177,18 +176,14 @@ export async function applyServerSide(
     await endpoint.patch('apply', manifest, { force });
     return 'created';
   }
-  const adopted = await adoptClientSideFields(endpoint, live, adoptsFromKubectl);
-  const current = adopted ?? live;
+  const current = (await adoptClientSideFields(endpoint, live, adoptsFromKubectl)) ?? live;
   const updatesAnnotation =
     fieldManager !== kubectlManager &&
     entriesOf(current, fieldManager, 'Apply').some(ownsLastApplied);
   const applied = await endpoint.patch(
     'apply',
     rebasePrecondition(updatesAnnotation ? withLastApplied(manifest) : manifest, live, current),
-    {
-      // A dry run does not store the adoption, so the adopted fields would still conflict.
-      force: force || (adopted !== undefined && dryRun !== 'none'),
-    },
+    { force },
   );
   return applied !== undefined && contentOf(applied) === contentOf(live)
     ? 'unchanged'

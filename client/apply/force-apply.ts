@@ -1,7 +1,9 @@
 // `apply --force`: deletes and creates an object that the server refuses to update, for example
 // because an immutable field has changed.
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError } from '../api-client.js';
+import { ServerError, type ApiClient } from '../api-client.js';
+import { isCrd, isNamespace } from './apply-order.js';
 import { applyClientSide, withoutNulls, type ApplyResult } from './apply-object.js';
 import { checkReplacement, isOverQuota, type ReplacementContext } from './check-replacement.js';
 import { deleteObject, waitUntilGone, warnOfFinalizers } from './delete-object.js';
@@ -26,13 +28,50 @@ export async function applyWithForce(
     return await applyClientSide(context.endpoint, manifest);
   } catch (error) {
     const refusals = manifest.metadata.resourceVersion === undefined ? [422] : [409, 422];
-    const isRefused = error instanceof ServerError && refusals.includes(error.code);
-    const live = isRefused ? await context.endpoint.get() : undefined;
+    if (!(error instanceof ServerError && refusals.includes(error.code))) throw error;
+    const live = await context.endpoint.get();
     if (live === undefined) throw error;
     await checkReplacement(context, live, forCreation(manifest));
+    await rejectLossOfData(context, live, error);
     await replace(context, live, manifest);
     return 'configured';
   }
+}
+
+/** kubectl deletes these too, although the manifest cannot bring back what goes with them. */
+async function rejectLossOfData(
+  { client, label }: ForceContext,
+  live: KubeObject,
+  refusal: ServerError,
+): Promise<void> {
+  const loss = await describeLoss(client, live);
+  if (loss === undefined) return;
+  const { namespace } = live.metadata;
+  const target = namespace === undefined ? label : `${label} -n ${namespace}`;
+  throw new Error(
+    `${refusal.message}; --force does not replace ${label}, because that ${loss}; to accept that, run \`frontdesk delete ${target}\` first`,
+    { cause: refusal },
+  );
+}
+
+async function describeLoss(client: ApiClient, live: KubeObject): Promise<string | undefined> {
+  if (isNamespace(live)) return 'deletes all objects in it';
+  if (isCrd(live)) return (await hasObjects(client, live)) ? 'deletes all its objects' : undefined;
+  const isBound =
+    (live.kind === 'PersistentVolumeClaim' && getString(live, 'spec', 'volumeName') !== '') ||
+    (live.kind === 'PersistentVolume' && getString(live, 'spec', 'claimRef', 'uid') !== '');
+  return live.apiVersion === 'v1' && isBound ? "can delete the volume's data" : undefined;
+}
+
+/** Without a served version, the objects cannot be listed, and may exist. */
+async function hasObjects(client: ApiClient, crd: KubeObject): Promise<boolean> {
+  const version = getObjects(crd, 'spec', 'versions').find(({ served }) => served === true);
+  if (version === undefined) return true;
+  const groupVersion = `${getString(crd, 'spec', 'group')}/${getString(version, 'name')}`;
+  const path = `/apis/${groupVersion}/${getString(crd, 'spec', 'names', 'plural')}?limit=1`;
+  // Safe because the server responds with a list.
+  const { items } = (await client.json({ path })) as { items: unknown[] };
+  return items.length > 0;
 }
 
 // Safe because the copy keeps its apiVersion, kind and metadata.

@@ -128,6 +128,16 @@ export class Locator {
     );
   }
 
+  /** Whether a repeated key certainly hides an object: `items`, or both `kind` and `metadata`. */
+  get mergesObjects(): boolean {
+    const paths = new Set(this.#sourceMap.repeatedKeys.map(({ path }) => path.join('.')));
+    return [...paths].some(
+      (path) =>
+        path === 'items' ||
+        (/^(?:items\.\d+\.)*kind$/.test(path) && paths.has(path.replace(/kind$/, 'metadata'))),
+    );
+  }
+
   /**
    * If `kind` is repeated, the document holds several objects. Each later one gets one diagnostic,
    * and `objectStarts` has its line.

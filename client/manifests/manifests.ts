@@ -4,6 +4,7 @@ import { checkName, type ServedResource } from '../rest-mapper.js';
 import { inApplyOrder } from '../apply/apply-order.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { ManifestBudget } from '../../apiserver/apimachinery/manifest-budget.js';
 import {
   decodeText,
   describeSource,
@@ -13,6 +14,8 @@ import {
   type DocumentWithText,
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
 import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
 import type { Diagnostic } from '../diagnostics/diagnostic.js';
 import { describeDiagnostic } from '../diagnostics/render.js';
@@ -44,6 +47,11 @@ export interface ManifestInputs {
   /** Yields the files in the directories that `read` does not enter, such as node_modules. */
   readonly readSkipped?: ManifestInputs['read'];
   readonly onWarning: (text: string, diagnostic?: Diagnostic) => void;
+  /**
+   * Rejects a file of which kubectl silently loses a part: an object before a missing `---`, or the
+   * characters of a value that is not UTF-8. The checkers report these themselves.
+   */
+  readonly rejectsLostContent?: boolean;
   /** Receives the location of each document in which one object may have overwritten another. */
   readonly onMergedDocument?: (source: string) => void;
 }
@@ -58,18 +66,25 @@ export async function readManifestSet(
   inputs: ManifestInputs,
 ): Promise<ManifestSet> {
   if (filename === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
-  const files: SourceManifest[][] = [];
-  const errors: ManifestError[] = [];
+  // All files are measured before the first is parsed, so that too many are refused at once.
+  const budget = new ManifestBudget();
+  const contents: NamedBytes[] = [];
   for (const argument of splitFilename(filename, inputs)) {
     if (argument === '') throw new UsageError('a file name given with -f may not be empty');
     for await (const [name, bytes] of inputs.read(argument, recursive)) {
-      try {
-        files.push(await readManifestFile(bytes, name, inputs));
-      } catch (error) {
-        if (!(error instanceof ManifestError)) throw error;
-        error.file = name;
-        errors.push(error);
-      }
+      budget.addFile(name, bytes);
+      contents.push([name, bytes]);
+    }
+  }
+  const files: SourceManifest[][] = [];
+  const errors: ManifestError[] = [];
+  for (const [name, bytes] of contents) {
+    try {
+      files.push(await readManifestFile([name, bytes], inputs, budget));
+    } catch (error) {
+      if (!(error instanceof ManifestError)) throw error;
+      error.file = name;
+      errors.push(error);
     }
   }
   const manifests = inApplyOrder(files.flat());
@@ -78,15 +93,19 @@ export async function readManifestSet(
 }
 
 async function readManifestFile(
-  bytes: Uint8Array,
-  name: string,
+  [name, bytes]: NamedBytes,
   inputs: ManifestInputs,
+  budget: ManifestBudget,
 ): Promise<SourceManifest[]> {
   const directory = quoteArgument(dirname(name));
   const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
   let manifests: SourceManifest[];
   try {
-    const documents = readDocumentsWithText(bytes, name, inputs.onWarning);
+    const warnings: string[] = [];
+    const documents = readDocumentsWithText(bytes, name, (it) => warnings.push(it), budget);
+    if (warnings.length > 0 && inputs.rejectsLostContent === true)
+      rejectReplacedCharacters([name, bytes], documents);
+    for (const warning of warnings) inputs.onWarning(warning);
     manifests = documents.flatMap((document) => locateManifests(document, name));
     for (const document of documents)
       if (document.parsed.overwritesKeys) await warnOfRepeatedKeys(document, name, inputs);
@@ -108,14 +127,33 @@ async function readManifestFile(
   return manifests;
 }
 
+/** Invalid bytes in a comment are harmless. */
+function rejectReplacedCharacters(
+  [name, bytes]: NamedBytes,
+  documents: readonly DocumentWithText[],
+): void {
+  const invalid = findEncodingError(bytes, decodeText(bytes));
+  if (invalid === undefined) return;
+  if (!documents.some(({ value }) => stringifyJson(value).includes('\ufffd'))) return;
+  throw new ManifestError(`${name}, line ${invalid.line}: ${invalid.reason}`, {
+    line: invalid.line,
+  });
+}
+
 /** As in kubectl, the last value of a repeated key counts. */
 async function warnOfRepeatedKeys(
   { parsed, document, line }: DocumentWithText,
   name: string,
-  { onWarning, onMergedDocument }: ManifestInputs,
+  { onWarning, onMergedDocument, rejectsLostContent = false }: ManifestInputs,
 ): Promise<void> {
   const { Locator } = await import('../diagnostics/locator.js');
   const locator = new Locator(name, parsed);
+  if (rejectsLostContent && locator.mergesObjects) {
+    throw new ManifestError(
+      `${describeSource(name, { document, line })}: one object overwrites another; separate documents with "---", and start each item of a List with "-"`,
+      { line },
+    );
+  }
   if (locator.mayMergeObjects) onMergedDocument?.(describeSource(name, { document, line }));
   for (const diagnostic of locator.findRepeatedKeys().diagnostics) {
     const source = describeSource(name, {

@@ -6,6 +6,8 @@ import { unavailableError } from './unavailable.js';
 const packages = new Map<string, unknown>([
   ['js-yaml', jsYaml],
   ['re2js', re2js],
+  // A browser does not tell its limit. This is that of Chromium on a small machine.
+  ['node:v8', { getHeapStatistics: () => ({ heap_size_limit: 2 ** 30 }) }],
 ]);
 
 export const createRequire =

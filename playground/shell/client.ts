@@ -143,6 +143,7 @@ export class ClientProgram {
       signal,
       manifests: {
         exists: (path) => files.has(path),
+        rejectsLostContent: true,
         read: (argument, isRecursive) => readManifests(argument, isRecursive, context),
         onWarning: (text, diagnostic) => {
           reportWarning(host, text, diagnostic);

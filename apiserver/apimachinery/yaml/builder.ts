@@ -4,6 +4,7 @@ import type * as JsYaml from 'js-yaml';
 import type { Event } from 'js-yaml';
 import { cloneJson, setKey } from '../json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../kube-object.js';
+import { isExcessive, type AliasExpansion } from './alias-limit.js';
 import { LineCounter, YamlSyntaxError } from './syntax-error.js';
 import { resolveKey, resolveScalar } from './scalar.js';
 
@@ -12,18 +13,15 @@ export interface YamlOptions {
   readonly firstLine?: number;
   /** Receives `line 4: key "x" already set in map`, at most 100 times. The last value wins. */
   readonly onDuplicate?: (message: string) => void;
+  /** It is called once, for a valid document that has aliases. */
+  readonly onAliases?: (expansion: AliasExpansion) => void;
 }
 
 /** kube-apiserver reports no more than this either. */
 const maxDuplicates = 100;
-/** The number of values that aliases may add to a document. */
-const maxAliasedValues = 100_000;
-/** A long string counts as many values, because it costs as much to serialize. */
-const charactersPerValue = 32;
 
-interface Anchor {
+interface Anchor extends AliasExpansion {
   readonly value: Json;
-  readonly size: number;
 }
 
 type ScalarEvent = Extract<Event, { valueStart: number }>;
@@ -34,14 +32,16 @@ export class YamlBuilder {
   readonly #events: readonly Event[];
   readonly #yaml: typeof JsYaml;
   readonly #onDuplicate: YamlOptions['onDuplicate'];
+  readonly #onAliases: YamlOptions['onAliases'];
   readonly #lines: LineCounter;
   /** The entry of a collection is undefined until the collection is complete. */
   readonly #anchors = new Map<string, Anchor | undefined>();
   /** The index of the next event. The first event only opens the document. */
   #eventIndex = 1;
-  /** The size of the document so far, with aliases expanded. It gives each anchor its size. */
-  #builtValues = 0;
-  #aliasedValues = 0;
+  /** The size so far, with aliases expanded. As in go-yaml, the document itself is a node. */
+  #nodes = 1;
+  #characters = 0;
+  readonly #aliased = { values: 0, characters: 0 };
   #duplicates = 0;
 
   constructor(source: string, events: readonly Event[], yaml: typeof JsYaml, options: YamlOptions) {
@@ -49,6 +49,7 @@ export class YamlBuilder {
     this.#events = events;
     this.#yaml = yaml;
     this.#onDuplicate = options.onDuplicate;
+    this.#onAliases = options.onAliases;
     this.#lines = new LineCounter(source, options.firstLine);
   }
 
@@ -56,6 +57,7 @@ export class YamlBuilder {
     const value = this.#isAtEnd() ? null : this.#value();
     if (this.#eventIndex + 1 < this.#events.length)
       throw this.#error('unexpected end of the document');
+    if (this.#aliased.values > 0) this.#onAliases?.(this.#aliased);
     return value;
   }
 
@@ -67,7 +69,7 @@ export class YamlBuilder {
   #value(): Json {
     const event = this.#events[this.#eventIndex++];
     const id = this.#yaml.EVENT_ID;
-    this.#builtValues++;
+    this.#countNodes(1);
     if (event?.type === id.SCALAR) return this.#scalar(event);
     if (event?.type === id.SEQUENCE || event?.type === id.MAPPING) return this.#collection(event);
     if (event?.type === id.ALIAS) return this.#alias(this.#anchorName(event));
@@ -76,14 +78,19 @@ export class YamlBuilder {
 
   /** Kubernetes ignores the tag of a collection. */
   #collection(event: CollectionEvent): Json {
-    const before = this.#builtValues;
+    const nodesBefore = this.#nodes - 1;
+    const charactersBefore = this.#characters;
     const name = event.anchorStart < 0 ? undefined : this.#anchorName(event);
     if (name !== undefined) this.#anchors.set(name, undefined);
     const value = event.type === this.#yaml.EVENT_ID.SEQUENCE ? this.#sequence() : this.#mapping();
     this.#eventIndex++;
     // An anchor of the same name inside the collection comes later in the text, so it stays.
     if (name !== undefined && this.#anchors.get(name) === undefined)
-      this.#anchors.set(name, { value, size: this.#builtValues - before + 1 });
+      this.#anchors.set(name, {
+        value,
+        values: this.#nodes - nodesBefore,
+        characters: this.#characters - charactersBefore,
+      });
     return value;
   }
 
@@ -125,12 +132,12 @@ export class YamlBuilder {
     const event = this.#events[this.#eventIndex];
     if (event?.type !== this.#yaml.EVENT_ID.SCALAR) return this.#keyString(this.#value());
     this.#eventIndex++;
-    this.#builtValues++;
     const value = this.#scalar(event);
     if (value === '<<') {
       const tag = this.#tag(event);
       if (tag === 'merge' || (tag === undefined && this.#isPlain(event))) return undefined;
     }
+    this.#countNodes(1);
     return this.#keyString(value);
   }
 
@@ -144,6 +151,8 @@ export class YamlBuilder {
   /** Returns the mappings of a merge key in the order to apply them: the first of a list wins. */
   #mergedMappings(): JsonObject[] {
     const isList = this.#events[this.#eventIndex]?.type === this.#yaml.EVENT_ID.SEQUENCE;
+    // go-yaml counts neither the merge key nor its list.
+    if (isList) this.#nodes--;
     const value = this.#value();
     const mappings = isList && Array.isArray(value) ? value.toReversed() : [value];
     if (mappings.every(isJsonObject)) return mappings;
@@ -158,10 +167,9 @@ export class YamlBuilder {
       const type = tag === undefined ? 'a JSON number' : `!!${tag}`;
       throw this.#error(`cannot decode ${JSON.stringify(text)} as ${type}`);
     }
-    const extra = typeof value === 'string' ? Math.floor(value.length / charactersPerValue) : 0;
-    this.#builtValues += extra;
+    this.#characters += text.length;
     if (event.anchorStart >= 0)
-      this.#anchors.set(this.#anchorName(event), { value, size: 1 + extra });
+      this.#anchors.set(this.#anchorName(event), { value, values: 1, characters: text.length });
     return value;
   }
 
@@ -169,11 +177,17 @@ export class YamlBuilder {
     if (!this.#anchors.has(name)) throw this.#error(`unknown anchor '${name}' referenced`);
     const anchor = this.#anchors.get(name);
     if (anchor === undefined) throw this.#error(`anchor '${name}' value contains itself`);
-    this.#aliasedValues += anchor.size;
-    this.#builtValues += anchor.size - 1;
-    if (this.#aliasedValues > maxAliasedValues)
-      throw this.#error('document contains excessive aliasing');
+    this.#aliased.values += anchor.values;
+    this.#aliased.characters += anchor.characters;
+    this.#characters += anchor.characters;
+    this.#countNodes(anchor.values);
     return cloneJson(anchor.value);
+  }
+
+  #countNodes(count: number): void {
+    this.#nodes += count;
+    if (this.#aliased.values > 0 && isExcessive(this.#nodes, this.#aliased))
+      throw this.#error('document contains excessive aliasing');
   }
 
   #isPlain(event: ScalarEvent): boolean {

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { toJson } from '../../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { ObjectLike } from '../../../apiserver/apimachinery/local-client-types.js';
+import { ManifestBudget } from '../../../apiserver/apimachinery/manifest-budget.js';
 import {
   describeSource,
   readDocuments,
@@ -22,9 +23,12 @@ export type ManifestSource =
   | (ObjectLike & { readonly [field: string]: unknown });
 
 export async function loadSources(sources: readonly ManifestSource[]): Promise<SourceManifest[]> {
+  const budget = new ManifestBudget();
   const loaded = sources.map(async (source, index) => {
     const path = pathOf(source);
-    return path === undefined ? manifestsIn(toJson(source), nameOf(source, index)) : loadPath(path);
+    return path === undefined
+      ? manifestsIn(toJson(source), nameOf(source, index))
+      : loadPath(path, budget);
   });
   return (await Promise.all(loaded)).flat();
 }
@@ -49,7 +53,7 @@ const isUrl = (source: object): source is URL => 'href' in source && 'protocol' 
 export const nameOf = (source: ManifestSource, index: number): string =>
   pathOf(source) ?? `object ${index + 1}`;
 
-async function loadPath(pattern: string): Promise<SourceManifest[]> {
+async function loadPath(pattern: string, budget: ManifestBudget): Promise<SourceManifest[]> {
   // An empty string, such as an unset variable's, would load the whole working directory.
   if (pattern === '') throw new Error('a path may not be empty');
   const paths = await expandGlob(pattern);
@@ -57,15 +61,21 @@ async function loadPath(pattern: string): Promise<SourceManifest[]> {
     throw new Error(`no file or directory matches ${pattern} (${resolve(pattern)})`);
   const files = await findManifestFiles(paths, { recursive: true });
   if (files.length === 0) throw new Error(`no .yaml, .yml or .json file in ${pattern}`);
-  return files.flatMap(loadFile);
+  // All files are measured before the first is parsed, so that too many are refused at once.
+  const contents = files.map((path) => {
+    const bytes = readInputFile(path);
+    budget.addFile(path, bytes);
+    return { path, bytes };
+  });
+  return contents.flatMap(({ path, bytes }) => parseFile(path, bytes, budget));
 }
 
 function warn(message: string): void {
   process.emitWarning(message, { type: 'FrontdeskWarning', code: 'FRONTDESK_INVALID_ENCODING' });
 }
 
-const loadFile = (path: string): SourceManifest[] =>
-  readDocuments(readInputFile(path), path, warn).flatMap((document) =>
+const parseFile = (path: string, bytes: Uint8Array, budget: ManifestBudget): SourceManifest[] =>
+  readDocuments(bytes, path, warn, budget).flatMap((document) =>
     manifestsIn(document.value, describeSource(path, document)),
   );
 

@@ -110,9 +110,31 @@ describe('apply --prune', () => {
     });
   });
 
+  it('keeps a Namespace unless --prune-allowlist names that kind', async () => {
+    await apply([namespace('old')]);
+    const stderr = expect.stringMatching(/namespace\/old is not pruned.*=core\/v1\/Namespace\n/);
+    expect(await apply([settings('a')], '--prune', '--all')).toEqual({
+      code: 0,
+      stdout: 'configmap/a created\n',
+      stderr,
+    });
+    expect(await run('diff', [settings('a')], '--prune')).toEqual({ code: 0, stdout: '', stderr });
+  });
+
+  it('keeps the Namespace of an object that it has just applied', async () => {
+    await apply([namespace('shop')]);
+    const flags = ['--prune', '--all', '--prune-allowlist=core/v1/Namespace'];
+    expect(await apply([settings('a', { namespace: 'shop' })], ...flags)).toEqual({
+      code: 0,
+      stdout: 'configmap/a created\n',
+      stderr: 'Warning: namespace/shop is not pruned, because the manifests have objects in it\n',
+    });
+  });
+
   it('warns that -n does not limit cluster-scoped kinds', async () => {
     await apply([namespace('old')]);
-    expect(await apply([settings('a')], '--prune', '--all', '-n', 'default')).toMatchObject({
+    const flags = ['--prune', '--all', '--prune-allowlist=core/v1/Namespace'];
+    expect(await apply([settings('a')], ...flags, '-n', 'default')).toMatchObject({
       stdout: 'configmap/a created\nnamespace/old pruned\n',
       stderr: 'Warning: pruning cluster-scoped resources, not scoped to the provided namespace\n',
     });
@@ -190,6 +212,16 @@ describe('--prune with input that may be incomplete', () => {
     ['a "---" is missing', yaml('a') + yaml('b')],
     ['a "-" is missing in a List', list + item(yaml('a') + yaml('b'))],
     ['two Lists are joined', list + item(yaml('a')) + list + item(yaml('b'))],
+  ])('neither applies nor prunes if %s', async (_case, text) => {
+    await apply([settings('c')]);
+    const stderr = expect.stringContaining('one object overwrites another');
+    expect(await run('diff', [text])).toMatchObject({ code: 2, stderr });
+    for (const flags of [[], ['--prune', '-lapp']])
+      expect(await apply([text], ...flags)).toMatchObject({ code: 1, stderr });
+    expect(await stored()).toBe('c');
+  });
+
+  it.each([
     ['an object follows a List', list + item(yaml('b')) + yaml('a')],
     ['-l leaves out the joined document', `${yaml('b')}---\n${yaml('a')}metadata: {name: c}`],
     [
@@ -507,9 +539,49 @@ it('delete, apply and --prune say that a finalizer keeps an object', async () =>
     stdout: 'configmap/held deleted\n',
     stderr: warning,
   });
-  for (const flags of [[], ['--server-side']])
-    expect((await apply([held], ...flags)).stderr).toBe(
-      'Warning: Detected changes to resource held which is currently being deleted.\n',
-    );
+  const stderr = expect.stringContaining(
+    'is being deleted, so the applied object would disappear; run `frontdesk wait --for=delete configmap/held -n default`',
+  );
+  const changed = { ...held, data: { a: 'b' } };
+  for (const flags of [[], ['--server-side'], ['--force'], ['--dry-run=server']])
+    expect(await apply([changed], ...flags)).toEqual({ code: 1, stdout: '', stderr });
+  expect(await run('diff', [changed])).toEqual({ code: 2, stdout: '', stderr });
+  expect(await cli.client().get(held)).not.toHaveProperty('data');
   expect((await apply([settings('a')], '--prune', '--all')).stderr).toBe(warning);
+});
+
+describe('apply --force with an object that holds data', () => {
+  const claim = (accessMode: string) => ({
+    ...settings('data'),
+    kind: 'PersistentVolumeClaim',
+    spec: {
+      accessModes: [accessMode],
+      volumeName: 'disk',
+      resources: { requests: { storage: 1 } },
+    },
+  });
+  const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w' } };
+  const clusterWidgets = { ...widgets, spec: { ...widgets.spec, scope: 'Cluster' } };
+
+  it.each([
+    ['a bound claim', [claim('ReadWriteOnce')], claim('ReadWriteMany')],
+    ['a Namespace', [namespace('shop')], namespace('shop', { resourceVersion: '1' })],
+    ['a CRD with objects', [widgets, widget], clusterWidgets],
+  ])('does not delete %s', async (_case, objects, changed) => {
+    await apply(objects);
+    const before = await cli.client().get(changed);
+    expect(await apply([changed], '--force')).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/--force does not replace .* run `frontdesk delete /),
+    });
+    const { uid, deletionTimestamp } = (await cli.client().get(changed)).metadata;
+    expect([uid, deletionTimestamp]).toEqual([before.metadata.uid, undefined]);
+  });
+
+  it('replaces a CRD without objects', async () => {
+    await apply([widgets, widget]);
+    await cli.client().delete(widget);
+    expect((await apply([clusterWidgets], '--force')).code).toBe(0);
+    expect((await cli.client().get(widgets)).spec.scope).toBe('Cluster');
+  });
 });

@@ -646,7 +646,9 @@ describe('apply to an object that create has made', () => {
 });
 
 it.each([true, false])('apply -f - says that it waits only on a terminal: %s', async (isTTY) => {
-  const stdin = Object.assign(Readable.from([JSON.stringify(configMap('a'))]), { isTTY });
+  const stdin = Object.assign(Readable.from([Buffer.from(JSON.stringify(configMap('a')))]), {
+    isTTY,
+  });
   const spy = jest.spyOn(process, 'stdin', 'get').mockReturnValue(stdin);
   const { stdout, stderr } = await cli.run('apply', '-f', '-');
   spy.mockRestore();

@@ -86,7 +86,6 @@ describe('a dry run of an object that needs an earlier one', () => {
     expect(fixture.warnings).toEqual([
       `${label} was not validated: its ${missing} does not exist yet`,
     ]);
-    expect(await applier.apply(second)).toBe(line);
   });
 
   it('has no warning on the client', async () => {

@@ -326,11 +326,16 @@ describe('a change of mode', () => {
     expect([await liveKeys(), fixture.warnings]).toEqual([keys, warnings]);
   });
 
-  it('does not repeat a refused removal in a dry run, and fails for any other error', async () => {
+  it('repeats a refused removal on the patched object in a dry run, and fails for any other error', async () => {
     await fixture.apply(settings('a'), modes.server);
     fixture.intercept('PATCH apply dry', failWith(422));
     await fixture.apply(settings('b'), { dryRun: 'server' });
-    expect(fixture.requests).toEqual(['GET', 'PATCH apply dry', 'PATCH strategic dry']);
+    expect(fixture.requests).toEqual([
+      'GET',
+      'PATCH apply dry',
+      'PATCH strategic dry',
+      'PATCH merge dry',
+    ]);
     fixture.intercept('PATCH apply', failWith(403));
     await expect(fixture.apply(settings('b'))).rejects.toMatchObject({ code: 403 });
   });

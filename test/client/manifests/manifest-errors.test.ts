@@ -1,3 +1,4 @@
+import { writeFile } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from '@jest/globals';
 import { ServerError } from '../../../client/api-client.js';
@@ -110,15 +111,31 @@ it('apply reports an unclosed quote at the line that opens it', async () => {
 });
 
 it('apply warns of a repeated key, and uses its last value', async () => {
-  const result = await cli.run(
-    'apply',
-    '-f',
-    await cli.write('a.yaml', valid.replace('---\n', '')),
-  );
-  expect(result).toMatchObject({ code: 0, stdout: 'deployment.apps/web created\n' });
-  expect(result.stderr).toMatch(
-    /^Warning: .*line 5: repeated key "apiVersion".*is a "---" missing/,
-  );
+  const text = valid.replace('{ name: first }', '{ name: first, name: last }');
+  const result = await cli.run('apply', '-f', await cli.write('a.yaml', text));
+  expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^configmap\/last /) });
+  expect(result.stderr).toMatch(/^Warning: .*line 3: repeated key "name"/);
+});
+
+it.each(['apply', 'create', 'delete'])('%s refuses a file that lacks a ---', async (command) => {
+  const file = await cli.write('a.yaml', valid.replace('---\n', ''));
+  expect(await cli.run(command, '-f', file)).toMatchObject({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining('one object overwrites another; separate documents with "---"'),
+  });
+});
+
+it.each([
+  ['refuses Latin-1 in a value', 'data: { a: ü }', 1],
+  ['only warns of Latin-1 in a comment', '# ü', 0],
+])('apply %s', async (_case, line, code) => {
+  const file = await cli.write('latin.yaml');
+  await writeFile(file, valid.replace('---', `${line}\n---`), 'latin1');
+  expect(await cli.run('apply', '-f', file)).toMatchObject({
+    code,
+    stderr: expect.stringMatching(/latin\.yaml, line 4: .*UTF-8/),
+  });
 });
 
 it.each(['apply', 'create', 'diff'])('%s shows an excerpt on a terminal', async (command) => {

@@ -87,8 +87,8 @@ describe('parseYamlDocument', () => {
       bomb += `a${level}: &a${level} [${`*a${level - 1},`.repeat(10)}]\n`;
     expect(() => parse(bomb)).toThrow('document contains excessive aliasing');
     const long = `- &a ${'x'.repeat(1_000_000)}\n`;
-    expect(parse(long + '- *a\n'.repeat(3))).toHaveLength(4);
-    expect(() => parse(long + '- *a\n'.repeat(4))).toThrow('document contains excessive aliasing');
+    expect(parse(long + '- *a\n'.repeat(16))).toHaveLength(17);
+    expect(() => parse(long + '- *a\n'.repeat(17))).toThrow('document contains excessive aliasing');
   });
 
   it('limits nesting', () => {

@@ -1,0 +1,60 @@
+// A command holds all its manifests in memory. Input that cannot fit is refused before it is
+// parsed, because V8 aborts the process without a usable message when its heap is full.
+import { createRequire } from 'node:module';
+import type * as V8 from 'node:v8';
+import { comma, newline, openBrace, openBracket } from './json/char-codes.js';
+import type { AliasExpansion } from './yaml/alias-limit.js';
+
+// These costs include the parser's events, and the server's responses that a dry run keeps.
+const heapBytesPerByte = 6;
+const heapBytesPerValue = 300;
+
+/** Less than this is assumed to fit, which saves most commands the loading of node:v8. */
+const minBudgetBytes = 32 << 20;
+
+function readHeapLimitBytes(): number {
+  // Safe because the type is the module's own declaration.
+  const v8 = createRequire(import.meta.url)('node:v8') as typeof V8;
+  return v8.getHeapStatistics().heap_size_limit;
+}
+
+/** Estimates the number of values from the characters that can start one. */
+function countValues(bytes: Uint8Array): number {
+  let count = 0;
+  // An iterator would take several times as long.
+  for (let index = bytes.length - 1; index >= 0; index--) {
+    const byte = bytes[index];
+    if (byte === newline || byte === comma || byte === openBrace || byte === openBracket) count++;
+  }
+  return count;
+}
+
+/** The heap that the manifests of one command will need. Each method throws if they do not fit. */
+export class ManifestBudget {
+  readonly #readLimitBytes: () => number;
+  #neededBytes = 0;
+
+  constructor(readLimitBytes = readHeapLimitBytes) {
+    this.#readLimitBytes = readLimitBytes;
+  }
+
+  addFile(name: string, bytes: Uint8Array): this {
+    this.#add(name, bytes.length, 0);
+    this.#add(name, 0, countValues(bytes));
+    return this;
+  }
+
+  addAliases(name: string, { values, characters }: AliasExpansion): void {
+    this.#add(name, characters, values);
+  }
+
+  #add(name: string, bytes: number, values: number): void {
+    this.#neededBytes += bytes * heapBytesPerByte + values * heapBytesPerValue;
+    if (this.#neededBytes <= minBudgetBytes) return;
+    const limitBytes = this.#readLimitBytes();
+    if (this.#neededBytes <= limitBytes) return;
+    throw new Error(
+      `${name}: the manifests are too large for the heap limit of ${Math.round(limitBytes / 2 ** 20)} MiB; read fewer at a time, or raise the limit with NODE_OPTIONS=--max-old-space-size=MIB`,
+    );
+  }
+}

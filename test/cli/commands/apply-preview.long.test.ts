@@ -1,0 +1,39 @@
+// The previews merge objects in the client, so they must also agree with the real kube-apiserver.
+import { writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { describeWithRealCluster, startRealCluster } from '../../client/real-cluster.js';
+import { until } from '../../support/until.js';
+import { runCli } from '../in-process.js';
+import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.js';
+
+describeWithRealCluster('on kube-apiserver', () => {
+  let cluster;
+  const cli = {
+    run: (...args) => runCli([...args, '--kubeconfig', cluster.kubeconfigPath]),
+    client: () => cluster.client,
+    async write(name, manifest) {
+      const path = join(dirname(cluster.kubeconfigPath), name);
+      await writeFile(path, JSON.stringify(manifest));
+      return path;
+    },
+  };
+  beforeAll(async () => {
+    cluster = await startRealCluster();
+    await cluster.client.create(widgetCrd());
+    await until(async () => (await cli.run('explain', 'widgets')).code === 0);
+  }, 120_000);
+  afterAll(async () => {
+    await cluster.client.close();
+    await cluster.stop();
+  });
+
+  it.each(previewedKinds)(
+    'the previews of a %s equal the apply in generated histories',
+    async (type) => {
+      expect.hasAssertions();
+      await checkPreviews(cli, type, 20);
+    },
+    600_000,
+  );
+});
