@@ -48,7 +48,7 @@ export const tierTable = [
     reason: 'They are further comparisons with real programs, of which the gate has a sample.',
     patterns: [
       'checkers/try/versions/served.long',
-      'cli/{commands/kubectl-commands,output/json-path}.long',
+      'cli/{commands/apply-preview,commands/kubectl-commands,output/json-path}.long',
       'client/real-apiserver.long',
       'contracts/etcd.long',
       'differential/{controllers/controllers,crd-versions,garbage-collection,upgrades}.long',
