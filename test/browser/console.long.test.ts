@@ -165,9 +165,9 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByRole('button', { name: 'All lessons' }).click();
   });
 
-  it('releases the held write when the learner leaves lesson 5', async () => {
-    const [hold, write] = lessons[4].steps;
-    await openLesson(5);
+  it('releases the held write when the learner leaves lesson 9', async () => {
+    const [hold, write] = lessons[8].steps;
+    await openLesson(9);
     await learn.run(hold.command);
     const writing = learn.run(write.command);
     await page.getByText('step 3 of').waitFor();
@@ -180,7 +180,7 @@ describeWithBrowser('the console', (executablePath) => {
   it('stops encryption when the learner leaves lesson 16, also after a reload', async () => {
     await leaveAfterSteps(16, 3);
     await page.reload();
-    await Promise.all([page.waitForResponse('**/commands'), openLesson(12)]);
+    await Promise.all([page.waitForResponse('**/commands'), openLesson(14)]);
     await learn.run('kubectl create secret generic plain --from-literal=pin=314159');
     const stored = await learn.run('frontdesk learn bytes /registry/secrets/default/plain');
     expect(stored).toContain(btoa('314159'));

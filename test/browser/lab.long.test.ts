@@ -85,7 +85,7 @@ describeWithBrowser('the Raft lab', (executablePath) => {
   });
 
   it('returns to the finished lesson with Back, from its link and from the tab', async () => {
-    await ui.page.evaluate(() => (location.hash = 'lesson=6'));
+    await ui.page.evaluate(() => (location.hash = 'lesson=10'));
     do await ui.button('Skip').click();
     while (await ui.button('Skip').isVisible());
     const link = ui.page.getByRole('link', { name: 'A split vote' });
@@ -111,6 +111,6 @@ describeWithBrowser('the Raft lab', (executablePath) => {
         while (performance.now() < busyUntil);
       });
     await lab().waitFor({ state: 'detached' });
-    expect(new URL(ui.page.url()).hash).toBe('#lesson=6');
+    expect(new URL(ui.page.url()).hash).toBe('#lesson=10');
   });
 });

@@ -1,7 +1,7 @@
 // Plays lessons in the playground, and checks each step's picture at 1280x720 and 1920x1080. By
 // default, it plays the first lesson. TEST_ALL_LESSONS=1 plays all, and checks the other views too.
 import { expect, test } from '@jest/globals';
-import { course, numberOf } from '../../console/lessons/lessons.js';
+import { lessons, numberOf } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it } from './console-page.js';
 import { findLayoutFaults } from './layout-faults.js';
@@ -49,7 +49,7 @@ describeWithBrowser('the layout of the pictures', (executablePath) => {
       expect(faults).toContain(kind);
   });
 
-  test.each(playsAll ? course : course.slice(0, 1))(
+  test.each(playsAll ? lessons : lessons.slice(0, 1))(
     'has no fault in the lesson $title',
     async (lesson) => {
       await ui.page.goto(`${playgroundUrl}#lesson=${numberOf(lesson)}`);

@@ -97,8 +97,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.screenshot('lesson-3');
   });
 
-  it('lesson 4 shows no high-traffic mode for a few watches', async () => {
-    await open(4);
+  it('lesson 6 shows no high-traffic mode for a few watches', async () => {
+    await open(6);
     await runThrough(4);
     await ui.expectHeadline('kubectl watches configmaps.');
     // The next request reports the rate of the watch's interval, if there is one.
@@ -107,7 +107,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('main')).not.toMatch(/req\/s|per second|Busy/);
   });
 
-  it('lesson 4 marks the compacted revisions, and shows 410 Gone', async () => {
+  it('lesson 6 marks the compacted revisions, and shows 410 Gone', async () => {
     const [revision] = /\d+/.exec(await runThrough(5));
     await ui.expectHeadline(`Compacted at revision ${revision}.`);
     await ui.page.getByText(`compacted before revision ${revision}`).waitFor();
@@ -122,8 +122,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.page.locator('#diagram').getByText('410 Gone').waitFor();
   });
 
-  it('lesson 5 holds the acknowledgments of a write in the Raft view', async () => {
-    await open(5);
+  it('lesson 9 holds the acknowledgments of a write in the Raft view', async () => {
+    await open(9);
     await ui.expectHeadline('How the members agree');
     await runThrough(2);
     expect(await textOf('h1')).toBe('Held before the followers reply.');
@@ -135,12 +135,12 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await runThrough(3);
   });
 
-  it('lesson 5 says that the leader steps down when both followers are down', async () => {
+  it('lesson 9 says that the leader steps down when both followers are down', async () => {
     expect(await runThrough(6)).toMatch(/^Killed member-\d\.\n$/);
     await ui.expectHeadline('The leader has lost quorum and steps down.');
   });
 
-  it('lesson 5 explains a write without a quorum, with the message of the server', async () => {
+  it('lesson 9 explains a write without a quorum, with the message of the server', async () => {
     const [message] = /the store has no leader.*/.exec(await runThrough(7));
     await ui.expectHeadline('No quorum: 1 of 3 members is up.');
     await ui.screenshot('lesson-5');
@@ -153,8 +153,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await expectVoteForLeader(ui.page);
   });
 
-  it('lesson 6 shows the votes of the election, and the request that the old leader missed', async () => {
-    await open(6);
+  it('lesson 10 shows the votes of the election, and the request that the old leader missed', async () => {
+    await open(10);
     await runThrough(2);
     const [winner, dead] = await Promise.all(
       ['leader', 'failed'].map((role) =>
@@ -180,8 +180,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
       .waitFor();
   });
 
-  it('lesson 8 calls a slow disk slow, and not a failure', async () => {
-    await open(8);
+  it('lesson 11 calls a slow disk slow, and not a failure', async () => {
+    await open(11);
     const [member] = /member-\d/.exec(await runThrough(2));
     await ui.expectHeadline(`${member} has a slow disk.`);
     await ui.page.locator(`[data-member=${member}]`).getByText('slow disk').waitFor();
@@ -191,7 +191,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.learn.run(`frontdesk learn slow-disk ${member}`);
   });
 
-  it('lesson 8 reports at least the injected delay for each slow disk', async () => {
+  it('lesson 11 reports at least the injected delay for each slow disk', async () => {
     await runThrough(5);
     await ui.expectHeadline(/^Committed when 2 of 3/);
     const lines = ui.page.locator('.member').getByText('on disk after');
@@ -208,8 +208,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.learn.run('frontdesk learn heal');
   });
 
-  it('lesson 7 announces the snapshot, and explains the revision after the restore', async () => {
-    await open(7);
+  it('lesson 13 announces the snapshot, and explains the revision after the restore', async () => {
+    await open(13);
     await runThrough(2);
     await ui.page.getByText(/^snapshot of revision/).waitFor();
     const [saved] = /\d+/.exec(await ui.expectHeadline(/^Snapshot taken at revision \d+\.$/));
@@ -222,8 +222,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('#caption')).toContain(`continues at revision ${next}. It skips ahead`);
   });
 
-  it('lesson 9 names each writer and its watch, with the rows in the order of cause', async () => {
-    await open(9);
+  it('lesson 7 names each writer and its watch, with the rows in the order of cause', async () => {
+    await open(7);
     expect(await runThrough(1)).toContain('No resources found');
     await runThrough(2);
     const labels = (row: string) => ui.page.locator(`${row} text:first-of-type`).allTextContents();
@@ -241,11 +241,11 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await ui.page.locator('.current .watch-event').count()).toBe(1);
     await ui.screenshot('lesson-9');
     await ui.page.mouse.move(0, 0);
-    await ui.learn.run(lessons[8].cleanup);
+    await ui.learn.run(lessons[6].cleanup);
   });
 
-  it('lesson 10 shows surplus Pods before the late event, and one Pod after the fix', async () => {
-    await open(10);
+  it('lesson 8 shows surplus Pods before the late event, and one Pod after the fix', async () => {
+    await open(8);
     expect(await runThrough(5)).toContain('AlreadyExists');
     await runThrough(6);
     await ui.page
@@ -283,10 +283,10 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   it('shows the commands with frontdesk for a learner without kubectl, whose write it holds', async () => {
     ui.learn.interrupt();
-    await ui.learn.run(lessons[9].cleanup);
+    await ui.learn.run(lessons[7].cleanup);
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
     await ui.page.getByLabel('I have no kubectl').check();
-    await ui.page.getByRole('button', { name: lessons[4].title }).click();
+    await ui.page.getByRole('button', { name: lessons[8].title }).click();
     // An earlier test has taken this lesson, so the console first offers to undo it.
     await ui.page.getByRole('button', { name: 'Start the lesson' }).click();
     await ui.page.getByRole('button', { name: 'Run it from here' }).click();

@@ -1,7 +1,7 @@
 // Plays every lesson in the playground with its Run buttons, and leaves and reopens it at each step.
 // The tests share one cluster.
 import { expect } from '@jest/globals';
-import { course, lessons, numberOf } from '../../console/lessons/lessons.js';
+import { lessons, numberOf } from '../../console/lessons/lessons.js';
 import { monitorTexts, storageOutputs } from '../console/lessons/storage-outputs.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
@@ -16,30 +16,30 @@ const outputs = {
   '3.4': /Conflict/,
   '3.8': /read-only/,
   '3.9': /apple: "1"/,
-  '4.4': /MODIFIED.*MODIFIED/,
-  '4.6': /"code":410/,
-  '5.7': /no leader|timed out/,
-  '5.10': /three-disks[^]*two-disks/,
-  '6.2': /configmap\/after created/,
-  '7.4': /continues at revision/,
-  '7.5': /gold: "100"/,
-  '8.9': /configmap\/big created/,
-  '9.1': /No resources found/,
-  '9.3': /created by kubernetes-admin.*readyReplicas/,
-  '10.4': /naive-1 created.*naive-2 created.*naive-3 created/,
-  '10.5': /AlreadyExists/,
-  '11.4': /cut off +mod_revision \d+ +color: yellow/,
-  '11.5': /Healing(.*color: green){3}/,
-  '11.6': /NotFound/,
-  '12.2': /password: c3dvcmRmaXNo/,
-  '12.3': /base64 -d.*swordfish/,
+  '6.4': /MODIFIED.*MODIFIED/,
+  '6.6': /"code":410/,
+  '9.7': /no leader|timed out/,
+  '9.10': /three-disks[^]*two-disks/,
+  '10.2': /configmap\/after created/,
+  '13.4': /continues at revision/,
+  '13.5': /gold: "100"/,
+  '11.9': /configmap\/big created/,
+  '7.1': /No resources found/,
+  '7.3': /created by kubernetes-admin.*readyReplicas/,
+  '8.4': /naive-1 created.*naive-2 created.*naive-3 created/,
+  '8.5': /AlreadyExists/,
+  '12.4': /cut off +mod_revision \d+ +color: yellow/,
+  '12.5': /Healing(.*color: green){3}/,
+  '12.6': /NotFound/,
+  '14.2': /password: c3dvcmRmaXNo/,
+  '14.3': /base64 -d.*swordfish/,
   '17.1': /IS LEADER.*ENDPOINT[ |A-Z]+RAFT INDEX[^h]+\S+member-1[^h]+\S+member-2[^h]+\S+member-3/,
-  '12.6': /"password":"c3dvcmRmaXNo"/,
+  '14.6': /"password":"c3dvcmRmaXNo"/,
 };
 
 const notes = {
-  '11.4': 'own copy: color: yellow',
-  '11.6': 'a quorum confirms the read',
+  '12.4': 'own copy: color: yellow',
+  '12.6': 'a quorum confirms the read',
   '18.4': 'member-3 is removed',
   '18.8': 'member-3 is promoted',
 };
@@ -48,9 +48,9 @@ const etcdctlOutputs = {
   '1.3': /"day":"monday"/,
   '1.4': /OK\s*\$/,
   '2.3': /\/registry\/pods\/default\/demo/,
-  '5.3': /http:\/\/member-3:2379/,
-  '6.1': /3\.6\.\d+/,
-  '7.2': /Snapshot saved at backup.db/,
+  '9.3': /http:\/\/member-3:2379/,
+  '10.1': /3\.6\.\d+/,
+  '13.2': /Snapshot saved at backup.db/,
 };
 
 describeWithBrowser('the lessons in the playground', (executablePath) => {
@@ -111,7 +111,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     ).toContain('step 1 of');
   });
 
-  for (const lesson of course) {
+  for (const lesson of lessons) {
     const { title, steps, cleanup } = lesson;
     const number = numberOf(lesson);
     it(`plays lesson ${number} to its end: ${title}`, async () => {
@@ -132,29 +132,29 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
           await ui.page.locator('#monitor', { hasText: monitorTexts[id] }).waitFor();
         if (id in notes)
           await ui.page.locator('.history .note', { hasText: notes[id] }).last().waitFor();
-        if (id === '5.2') expect(await ui.page.getByTitle(/^empty append/).count()).toBe(0);
+        if (id === '9.2') expect(await ui.page.getByTitle(/^empty append/).count()).toBe(0);
         if (etcdctl) await runEtcdctl(etcdctlOutputs[id]);
         // The controllers also act on the example's objects, which the chart leaves out.
-        if (id === '9.2')
+        if (id === '7.2')
           expect(await ui.page.locator('#diagram').textContent()).not.toContain('web');
         const conflict = ui.page.locator('.cell.conflicting').first();
-        if (id === '11.2' || id === '11.4') await conflict.waitFor();
-        if (id === '11.2') await ui.console.expectHeadline(/cannot reach a quorum/);
-        if (id === '11.5') await conflict.waitFor({ state: 'detached' });
-        if (id === '5.3')
+        if (id === '12.2' || id === '12.4') await conflict.waitFor();
+        if (id === '12.2') await ui.console.expectHeadline(/cannot reach a quorum/);
+        if (id === '12.5') await conflict.waitFor({ state: 'detached' });
+        if (id === '9.3')
           await ui.page
             .getByTitle(/^ack .* sent earlier: delivered$/)
             .nth(1)
             .waitFor();
-        if (id === '5.4') await ui.page.getByTitle(/^heartbeat.*: lost$/).waitFor();
-        if (id === '6.3')
+        if (id === '9.4') await ui.page.getByTitle(/^heartbeat.*: lost$/).waitFor();
+        if (id === '10.3')
           await ui.page
             .getByTitle(/^append \d+–\d+ .*: delivered$/)
             .last()
             .waitFor();
-        if (id === '11.5') await ui.page.getByText(/replaces its entry \d+ of term/).waitFor();
-        if (/^(?:5|6|11)\./.test(id)) expect(await findUnreadableLabels(ui.page)).toEqual([]);
-        if (id === '5.9' || id === '6.2') await expectVoteForLeader(ui.page);
+        if (id === '12.5') await ui.page.getByText(/replaces its entry \d+ of term/).waitFor();
+        if (/^(?:9|10|12)\./.test(id)) expect(await findUnreadableLabels(ui.page)).toEqual([]);
+        if (id === '9.9' || id === '10.2') await expectVoteForLeader(ui.page);
       }
       if (cleanup !== undefined) {
         await run(1);
@@ -163,7 +163,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         await ui.type('clear');
       }
       await drawer()
-        .getByRole('button', { name: lesson === course.at(-1) ? 'All lessons' : /^Next lesson: / })
+        .getByRole('button', { name: lesson === lessons.at(-1) ? 'All lessons' : /^Next lesson: / })
         .click();
     });
   }
@@ -174,7 +174,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
 
   it('offers to undo the steps of a lesson that was left for another', async () => {
     const startOver = async (): Promise<void> => {
-      await openLesson(11);
+      await openLesson(12);
       await run(1);
       await run(1);
       await ui.screenshot('reset');

@@ -81,7 +81,7 @@ describeWithBrowser('the Raft view in the playground', (executablePath) => {
 
   it('has one column on a phone', async () => {
     await ui.page.setViewportSize({ width: 390, height: 800 });
-    await ui.open('#lesson=5');
+    await ui.open('#lesson=9');
     await ui.page.locator('#raft').scrollIntoViewIfNeeded();
     await ui.screenshot('phone');
     expect(await ui.page.evaluate('document.documentElement.scrollWidth')).toBe(390);

@@ -78,7 +78,7 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.page.waitForURL(/#manifest=/);
     expect(fragment().get('manifest')).toBe(configMap('kept', 'a'));
 
-    await ui.open('#lesson=6');
+    await ui.open('#lesson=10');
     await ui.page.getByRole('heading', { name: 'Leader election' }).waitFor();
     await ui.page.goto(`${playgroundUrl}#lesson=99`);
     await ui.page.getByRole('status').filter({ hasText: 'there are 1 to 18' }).waitFor();

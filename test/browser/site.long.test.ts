@@ -103,7 +103,7 @@ describeWithBrowser('the website', (executablePath) => {
   });
 
   it('opens a lesson and an experiment from their pages, and links back to the manual', async () => {
-    await open('lessons/5-raft-replication-and-quorum.html');
+    await open('lessons/9-raft-replication-and-quorum.html');
     await ui.page.getByRole('link', { name: '#lesson=9-raft-replication-and-quorum' }).click();
     await ui.page.locator('#lessons h2', { hasText: 'replication and quorum' }).waitFor();
     const manual = ui.page.getByRole('link', { name: 'Manual', exact: true });

@@ -2,7 +2,7 @@
 // step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
-import { course, lessonAfter, lessonsBySubject } from '../../lessons/lessons.js';
+import { lessonAfter, lessonsBySubject, numberOf } from '../../lessons/lessons.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import {
   experimentNames,
@@ -132,7 +132,7 @@ function LessonItem({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson
   const { title, minutes } = lesson;
   const status = lessons.done.value.has(title) ? '✓ done' : `${minutes} min`;
   // Each subject is a list of its own, so a screen reader would not tell the place in the course.
-  const label = `${course.indexOf(lesson) + 1}. ${title} ${status}`;
+  const label = `${numberOf(lesson)}. ${title} ${status}`;
   return (
     <li>
       <LessonButton lessons={lessons} title={title} label={label}>

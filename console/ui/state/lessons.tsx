@@ -4,7 +4,7 @@ import { signal } from '@preact/signals';
 import type { Challenge } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
 import { fillVariables, type Lesson, type LessonStep, type Remedy } from '../../lessons/lesson.js';
-import { course, lessons } from '../../lessons/lessons.js';
+import { lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { detectActions } from '../../lessons/actions.js';
@@ -118,7 +118,7 @@ export class LessonsState {
   }
 
   readonly startCourse = (): void => {
-    this.select(course[0]?.title);
+    this.select(lessons[0]?.title);
     this.isOpen.value = true;
   };
 

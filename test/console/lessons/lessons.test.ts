@@ -1,27 +1,16 @@
 import { expect, it } from '@jest/globals';
 import { challenges } from '../../../console/lessons/challenges/challenges.js';
-import {
-  course,
-  findLinkedLesson,
-  lessonFragment,
-  lessons,
-  lessonsBySubject,
-  numberOf,
-} from '../../../console/lessons/lessons.js';
-
-it('lessonsBySubject lists each lesson once', () => {
-  const numbers = Object.values(lessonsBySubject).flat().map(numberOf);
-  expect(numbers.sort((a, b) => a - b)).toEqual(lessons.map(numberOf));
-});
+import { findLinkedLesson, lessonFragment, lessons } from '../../../console/lessons/lessons.js';
 
 it('a link has the number in the course, and opens its lesson', () => {
-  expect(lessonFragment(course[8])).toBe('#lesson=9-raft-replication-and-quorum');
-  const names = course.map((lesson) => lessonFragment(lesson).replace('#lesson=', ''));
-  expect(names.map(findLinkedLesson)).toEqual(course);
+  expect(lessonFragment(lessons[8])).toBe('#lesson=9-raft-replication-and-quorum');
+  const names = lessons.map((lesson) => lessonFragment(lesson).replace('#lesson=', ''));
+  expect(names.map(findLinkedLesson)).toEqual(lessons);
 });
 
-it('a link with only a number opens the same lesson as in earlier releases', () => {
-  expect(findLinkedLesson('5')?.title).toBe('Raft: replication and quorum');
+it('a link opens the lesson with its title, or else the one with its number in the course', () => {
+  expect(findLinkedLesson('4')?.title).toBe('What apply stores');
+  expect(findLinkedLesson('13-what-apply-stores')?.title).toBe('What apply stores');
   expect(['', '0', '19', '5-none'].filter(findLinkedLesson)).toEqual([]);
 });
 

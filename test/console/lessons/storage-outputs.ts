@@ -1,8 +1,8 @@
 /** The output that confirms a step's text, by lesson and step, in a terminal and in the playground. */
 export const storageOutputs = {
-  '13.3': /serverside-applied/,
-  '13.5': /conflict with "ci"/,
-  '14.9': /(?:put at revision.*){3}delete at revision/s,
+  '4.3': /serverside-applied/,
+  '4.5': /conflict with "ci"/,
+  '5.9': /(?:put at revision.*){3}delete at revision/s,
   '15.4': /labeled.*database space exceeded/s,
   '15.5': /database space exceeded/,
   '15.9': /configmap\/bulk labeled/,
@@ -21,8 +21,8 @@ export const storageOutputs = {
 
 /** The text of the table below the diagram after a step. It has no space between its cells. */
 export const monitorTexts = {
-  '13.3': /managedFields\d+color: redci: \S+f:color[^ ]+$/,
-  '13.6': /color: blueops: [^ ]+$/,
+  '4.3': /managedFields\d+color: redci: \S+f:color[^ ]+$/,
+  '4.6': /color: blueops: [^ ]+$/,
   '15.4': /NOSPACE/,
   '15.6': /member-1[3-9][.\d]* MB1[.\d]* MB/,
   '15.7': /member-11[.\d]* MB.*NOSPACE/,
