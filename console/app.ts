@@ -62,11 +62,7 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
   for (const path of Object.keys(contentTypeByPath)) app.get(path, requireSession(sendFile));
   for (const [path, createHandler] of Object.entries(routes))
     app.get(path, requireSession(createHandler(deps)));
-  app.post(
-    ['/commands', '/orders'],
-    express.json({ limit: 4096 }),
-    requireSession(controlHandler(deps)),
-  );
+  app.post('/commands', express.json({ limit: 4096 }), requireSession(controlHandler(deps)));
   app.use((_request: Request, response: Response) => {
     response.status(404).json({ message: 'page not found' });
   });

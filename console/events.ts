@@ -430,10 +430,8 @@ const isOneOf = <T extends string>(values: readonly T[], value: unknown): value 
 export function parseControlCommand(value: unknown): ControlCommand | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
-  // `gate` and `mend` are aliases of `breakpoint` and `heal`.
-  const { gate, breakpoint = gate, client, id, member, fault, revision, file, isRunning } = fields;
+  const { type, breakpoint, client, id, member, fault, revision, file, isRunning } = fields;
   const { key, number, members, action } = fields;
-  const type = fields['type'] === 'mend' ? 'heal' : fields['type'];
   const isShortString = (text: unknown): text is string =>
     typeof text === 'string' && text.length <= 1024;
   switch (type) {

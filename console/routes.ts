@@ -51,7 +51,6 @@ export interface RouteDeps {
 }
 
 export interface RouteRequest {
-  readonly path: string;
   readonly query: Readonly<Record<string, unknown>>;
   /** The parsed JSON body. */
   readonly body?: unknown;
@@ -233,7 +232,7 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
 
 export const controlHandler =
   ({ execute }: RouteDeps): RouteHandler =>
-  async ({ body, path }, response, { user }) => {
+  async ({ body }, response, { user }) => {
     if (execute === undefined || user !== undefined) {
       const message =
         user === undefined
@@ -244,10 +243,7 @@ export const controlHandler =
     }
     const command = parseControlCommand(body);
     if (command === undefined) throw new ConsoleRequestError('invalid control command');
-    const message = await execute(command);
-    // The alias /orders responds without a body.
-    if (path === '/orders') response.status(204).end();
-    else response.json({ message });
+    response.json({ message: await execute(command) });
   };
 
 /** Responds with the error of a route. Rejects if the response cannot describe it. */

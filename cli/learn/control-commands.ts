@@ -82,19 +82,17 @@ const argumentErrors = {
 } as const;
 
 export async function runControlCommand(
-  [first = '', ...words]: readonly string[],
+  [name = '', ...words]: readonly string[],
   host: ClientHost,
   deps: LearnDeps,
 ): Promise<number> {
-  if (first === 'challenge') return runChallenge(words, host, deps);
-  const type = groupCommands.find((each) => each === first);
+  if (name === 'challenge') return runChallenge(words, host, deps);
+  const type = groupCommands.find((each) => each === name);
   if (type !== undefined) {
     if (words.length === 0) throw new UsageError(argumentErrors.members);
     host.stdout(`${await deps.send({ type, members: words })}\n`);
     return 0;
   }
-  // `mend` is an alias of `heal`.
-  const name = first === 'mend' ? 'heal' : first;
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
   if (subcommand === undefined) throw new UsageError(usage);
   const args = words.length === 0 && name === 'heal' ? ['all'] : words;

@@ -108,7 +108,7 @@ export class Supervisor {
       const route = this.#routes.get(path);
       if (route === undefined) throw new ConsoleRequestError('page not found');
       const parsed: unknown = body && JSON.parse(decodeUtf8(body));
-      await route({ path, query: Object.fromEntries(searchParams), body: parsed }, response, owner);
+      await route({ query: Object.fromEntries(searchParams), body: parsed }, response, owner);
     };
     serve()
       .catch((error: unknown) => sendError(error, response, this.#console.routeDeps.keyBrowser))

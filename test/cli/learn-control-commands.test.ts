@@ -8,46 +8,43 @@ import { expect, it, jest } from '@jest/globals';
 import { writeConsoleAddress } from '../../cli/learn/console-address.js';
 import { learn } from '../../cli/learn/learn.js';
 
-it.each(['heal', 'mend'])(
-  'learn %s heals one member, or all and waits for a leader',
-  async (name) => {
-    const received = [];
-    const server = createServer(async (request, response) => {
-      const isProbe = request.url === '/readyz';
-      received.push(isProbe ? request.url : await json(request));
-      // The first probe finds no leader.
-      if (isProbe && received.length === 3) response.statusCode = 500;
-      response.end(JSON.stringify({ message: 'Healing member-2.' }));
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const dir = await mkdtemp(join(tmpdir(), 'frontdesk-learn-'));
-    const env = jest.replaceProperty(process, 'env', { KUBECONFIG: join(dir, 'kubeconfig') });
-    const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
-    try {
-      const url = `http://127.0.0.1:${server.address().port}/`;
-      await writeConsoleAddress(dir, { url, cookie: 'session=test' });
-      const kubeconfig = {
-        'current-context': 'learn',
-        contexts: [{ name: 'learn', context: { cluster: 'learn' } }],
-        clusters: [{ name: 'learn', cluster: { server: url } }],
-      };
-      await writeFile(join(dir, 'kubeconfig'), JSON.stringify(kubeconfig));
-      await learn([name, 'member-2']);
-      await learn([name]);
-      expect(received).toEqual([
-        { type: 'heal', member: 'member-2' },
-        { type: 'heal', member: 'all' },
-        '/readyz',
-        '/readyz',
-        { type: 'await-recovery' },
-      ]);
-      expect(write).toHaveBeenCalledWith('Healing member-2.\n');
-    } finally {
-      write.mockRestore();
-      env.restore();
-      server.close();
-      server.closeAllConnections();
-      await rm(dir, { recursive: true });
-    }
-  },
-);
+it('learn heal heals one member, or all and waits for a leader', async () => {
+  const received = [];
+  const server = createServer(async (request, response) => {
+    const isProbe = request.url === '/readyz';
+    received.push(isProbe ? request.url : await json(request));
+    // The first probe finds no leader.
+    if (isProbe && received.length === 3) response.statusCode = 500;
+    response.end(JSON.stringify({ message: 'Healing member-2.' }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const dir = await mkdtemp(join(tmpdir(), 'frontdesk-learn-'));
+  const env = jest.replaceProperty(process, 'env', { KUBECONFIG: join(dir, 'kubeconfig') });
+  const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+  try {
+    const url = `http://127.0.0.1:${server.address().port}/`;
+    await writeConsoleAddress(dir, { url, cookie: 'session=test' });
+    const kubeconfig = {
+      'current-context': 'learn',
+      contexts: [{ name: 'learn', context: { cluster: 'learn' } }],
+      clusters: [{ name: 'learn', cluster: { server: url } }],
+    };
+    await writeFile(join(dir, 'kubeconfig'), JSON.stringify(kubeconfig));
+    await learn(['heal', 'member-2']);
+    await learn(['heal']);
+    expect(received).toEqual([
+      { type: 'heal', member: 'member-2' },
+      { type: 'heal', member: 'all' },
+      '/readyz',
+      '/readyz',
+      { type: 'await-recovery' },
+    ]);
+    expect(write).toHaveBeenCalledWith('Healing member-2.\n');
+  } finally {
+    write.mockRestore();
+    env.restore();
+    server.close();
+    server.closeAllConnections();
+    await rm(dir, { recursive: true });
+  }
+});

@@ -51,14 +51,6 @@ it('denies control commands to a viewer that authenticated with an API token', a
   user.disconnect();
 });
 
-it('accepts /orders, `gate` and `mend` as aliases', async () => {
-  const send = (command: object) => viewer.sendCommand(command, '/orders');
-  expect(await send({ type: 'hold', gate: 'disk', client: 'helm' })).toMatchObject({ code: 204 });
-  await stream.event('armed', ({ breakpoints }) => breakpoints.includes('disk'));
-  expect(await send({ type: 'unhold', gate: 'disk' })).toMatchObject({ code: 204 });
-  expect(await send({ type: 'mend', member: 'all' })).toMatchObject({ code: 204 });
-});
-
 it('reports the message of an error that is sent as protobuf', async () => {
   const headers = { Accept: 'application/vnd.kubernetes.protobuf', 'Audit-Id': 'protobuf' };
   await server.post(configmaps, configmap('twice'));

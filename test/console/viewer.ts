@@ -38,12 +38,9 @@ export class Viewer {
     return JSON.parse((await this.get(path)).text) as T; // Safe because tests assert on the result.
   }
 
-  sendCommand(
-    command: ControlCommand | object | null,
-    path = '/commands',
-  ): Promise<ConsoleResponse> {
+  sendCommand(command: ControlCommand | object | null): Promise<ConsoleResponse> {
     const headers = { cookie: this.#cookie, 'content-type': 'application/json' };
-    return requestConsole(new URL(path, this.url), {
+    return requestConsole(new URL('/commands', this.url), {
       method: 'POST',
       headers,
       body: JSON.stringify(command),
