@@ -2,8 +2,9 @@
 // and etcd are wrapper scripts for frontdesk, so a suite only needs `KUBEBUILDER_ASSETS=$(frontdesk
 // envtest-assets) go test ./...`.
 import { createHash } from 'node:crypto';
-import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { constants } from 'node:fs';
+import { access, chmod, readFile, rename, writeFile } from 'node:fs/promises';
+import { delimiter, join, resolve } from 'node:path';
 import { parseArguments, UsageError, type FlagTable } from '../../runtime/flag-parser.js';
 import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import {
@@ -19,7 +20,6 @@ import { packageVersion } from '../../apiserver/paths.js';
 import { frontdeskCommand } from '../process/own-command.js';
 import { userCacheDir } from '../../runtime/user-cache-dir.js';
 import { embeddedStoreVariable } from './embedded-store.js';
-import { findKubectl } from './kubectl.js';
 import { startNodeScript } from './start-node.js';
 
 /**
@@ -104,6 +104,21 @@ async function ensureKubectlScript(dir: string): Promise<void> {
     await ensureScript(path, `echo '${missing}' >&2\nexit 127`);
   } else await ensureScript(path, `exec ${shellQuote(found)} "$@"`);
 }
+
+/** Skips `assetsDir` on the PATH, because the kubectl there is only our wrapper script. */
+async function findKubectl(assetsDir: string): Promise<string | undefined> {
+  for (const dir of (process.env['PATH'] ?? '').split(delimiter)) {
+    const path = join(dir, 'kubectl');
+    if (dir !== '' && dir !== assetsDir && (await isExecutable(path))) return path;
+  }
+  return undefined;
+}
+
+const isExecutable = (path: string): Promise<boolean> =>
+  access(path, constants.X_OK).then(
+    () => true,
+    () => false,
+  );
 
 /** Leaves an up-to-date script untouched, because the directory may have become read-only. */
 async function ensureScript(path: string, command: string): Promise<void> {

@@ -1,7 +1,7 @@
 // Extracts one file of a zip archive into memory.
 import { readFile } from 'node:fs/promises';
 import { inflateRawSync } from 'node:zlib';
-import { listZipEntries } from '../../runtime/zip.js';
+import { listZipEntries } from '../../../runtime/zip.js';
 
 export async function readZipEntry(archive: string, name: string): Promise<Buffer> {
   const bytes = await readFile(archive);
