@@ -40,18 +40,6 @@ const sharedFlags: FlagTable = Object.fromEntries(
  */
 const defaultControllers = 'compactor,event-cleaner,flowschema-status-controller';
 
-/** Earlier releases accepted any value for some flags, so an invalid one means `fallback`. */
-const lenient = <T>(flag: Flag<T>, fallback: T): Flag<T> => ({
-  ...flag,
-  parse: (text) => {
-    try {
-      return flag.parse(text);
-    } catch {
-      return fallback;
-    }
-  },
-});
-
 const highestInFlightLimit = 100_000;
 
 /** `resolveInFlightLimits` gives 0 its meaning. */
@@ -77,7 +65,7 @@ function resolveInFlightLimits({ inFlight, isApfEnabled }: Config): Config['inFl
 
 /** In kube-apiserver, an empty string is the default of these flags and of each that names a file. */
 const emptyByDefault =
-  /^(?:audit-log-path|emulated-version|tls-min-version|service-account-jwks-uri|oidc-(?:issuer-url|client-id))$/;
+  /^(?:advertise-address|audit-log-path|emulated-version|tls-min-version|service-account-jwks-uri|oidc-(?:issuer-url|client-id))$/;
 
 /** Makes an empty value of those flags mean that the flag is not set. */
 const unsetIfEmpty = (table: FlagTable): FlagTable =>
@@ -89,7 +77,7 @@ const unsetIfEmpty = (table: FlagTable): FlagTable =>
     }),
   );
 
-/** These plugins no longer exist, but suites for older releases still disable them. */
+/** These plugins no longer exist, but suites for older Kubernetes releases still disable them. */
 const removedPlugins = ['PersistentVolumeLabel', 'PodSecurityPolicy', 'SecurityContextDeny'];
 
 const disabledPluginsFlag: Flag<readonly string[]> = {
@@ -112,12 +100,10 @@ const garbageCollectorFlag: Flag<boolean> = {
 export const kubeApiserverFlags: FlagTable = unsetIfEmpty({
   ...unsupportedFlags,
   ...sharedFlags,
-  'advertise-address': lenient(flags['advertise-address'], '0.0.0.0'),
-  'shutdown-delay-duration': lenient(flags['shutdown-delay-duration'], 0),
   'max-requests-inflight': allowingZero(flags['max-requests-inflight']),
   'max-mutating-requests-inflight': allowingZero(flags['max-mutating-requests-inflight']),
   'disable-admission-plugins': disabledPluginsFlag,
-  'enable-garbage-collector': lenient(garbageCollectorFlag, true),
+  'enable-garbage-collector': garbageCollectorFlag,
   'emulated-version': {
     ...kubernetesVersionFlag,
     default: undefined,

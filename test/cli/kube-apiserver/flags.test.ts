@@ -35,11 +35,21 @@ it('--proxy-client-cert-file turns on aggregation', () => {
 it.each([
   ['127.0.0.1', '5s', { advertiseAddress: '127.0.0.1', shutdownDelayMs: 5000 }],
   ['0.0.0.0', '0', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
-  ['localhost', '-1s', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
-  ['', '', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
+  ['', '0s', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
 ])('accepts --advertise-address=%s and --shutdown-delay-duration=%s', (address, delay, config) => {
   const flags = [`--advertise-address=${address}`, `--shutdown-delay-duration=${delay}`];
   expect(readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags])).toMatchObject(config);
+});
+
+it.each([
+  ['--advertise-address', 'localhost', 'expected an IP address'],
+  ['--shutdown-delay-duration', '30', 'expected a duration'],
+  ['--shutdown-delay-duration', '-1s', 'must be between'],
+  ['--enable-garbage-collector', 'flase', 'expected true or false'],
+])('rejects %s=%s', (flag, value, reason) => {
+  expect(() => readConfig(['--etcd-servers=http://127.0.0.1:2379', `${flag}=${value}`])).toThrow(
+    new RegExp(`${flag}.*${reason}`),
+  );
 });
 
 it.each([
@@ -60,7 +70,6 @@ it('serves the default release if FRONTDESK_KUBERNETES_VERSION is empty', () => 
 it.each([
   [[], false],
   [['--enable-garbage-collector'], false],
-  [['--enable-garbage-collector=maybe'], false],
   [['--enable-garbage-collector=false'], true],
 ])('with %j, whether deletions ignore their propagation policy is %s', (flags, isIgnored) => {
   const config = readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags]);
