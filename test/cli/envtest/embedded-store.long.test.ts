@@ -31,8 +31,8 @@ class StandIn {
   readonly exited: Promise<unknown>;
   readonly #child: ChildProcess;
 
-  constructor(file: string, args: readonly string[]) {
-    const env = { PATH: process.env['PATH'] };
+  constructor(file: string, args: readonly string[], variables = {}) {
+    const env = { PATH: process.env['PATH'], ...variables };
     this.#child = spawn(file, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child.stderr?.on('data', (chunk: Buffer) => (this.stderr += chunk.toString()));
     running.add(this);
@@ -54,17 +54,18 @@ class StandIn {
 
 type Etcd = Awaited<ReturnType<typeof startEtcd>>;
 
-async function startEtcd(assets: string, dataDir?: string, ...flags: readonly string[]) {
+async function startEtcd(assets: string, dataDir?: string, { flags = [], variables = {} } = {}) {
   const [url = '', peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
   dataDir ??= await mkdtemp(join(dir, 'etcd-'));
-  const standIn = new StandIn(join(assets, 'etcd'), [
+  const args = [
     `--advertise-client-urls=${url}`,
     `--data-dir=${dataDir}`,
     `--listen-client-urls=${url}`,
     `--listen-peer-urls=${peerUrl}`,
     '--unsafe-no-fsync=true',
     ...flags,
-  ]);
+  ];
+  const standIn = new StandIn(join(assets, 'etcd'), args, variables);
   await standIn.untilHealthy(async () => (await fetch(`${url}/health`)).ok);
   return Object.assign(standIn, { url, dataDir });
 }
@@ -265,7 +266,7 @@ it.each<[string, () => Promise<[Etcd, string]>]>([
   ['only etcd has the option', async () => [await startEtcd(embedded), plain]],
   [
     'the suite has configured etcd',
-    async () => [await startEtcd(embedded, undefined, '--max-txn-ops=200'), embedded],
+    async () => [await startEtcd(embedded, undefined, { flags: ['--max-txn-ops=200'] }), embedded],
   ],
   [
     'the suite has used etcd first',
@@ -279,4 +280,14 @@ it.each<[string, () => Promise<[Etcd, string]>]>([
   const [etcd, assets] = await prepare();
   await (await startApiServer(assets, etcd)).create();
   expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+});
+
+it('starts the full etcd with the quota of ETCD_QUOTA_BACKEND_BYTES', async () => {
+  const variables = { ETCD_QUOTA_BACKEND_BYTES: '123456789' };
+  const etcd = await startEtcd(embedded, undefined, { variables });
+  await (await startApiServer(embedded, etcd)).create();
+  expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+  expect(await (await fetch(`${etcd.url}/metrics`)).text()).toContain(
+    'etcd_server_quota_backend_bytes 123456789',
+  );
 });
