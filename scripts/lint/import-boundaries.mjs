@@ -1,7 +1,7 @@
 // A lint rule that enforces the order of the layers and the tables of import-table.mjs.
 import { dirname, relative, resolve } from 'node:path';
 import { layers, root } from '../project.mjs';
-import { mayImport, packageImporters, pureDirectories, pureExceptions } from './import-table.mjs';
+import { clientRule, packageImporters, raftCore } from './import-table.mjs';
 
 /**
  * @param {string} path
@@ -10,35 +10,21 @@ import { mayImport, packageImporters, pureDirectories, pureExceptions } from './
 const isInUnit = (path, unit) => path === unit || path.startsWith(`${unit}/`);
 
 /** @param {string} path */
-export const isPure = (path) => pureDirectories.some((directory) => isInUnit(path, directory));
+export const isPure = (path) => isInUnit(path, raftCore);
 
 /** @param {string} path */
-const findUnit = (path) =>
-  Object.keys(mayImport)
-    .filter((unit) => isInUnit(path, unit))
-    .sort((a, b) => b.length - a.length)[0];
-
-/**
- * Whether an import goes from one layer to a higher one. No row of `mayImport` can permit that.
- *
- * @param {string} file
- * @param {string} target
- */
-function pointsUpward(file, target) {
-  /** @param {string} path */
-  const findLayer = (path) => layers.findIndex((layer) => isInUnit(path, layer));
-  return findLayer(target) !== -1 && findLayer(target) < findLayer(file);
-}
+const findLayer = (path) => layers.findIndex((layer) => isInUnit(path, layer));
 
 /**
  * @param {string} file
  * @param {string} target
  */
 function mayImportFile(file, target) {
-  if (target === 'schemas/built-in-types') return true;
-  const [from, to] = [findUnit(file), findUnit(target)];
-  if (from === undefined || to === undefined || pointsUpward(file, target)) return false;
-  return to === from || (mayImport[from] ?? []).some((unit) => isInUnit(target, unit));
+  if (isPure(file)) return isPure(target);
+  if (isInUnit(file, 'client') && !clientRule.onDemand.some((unit) => isInUnit(file, unit)))
+    return clientRule.mayImport.some((unit) => isInUnit(target, unit));
+  // Tests and scripts are in no layer, and so have the index -1. No layer may import them.
+  return isInUnit(target, 'schemas') || findLayer(target) >= findLayer(file);
 }
 
 /**
@@ -47,10 +33,8 @@ function mayImportFile(file, target) {
  */
 function mayImportPackage(file, name) {
   if (isInUnit(file, 'test')) return true;
-  const importers = packageImporters[name];
-  if (importers && !importers.some((prefix) => file.startsWith(prefix))) return false;
-  if (!isPure(file)) return true;
-  return name === 'node:assert/strict' || (pureExceptions[file] ?? []).includes(name);
+  if (isPure(file)) return name === 'node:assert/strict';
+  return packageImporters[name]?.some((prefix) => file.startsWith(prefix)) ?? true;
 }
 
 /**
