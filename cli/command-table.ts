@@ -14,7 +14,7 @@ function withLocalHost(command: Command<RunClientCommand>): Command {
     const { createLocalHost } = await import('./client/local-host.js');
     return (argv) => run(argv, createLocalHost());
   };
-  return { ...command, load };
+  return { ...command, load, bundle: 'client-commands' };
 }
 
 export const commands: Readonly<Record<string, Command>> = {
@@ -58,6 +58,7 @@ export const commands: Readonly<Record<string, Command>> = {
     help: async () => (await import('./validate/flags.js')).validateHelp,
     load: async () => (await import('./validate/validate.js')).validate,
     flags: async () => (await import('./validate/flags.js')).validateFlags,
+    bundle: 'validate',
   },
   lsp: {
     group: 'Validate and apply manifests',
@@ -66,6 +67,7 @@ export const commands: Readonly<Record<string, Command>> = {
     help: async () => (await import('./lsp/flags.js')).lspHelp,
     load: async () => (await import('./lsp/lsp.js')).lsp,
     flags: async () => (await import('./lsp/flags.js')).lspFlags,
+    bundle: 'lsp',
   },
   ...Object.fromEntries(
     Object.entries(clientCommands).map(([name, command]) => [name, withLocalHost(command)]),
@@ -168,5 +170,6 @@ export const commands: Readonly<Record<string, Command>> = {
     help: helpOf('version'),
     load: async () => (await import('./commands/version.js')).version,
     flags: () => Promise.resolve({}),
+    bundle: 'overview',
   },
 };

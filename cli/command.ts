@@ -34,6 +34,8 @@ export interface Command<Run = RunCommand> {
   readonly load: () => Promise<Run>;
   /** For a command with subcommands, the union of their flags. */
   readonly flags: () => Promise<FlagTable>;
+  /** The small bundle that runs the command. Without it, the command runs from the full one. */
+  readonly bundle?: 'client-commands' | 'validate' | 'lsp' | 'overview';
   /** The prefix of the environment variables that also set the flags, as in PREFIX_FLAG_NAME. */
   readonly envPrefix?: string;
   /**

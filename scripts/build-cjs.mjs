@@ -8,6 +8,8 @@ import { entryPoints, fromRoot, root } from './project.mjs';
 /** @type {((path: string) => Record<string, object>) & Pick<NodeJS.Require, 'resolve'>} */
 const require = createRequire(import.meta.url);
 
+/** @typedef {typeof import('../cli/command-table.js')} CommandTable */
+
 const outdir = 'dist/bundle/commonjs';
 /** esbuild requires an external file by its path from `outdir`. */
 const pathToRoot = '../../../';
@@ -61,10 +63,10 @@ export function buildCommonJs() {
   const { index, store, testing } = entryPoints;
   const libraries = { index, store, testing };
   const programs = { program: 'cli/program.ts', worker: 'checkers/try/cases/case-worker.ts' };
-  // cli/process/choose-bundle.ts says which commands run from each file.
+  // cli/command-table.ts says which commands run from each file.
   const fullBundle = writeCachedBundle(
     'all.js',
-    { ...libraries, ...programs },
+    { ...libraries, ...programs, commandTable: 'cli/command-table.ts' },
     { external: [...(nodeOptions.external ?? []), omittedModule] },
   );
   const metafiles = [
@@ -86,7 +88,7 @@ export function buildCommonJs() {
   // worker-pool.ts starts this file. Reading the property runs the worker's module.
   writeFileSync(fromRoot(outdir, 'case-worker.js'), "require('./load.js').library.worker;\n");
   writeStoreForBundlers();
-  writeMain();
+  writeMain(/** @type {CommandTable} */ (all['commandTable']));
   return metafiles;
 }
 
@@ -169,13 +171,21 @@ function importFromOtherFile(paths, otherExports) {
   };
 }
 
-/** Writes the package's `bin`, and the same program at the path that users' unit files name. */
-function writeMain() {
+/**
+ * Writes the package's `bin`, and the same program at the path that users' unit files name.
+ *
+ * @param {CommandTable} table
+ */
+function writeMain({ commands }) {
+  const bundles = Object.fromEntries(
+    Object.entries(commands).map(([name, { bundle }]) => [name, { bundle }]),
+  );
   const main = { entryPoints: ['cli/main.ts'], external: ['./program.js'] };
   writeBundle({
     ...commonJsOptions,
     ...shortCommandOptions,
     ...main,
+    define: { ...commonJsOptions.define, commandBundlesOfBuild: JSON.stringify(bundles) },
     outfile: `${outdir}/main.js`,
   });
   writeFileSync(

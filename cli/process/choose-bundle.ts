@@ -1,20 +1,10 @@
 // Chooses the bundle that runs a command line. scripts/build-cjs.mjs builds them. The time to load
 // a bundle grows with its size, so the commands that end soonest have smaller ones.
 import { argumentsRequest, asksForHelp, splitCommand } from '../command-name.js';
-import { words } from '../kubectl-names.js';
+import type { Command } from '../command.js';
 
-/** The names repeat command-table.ts, because importing it would put each command in the entry point. */
-const commandsByBundle = {
-  'client-commands': words(`
-    annotate api-resources apply at blame cluster-info config create delete describe diff edit
-    explain expose get inspect label log logs patch replace rollout run scale set wait watch`),
-  validate: ['validate'],
-  lsp: ['lsp'],
-  overview: ['version'],
-  all: words(`
-    apiserver completion envtest-assets etcd kube-apiserver kubeconfig learn member open recover
-    serve snapshot test-controller try`),
-};
+/** The part of the command table that the choice needs. */
+export type CommandBundles = Readonly<Record<string, Pick<Command, 'bundle'>>>;
 
 export interface BundleChoice {
   readonly bundle: string;
@@ -22,19 +12,21 @@ export interface BundleChoice {
   readonly use: string;
 }
 
-export function chooseBundle(argv: readonly string[]): BundleChoice {
+export function chooseBundle(argv: readonly string[], commands: CommandBundles): BundleChoice {
   if (argv.length === 1 && (argv[0] === 'help' || asksForHelp(argv)))
     return { bundle: 'overview', use: 'overview' };
   const [name, args] = splitCommand(argv[0] === '--version' ? ['version'] : argv);
-  const [bundle] = Object.entries(commandsByBundle).find(([, names]) => names.includes(name)) ?? [];
-  if (bundle === undefined || asksForHelp(args)) return { bundle: 'all', use: 'help' };
-  if (name === 'completion' && completesClientCommand(args))
+  if (!Object.hasOwn(commands, name) || asksForHelp(args)) return { bundle: 'all', use: 'help' };
+  if (name === 'completion' && completesClientCommand(args, commands))
     return { bundle: 'client-commands', use: 'client-completion' };
-  return { bundle, use: name };
+  return { bundle: commands[name]?.bundle ?? 'all', use: name };
 }
 
-function completesClientCommand([request, line = '']: readonly string[]): boolean {
+function completesClientCommand(
+  [request, line = '']: readonly string[],
+  commands: CommandBundles,
+): boolean {
   // The first word is the program's name, and the last one is unfinished.
   const [name] = splitCommand(line.trimStart().split(/\s+/).slice(1, -1));
-  return request === argumentsRequest && commandsByBundle['client-commands'].includes(name);
+  return request === argumentsRequest && commands[name]?.bundle === 'client-commands';
 }

@@ -1,6 +1,5 @@
 // Loads the single-file bundle that runs a command. Compiling it would take much of the startup time,
 // so V8's code cache is saved.
-import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isServerCommand } from '../command-name.js';
 import {
@@ -11,7 +10,13 @@ import {
   type ScriptRun,
 } from '../../runtime/v8-code-cache.js';
 import type { program, startupComplete } from '../program.js';
-import { chooseBundle } from './choose-bundle.js';
+import { chooseBundle, type CommandBundles } from './choose-bundle.js';
+
+/**
+ * scripts/build-cjs.mjs defines this from the command table, because importing the table would add
+ * a millisecond to each start.
+ */
+declare const commandBundlesOfBuild: CommandBundles | undefined;
 
 export interface Program {
   readonly program: typeof program;
@@ -36,11 +41,11 @@ const idleIntervalMs = 500;
  */
 const savedOnlyOnExit = ['try', 'test-controller', 'validate', 'lsp'];
 
-/** Returns undefined if the bundle does not exist. */
+/** Returns undefined if this file runs unbundled. */
 export function loadBundle(argv: readonly string[]): Program | undefined {
-  const { bundle, use } = chooseBundle(argv);
+  if (typeof commandBundlesOfBuild === 'undefined') return undefined;
+  const { bundle, use } = chooseBundle(argv, commandBundlesOfBuild);
   const file = fileURLToPath(new URL(`../commonjs/${bundle}.js`, import.meta.url));
-  if (!existsSync(file)) return undefined;
   const run = runScript(file, cachePathFor(file, use));
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = run.exports as { program: Program };

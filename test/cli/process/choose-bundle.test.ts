@@ -5,14 +5,16 @@ import { chooseBundle } from '../../../cli/process/choose-bundle.js';
 
 it('gives each command its own cache, and exactly the client commands their bundle', () => {
   const names = Object.keys(commands);
-  expect(names.map((name) => chooseBundle([name]).use)).toEqual(names);
-  expect(names.filter((name) => chooseBundle([name]).bundle === 'client-commands')).toEqual(
-    Object.keys(clientCommands),
-  );
+  expect(names.map((name) => chooseBundle([name], commands).use)).toEqual(names);
+  expect(
+    names.filter((name) => chooseBundle([name], commands).bundle === 'client-commands'),
+  ).toEqual(Object.keys(clientCommands));
 });
 
 it.each([
   [[], 'all', 'serve'],
+  [['validate', '.'], 'validate', 'validate'],
+  [['lsp'], 'lsp', 'lsp'],
   [['--version'], 'overview', 'version'],
   [['help'], 'overview', 'overview'],
   [['-h'], 'overview', 'overview'],
@@ -25,5 +27,5 @@ it.each([
   [['completion', '__arguments', 'frontdesk -n shop get'], 'all', 'completion'],
   [['completion', '__arguments', 'frontdesk try -o '], 'all', 'completion'],
 ])('runs %j from the bundle %s with the cache %s', (argv, bundle, use) => {
-  expect(chooseBundle(argv)).toEqual({ bundle, use });
+  expect(chooseBundle(argv, commands)).toEqual({ bundle, use });
 });
