@@ -19,8 +19,6 @@ export interface Slice {
   /** `next` selects the one item at `from`, and `length` the rest of the list. */
   readonly to: number | 'next' | 'length';
   readonly stride: number;
-  /** True for `[*]`. */
-  readonly isWildcard: boolean;
 }
 
 export interface Filter {
@@ -139,15 +137,7 @@ function parseBracket(text: string): Path {
   // The default of `from` makes `[]` the first item.
   const [, from = '0', colon, to, stride = '1'] = match;
   const end = colon === undefined ? 'next' : to === undefined ? 'length' : Number(to);
-  return [
-    {
-      type: 'slice',
-      from: Number(from),
-      to: end,
-      stride: Number(stride),
-      isWildcard: text === '*',
-    },
-  ];
+  return [{ type: 'slice', from: Number(from), to: end, stride: Number(stride) }];
 }
 
 function parseFilter(text: string): Filter {

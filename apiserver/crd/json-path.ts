@@ -3,7 +3,7 @@
 // missing field yields nothing, but a step that does not fit a value's type is an error.
 import { goJson } from '../apimachinery/json/go-json.js';
 import { ownValue } from '../apimachinery/json/json.js';
-import { isJsonNumber, isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { compareUtf8 } from '../apimachinery/utf8-compare.js';
 import { sortedEntries } from '../patch/managed-fields/go-format.js';
 import {
@@ -49,16 +49,16 @@ export const parseJsonPath = (text: string): JsonPath => compilePath(parsePath(t
 interface Context {
   readonly budget: JsonPathBudget;
   /**
-   * A printer column must give the server's result. The commands also give the obvious one where
-   * kubectl fails or loses values, as docs/guides/apply-manifests.md lists.
+   * Whether `['a.b']` selects the key `a.b` if there is one, as it does in the commands. Kubernetes
+   * reads it only as a path, and a printer column must give the server's result.
    */
-  readonly isLenient: boolean;
+  readonly prefersQuotedKeys: boolean;
 }
 
 export const compilePath =
-  (path: Path, { isLenient = false } = {}): JsonPath =>
+  (path: Path, { prefersQuotedKeys = false } = {}): JsonPath =>
   (root, budget = new JsonPathBudget()) => {
-    const results = evaluate(path, [root], { budget, isLenient });
+    const results = evaluate(path, [root], { budget, prefersQuotedKeys });
     if (budget.remaining < 0) return [];
     return results.map(plain);
   };
@@ -98,25 +98,19 @@ function applyStep(step: Step, values: readonly Value[], context: Context): Valu
     });
   switch (step.type) {
     case 'field':
-      return select((value) =>
-        context.isLenient && step.name === '' ? [value] : memberOf(value, step.name),
-      );
+      return select((value) => memberOf(value, step.name));
     case 'quoted':
-      if (!context.isLenient) return [...evaluate(step.path, values, context)];
+      if (!context.prefersQuotedKeys) return [...evaluate(step.path, values, context)];
       return select((value) => {
         const member = memberOf(value, step.text);
         return member.length > 0 ? member : evaluate(step.path, [value], context);
       });
     case 'wildcard':
-      return select((value) =>
-        context.isLenient && typeof value === 'string' ? [] : childrenOf(value),
-      );
+      return select(childrenOf);
     case 'descendants':
       return select((value) => collectContainers(value, [], context));
     case 'slice':
-      return select(
-        context.isLenient ? (value) => sliceLeniently(value, step) : createSlicer(step),
-      );
+      return select(createSlicer(step));
     case 'filter':
       return select((value) => filterList(value, step, context));
     case 'union':
@@ -188,25 +182,13 @@ function createSlicer({ from, to, stride }: Slice): (value: Json) => Json[] {
   };
 }
 
-/** Only an index can be out of bounds. `[*]` also yields the values of a map. */
-function sliceLeniently(list: Json, slice: Slice): readonly Json[] {
-  const { from, to, stride, isWildcard } = slice;
-  if (!Array.isArray(list)) return isWildcard && isJsonObject(list) ? childrenOf(list) : [];
-  if (to === 'next' || stride <= 0) return createSlicer(slice)(list);
-  return list
-    .slice(from, to === 'length' ? undefined : to)
-    .filter((_, index) => index % stride === 0);
-}
-
 function filterList(list: Json, filter: Filter, context: Context): Json[] {
-  if (!Array.isArray(list) && context.isLenient) return [];
   if (!Array.isArray(list))
     throw new JsonPathError(`${typeOf(list)} is not array or slice and cannot be filtered`);
   const selected: Json[] = [];
   for (const item of list) {
     if (--context.budget.remaining < 0) return [];
-    if ((context.isLenient ? matchesLeniently : matches)(item, filter, context))
-      selected.push(item);
+    if (matches(item, filter, context)) selected.push(item);
   }
   return selected;
 }
@@ -222,27 +204,6 @@ function matches(item: Json, { left, comparison }: Filter, context: Context): bo
   const expected = actual === undefined ? undefined : operandAt(comparison.right);
   if (actual === undefined || expected === undefined) return false;
   return compare(actual, comparison.operator, expected);
-}
-
-/** An operand without a value matches nothing, and values of two types are unequal. */
-function matchesLeniently(item: Json, { left, comparison }: Filter, context: Context): boolean {
-  const operandAt = (path: Path): Json | undefined => {
-    try {
-      return evaluate(path, [item], context).map(plain)[0];
-    } catch (error) {
-      if (error instanceof JsonPathBoundsError) return undefined;
-      throw error;
-    }
-  };
-  const actual = operandAt(left);
-  if (comparison === undefined || actual === undefined) return actual !== undefined;
-  const expected = operandAt(comparison.right);
-  if (expected === undefined) return false;
-  if (isJsonNumber(actual) && isJsonNumber(expected))
-    return holds(comparison.operator, Number(actual > expected) - Number(actual < expected));
-  if (typeof actual === 'string' && typeof expected === 'string')
-    return compare(actual, comparison.operator, expected);
-  return comparison.operator === (actual === expected ? '==' : '!=');
 }
 
 /** As in kubectl, a path that fails counts as present, such as `@.ports[0]` for an empty list. */

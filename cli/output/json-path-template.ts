@@ -26,15 +26,11 @@ export function compileFlag<T>(flag: string, parse: (text: string) => T, text: s
 
 /** Compiles `{.a.b}`, in which the braces and the first dot are optional. */
 export function parseFieldPath(text: string): FieldPath {
-  const inner = withSingleQuotes(text.replace(/^\{(.*)\}$/s, '$1').trim());
+  const inner = text.replace(/^\{(.*)\}$/s, '$1').trim();
   if (!/^[^{}]+$/.test(inner))
     throw new JsonPathError(`expected a path such as .metadata.name, not ${JSON.stringify(text)}`);
   return compile(parsePath(inner.startsWith('.') ? inner : `.${inner}`));
 }
-
-/** Turns `["app"]` into `['app']`, which is the only form that kubectl has. */
-const withSingleQuotes = (text: string): string =>
-  text.replaceAll(/(?<=[\w\].*])\["([^"'\]]*)"\]/g, "['$1']");
 
 /** A first word is a field. Any other is an error for every object, so it is reported before any request. */
 function compile(written: Path): FieldPath {
@@ -43,7 +39,7 @@ function compile(written: Path): FieldPath {
     first?.type === 'word' ? [{ type: 'field', name: first.word }, ...rest] : written;
   const step = path.find((it) => it.type === 'word');
   if (step !== undefined) throw unknownWordError(step.word);
-  const evaluate = compilePath(path, { isLenient: true });
+  const evaluate = compilePath(path, { prefersQuotedKeys: true });
   return (root) => evaluate(root, new JsonPathBudget(Infinity));
 }
 
@@ -60,7 +56,7 @@ function splitActions(template: string): Path[] {
   const actions: Path[] = [];
   let rest = template;
   for (let brace = rest.indexOf('{'); brace >= 0; brace = rest.indexOf('{')) {
-    const action = parseAction(withSingleQuotes(rest.slice(brace + 1)));
+    const action = parseAction(rest.slice(brace + 1));
     actions.push([{ type: 'text', text: rest.slice(0, brace) }], action.path);
     rest = action.rest;
   }

@@ -11,22 +11,23 @@ const object = {
   },
 };
 
-// kubectl fails for each of these, or loses values. Scripts for earlier releases rely on them.
+// kubectl prints nothing for the first, and fails for the second.
 it.each([
   ["{.metadata.labels['app.kubernetes.io/name']}", 'web'],
-  ['{range .metadata.labels.*}{.},{end}', 'x,web,'],
   ['{metadata.name}', 'shop'],
-  ['{.metadata.labels["app"]}', 'x'],
-  ['{.metadata.labels[*]}', 'x web'],
-  ['{.spec.ports[0:5].port}', '80 443'],
-  ['{.spec.ports[?(@.targetPort=="http")].port}', '80'],
-  ['{.spec.ports[?(@.port>80.5)].port}', '443'],
-  ['{.spec.ports[?(@.hosts[0])].port}', '443'],
-  ['{.spec.ports[*].hosts[*]}', 'a'],
-  ['{.metadata.name[0]}', ''],
-  ['{range .spec.ports[*]}{.port},', '80,443,'],
 ])('%s gives "%s"', (template, output) => {
   expect(parseTemplate(template)(object)).toBe(output);
+});
+
+it.each([
+  ['{.metadata.labels["app"]}', 'invalid array index "app"'],
+  ['{.metadata.labels[*]}', 'map is not array or slice'],
+  ['{.spec.ports[0:5].port}', 'array index out of bounds: index 4, length 2'],
+  ['{.spec.ports[?(@.targetPort=="http")].port}', 'incompatible types for comparison'],
+  ['{.spec.ports[?(@.port>80.5)].port}', 'incompatible types for comparison'],
+  ['{.metadata.name[0]}', 'string is not array or slice'],
+])('%s fails as in kubectl', (template, message) => {
+  expect(() => parseTemplate(template)(object)).toThrow(message);
 });
 
 it.each([

@@ -46,16 +46,17 @@ function runOurs(template: string): string | undefined {
 }
 
 /**
- * kubectl repeats the text after an open range, yields the bytes of a string for `.*`, takes a failing
- * operand of a filter as present, and stops at the first of several lists that is empty.
+ * kubectl repeats the text after an open range. It has no first field without a dot, and reads a
+ * quoted key as a path.
  */
-const isQuirk = (template: string): boolean =>
-  !isSelfContained(template) || /\.\*|\[\?\([^)=<>]*\[|\].*\[[^\]]*[*:]/.test(template);
+const isKnownDifference = (template: string): boolean =>
+  !isSelfContained(template) ||
+  /\{(?:range )?[ @$]*(?!range|end)[a-z]|'[^']*[.*\\ ][^']*' *[\],]/.test(template);
 
 const sortCharacters = (text: string | undefined) => text?.split('').sort().join('');
 
 it(
-  "generated templates give kubectl's output, wherever kubectl has the obvious one",
+  "generated templates give kubectl's output, and fail where kubectl fails",
   async () => {
     const path = process.env['KUBECTL'] ?? (await Kubectl.newest('/dev/null', tmpdir())).path;
     const generator = createGenerator(seed);
@@ -73,10 +74,13 @@ it(
       ours: runOurs(template),
       theirs: outputs.get(template) ?? runKubectl(path, template),
     }));
-    // The command accepts more than kubectl, as json-path-template.test.ts shows.
-    const compared = results.filter(
-      ({ template, theirs }) => theirs !== undefined && !isQuirk(template),
-    );
+    const compared = results
+      .filter(({ template }) => !isKnownDifference(template))
+      // kubectl evaluates the body of an empty range once, and can fail in it.
+      .filter(
+        ({ template, ours, theirs }) =>
+          !(template.includes('range') && ours === '' && theirs === undefined),
+      );
     const differences = compared.filter(({ template, ours, theirs }) =>
       dependsOnMapOrder(template)
         ? sortCharacters(ours) !== sortCharacters(theirs)
