@@ -2,7 +2,6 @@
 // storage path and are written in the storage version. On read, each version prunes and defaults by
 // its own schema.
 import { goJson } from '../apimachinery/json/go-json.js';
-import { inheritLegacyMembers } from '../apimachinery/json/legacy-members.js';
 import { cloneJson } from '../apimachinery/json/json.js';
 import { type KubeObject, apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
@@ -166,7 +165,6 @@ function buildConverter(
       const convertedByOriginal = new Map(
         inOtherVersions.map((object, index) => [object, converted[index] ?? object]),
       );
-      for (const [original, result] of convertedByOriginal) inheritLegacyMembers(result, original);
       return objects.map((object) => convertedByOriginal.get(object) ?? object);
     },
   };
@@ -228,7 +226,6 @@ function buildStorage(
   };
   const toStored = (object: KubeObject): KubeObject => {
     const stored = cloneJson(object);
-    inheritLegacyMembers(stored, object);
     prune(stored, typeOf(customSchemaName(group, storage.name, typeKind), types));
     return stored;
   };
@@ -241,7 +238,6 @@ function buildStorage(
     apiVersion: apiVersionOf(group, storage.name),
     kind: acceptedNames.kind,
     printMember: goJson,
-    keepsLegacyMembers: true,
     hasStatusDefault:
       version.hasStatus && version.schema?.properties?.['status']?.default !== undefined,
     ...(definition.versions.length > 1 && { pruneOtherVersions }),

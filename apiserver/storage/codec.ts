@@ -12,7 +12,7 @@
 //                                                   toSparseBytes and withZeros
 //   decode          stored bytes -> object          before an update
 //   print           object       -> served bytes    for a response that was never stored
-import { markLegacyMembers, printMembers } from '../apimachinery/json/legacy-members.js';
+import { printMembers } from '../apimachinery/json/go-json.js';
 import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import { concatUnpooled, encodeUnpooled } from '../../runtime/unpooled.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
@@ -89,7 +89,6 @@ export class Codec {
   /** `storedBytes` limits the defaults that are added to a custom resource. */
   decode(value: Uint8Array, revision: number, storedBytes = value.length): KubeObject {
     const stored = this.#upgraded(parseStored(value));
-    this.#markLegacyMembers(stored, value);
     const object = this.#isSameForm ? stored : this.#fromStored(stored, storedBytes);
     this.form.pruneAndDefault?.(object, storedBytes);
     this.form.fillZeros?.(object);
@@ -132,16 +131,12 @@ export class Codec {
 
   /** Like `toServedBytes`, but does not look for missing zero values. */
   toSparseBytes(value: Uint8Array, revision: number): Uint8Array {
-    const { pruneAndDefault, printMember, keepsLegacyMembers } = this.form;
-    if (printMember !== undefined && keepsLegacyMembers !== true)
-      return this.print(this.decode(value, revision), revision);
+    const { pruneAndDefault, printMember } = this.form;
     if (pruneAndDefault !== undefined) {
       const stored = parseStored(value);
-      if (pruneAndDefault(stored, value.length) || hasOmittedDefaults(stored)) {
-        this.#markLegacyMembers(stored, value);
+      if (pruneAndDefault(stored, value.length) || hasOmittedDefaults(stored))
         return this.print(stored, revision);
-      }
-    }
+    } else if (printMember !== undefined) return this.print(this.decode(value, revision), revision);
     return this.spliceResourceVersion(value, revision);
   }
 
@@ -225,10 +220,6 @@ export class Codec {
     const head = { kind, apiVersion, metadata: object.metadata };
     const unclosedHead = serialize(ordered(head, kind, apiVersion, revision)).slice(0, -1);
     return `${[unclosedHead, ...printMembers(object, printMember, head)].join(',')}}`;
-  }
-
-  #markLegacyMembers(stored: KubeObject, value: Uint8Array): void {
-    if (this.form.keepsLegacyMembers === true) markLegacyMembers(stored, retryDecryption(value));
   }
 
   #upgraded(stored: KubeObject): KubeObject {

@@ -2,12 +2,10 @@
 // version. A controller that changes only metadata must not lose data in that way.
 import { encodeUnpooled } from '../../runtime/unpooled.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { goJson } from '../apimachinery/json/go-json.js';
+import { goJson, printMembers } from '../apimachinery/json/go-json.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
-import { markLegacyMembers, printMembers } from '../apimachinery/json/legacy-members.js';
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { parseStored } from './codec.js';
-import { retryDecryption } from './decryption-state.js';
 import type { StorageVersion } from './storage-version.js';
 
 /**
@@ -31,8 +29,6 @@ export async function keepStoredFields(
   before.metadata = after.metadata;
   await yieldBeforeItem(previous.length);
   if (!isConverted && hasFieldsOf(before, after)) return next;
-  // Operators hash the bytes of the content, so those must stay too.
-  markLegacyMembers(before, retryDecryption(previous));
   const head = { kind: before.kind, apiVersion: before.apiVersion, metadata: after.metadata };
   const members = [stringifyJson(head).slice(0, -1), ...printMembers(before, goJson, head)];
   return encodeUnpooled(`${members.join(',')}}`);

@@ -10,7 +10,6 @@
 // Before any of this, each failed precondition can reject the write through its `onFailure`.
 //
 // commit.ts sends the transaction, and cached-object.ts explains an attempt without a read.
-import { keepLegacyMembers } from '../apimachinery/json/legacy-members.js';
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
 import { yieldIfOverBudget } from '../../runtime/scheduler/yield.js';
 import type { KeyValue, TxnResult } from '../../store/index.js';
@@ -100,7 +99,6 @@ export class ObjectWrite implements WriteTarget {
           continue;
         const outcome = this.#rewriteIfOutdated(decided);
         if (outcome.type === 'unchanged') return unchangedResult(this.deps, this.#current);
-        if (this.#current !== undefined) keepLegacyMembers(outcome.object, this.#current.object);
         if (this.options.isDryRun) return await this.#finishDryRun(outcome, isCreate);
 
         const attempt = await this.#prepare(outcome);

@@ -9,8 +9,8 @@ export interface StorageHooks {
     readonly toStored: (object: KubeObject) => KubeObject;
   };
   /**
-   * Prints each member other than the metadata, if clients compare its bytes. Older stored values
-   * are printed again when they are read, unless `keepsLegacyMembers` is set.
+   * Prints each member other than the metadata, if clients compare its bytes. A built-in kind's
+   * stored values are printed again when they are read.
    */
   readonly printMember?: (value: Json) => string;
 
@@ -24,8 +24,6 @@ export interface StorageHooks {
   readonly fillZeros?: (object: KubeObject) => boolean;
 
   // Custom resources:
-  /** See ../apimachinery/json/legacy-members.ts. */
-  readonly keepsLegacyMembers?: boolean;
   /** Prunes and defaults a stored object in place. Returns whether it changed the object. */
   readonly pruneAndDefault?: (object: KubeObject, storedBytes: number) => boolean;
   /** Removes, in place, the fields that only other versions have. */

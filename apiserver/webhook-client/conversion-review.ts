@@ -1,6 +1,5 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
 import { goJson } from '../apimachinery/json/go-json.js';
-import { printMembers } from '../apimachinery/json/legacy-members.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { ApiError, quote } from '../apimachinery/api-error.js';
 import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
@@ -53,7 +52,7 @@ function* splitIntoBatches(objects: readonly KubeObject[]): Generator<Batch> {
     let size = 0;
     for (const object of objects.slice(start, start + maxBatchObjects)) {
       if (size >= maxBatchChars) break;
-      const text = `{${printMembers(object, goJson).join(',')}}`;
+      const text = goJson(object);
       size += text.length;
       serialized.push(text);
     }

@@ -4,13 +4,10 @@
 export const newline = 0x0a;
 export const space = 0x20;
 export const quote = 0x22;
-export const ampersand = 0x26;
 export const comma = 0x2c;
 export const minus = 0x2d;
 export const zero = 0x30;
 export const colon = 0x3a;
-export const lessThan = 0x3c;
-export const greaterThan = 0x3e;
 export const openBracket = 0x5b;
 export const backslash = 0x5c;
 export const closeBracket = 0x5d;

@@ -12,6 +12,21 @@ export const goJson = (value: Json): string => print(value, sortedKeys);
  */
 export const goRawJson = (value: Json): string => print(value, originalKeys);
 
+/** Prints each member that `omitted` does not have as `"name":value`, sorted by name. */
+export function printMembers(
+  object: JsonObject,
+  printValue: (value: Json) => string,
+  omitted: JsonObject,
+): string[] {
+  const members: string[] = [];
+  for (const name of sortedKeys(object)) {
+    const value = object[name];
+    if (value !== undefined && !Object.hasOwn(omitted, name))
+      members.push(`${printString(name)}:${printValue(value)}`);
+  }
+  return members;
+}
+
 export function sortedKeys(object: JsonObject): string[] {
   const keys = Object.keys(object);
   return isInByteOrder(keys) ? keys : keys.sort(compareUtf8);

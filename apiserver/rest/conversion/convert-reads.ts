@@ -1,6 +1,5 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
-import { markLegacyMembers } from '../../apimachinery/json/legacy-members.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import type { WatchSink } from '../../storage/index.js';
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
@@ -152,12 +151,8 @@ function convertAll(
   conversions.set(resource, cached);
   const missing = all.filter((bytes) => !needsNoConversion(bytes) && !cached.has(bytes));
   if (missing.length > 0) {
-    const objects = missing.map((bytes) => {
-      // Safe because the bytes are a serialized object.
-      const object = parseTrustedJson(decodeUtf8(bytes)) as KubeObject;
-      markLegacyMembers(object, bytes);
-      return object;
-    });
+    // Safe because the bytes are serialized objects.
+    const objects = missing.map((bytes) => parseTrustedJson(decodeUtf8(bytes)) as KubeObject);
     const pending = converter.convert(objects, apiVersionOf(resource.group, resource.version));
     for (const [index, bytes] of missing.entries()) {
       const result = pending.then((converted) => {

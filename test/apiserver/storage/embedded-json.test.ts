@@ -42,18 +42,17 @@ describe.each(['v1', 'v2'])(
       await store('example.com/widgets', 'Widget', 'example.com/v1', JSON.parse(`{${oldSpec}}`));
     });
 
-    it('keeps the bytes of its spec while other members change', async () => {
-      expect(await textOf('get', target())).toContain(oldSpec);
-      expect(await patch({ status: { b: '>', a: 1 } })).toContain(
-        `${oldSpec},"status":{"a":1,"b":"\\u003e"}`,
-      );
-      const body = {
-        ...(await fixture.get(target())),
-        spec: { command: 'a && b', size: 1 },
-        status: {},
-      };
-      expect(await textOf('update', { ...target(), body })).toContain(`${oldSpec},"status":{}`);
-      expect(await textOf('get', target())).toContain(oldSpec);
+    it('is not written by an update that changes nothing', async () => {
+      const body = await fixture.get(target());
+      expect(body.spec).toEqual({ command: 'a && b', size: 1 });
+      const updated = JSON.parse(await textOf('update', { ...target(), body }));
+      expect(updated.metadata.resourceVersion).toBe(body.metadata.resourceVersion);
+    });
+
+    it('keeps its generation when a label changes', async () => {
+      const text = await patch({ metadata: { labels: { a: 'b' } } });
+      expect(JSON.parse(text).metadata.generation).toBe(1);
+      expect(text).toContain('"spec":{"command":"a \\u0026\\u0026 b","size":1}');
     });
 
     it("gets Go's bytes when its spec changes", async () => {
