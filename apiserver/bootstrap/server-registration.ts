@@ -3,9 +3,7 @@
 // crashes, freezes, is cut off from the store or knows that it cannot serve.
 //
 // Any server republishes the `kubernetes` Service when the keys change, because the controllers'
-// leader may be the one that froze. Only the leader also repairs it periodically. Releases up to
-// 0.3.0 register nothing and their leader publishes itself, so servers that all repaired the
-// Service would keep overwriting it during a rolling upgrade.
+// leader may be the one that froze. Only the leader also repairs it periodically.
 import { sleep, type Clock } from '../../runtime/clock.js';
 import { decodeUtf8, encodeUtf8 } from '../../runtime/utf8.js';
 import { StoreError, type KeyValueStore } from '../../store/index.js';
