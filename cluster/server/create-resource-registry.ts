@@ -54,7 +54,7 @@ function checkKey(key: string, resources: readonly Resource[], config: Config): 
   );
   if (named.length === 0 && !isEnabled)
     throw new UsageError(`--runtime-config: ${key} is not a resource`);
-  // A single resource that is not served gets a warning, because frontdesk 0.2.0 accepted it.
+  // A single resource that is not served gets only the warning of `warnOfUnservedVersions`.
   if (!isEnabled || key !== versionOfKey(key)) return;
   if (named.length > 0 && !named.some((it) => release.serves(versionOf(it), it.kind)))
     throw new UsageError(`--runtime-config: Kubernetes ${release.name} does not serve ${key}`);
