@@ -17,7 +17,11 @@ import {
   type WriteOptions,
 } from '../object-endpoint.js';
 import { formatObjectName, resourcePath, RestMapper, type ServedResource } from '../rest-mapper.js';
-import { getObjects, getOptionalString } from '../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObjects,
+  getOptionalString,
+  valueAt,
+} from '../../apiserver/apimachinery/field-accessors.js';
 
 const crdTimeoutMs = 30_000;
 const crdPollIntervalMs = 25;
@@ -204,10 +208,7 @@ export class Applier {
   async #changesVersions(path: string, dryRunEndpoint: ObjectEndpoint): Promise<boolean> {
     const live = await new HttpEndpoint(this.#client, path, this.#writeOptions).get();
     const preview = await dryRunEndpoint.get();
-    return !equalJson(
-      getObjects(live, 'spec', 'versions'),
-      getObjects(preview, 'spec', 'versions'),
-    );
+    return !equalJson(valueAt(live, ['spec', 'versions']), valueAt(preview, ['spec', 'versions']));
   }
 
   #crdOf(object: KubeObject): AppliedCrd | undefined {
