@@ -1,19 +1,11 @@
 // Decodes a user's file. Like kubectl, it reads UTF-8, and UTF-16 with a byte order mark (BOM).
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { YamlSyntaxError } from './yaml/syntax-error.js';
 
-const utf8 = new TextDecoder();
-
-const isUtf16Le = (bytes: Uint8Array): boolean => bytes[0] === 0xff && bytes[1] === 0xfe;
-const isUtf16Be = (bytes: Uint8Array): boolean => bytes[0] === 0xfe && bytes[1] === 0xff;
-
-export const hasUtf8Bom = (bytes: Uint8Array): boolean =>
-  bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
+export const hasUtf8Bom = (bytes: Uint8Array): boolean => getBOMEncoding(bytes) === 'utf-8';
 
 /** Decodes a file and drops its leading BOM. Invalid bytes become U+FFFD, as they do in kubectl. */
-export function decodeText(bytes: Uint8Array): string {
-  if (isUtf16Le(bytes)) return new TextDecoder('utf-16le').decode(bytes);
-  return (isUtf16Be(bytes) ? new TextDecoder('utf-16be') : utf8).decode(bytes);
-}
+export const decodeText = (bytes: Uint8Array): string => legacyHookDecode(bytes);
 
 /**
  * Describes the first byte that is not valid UTF-8, with its line. Returns undefined if the file
@@ -23,7 +15,7 @@ export function findEncodingError(
   bytes: Uint8Array,
   text: string,
 ): { readonly line: number; readonly reason: string } | undefined {
-  if (!text.includes('\ufffd') || isUtf16Le(bytes) || isUtf16Be(bytes)) return undefined;
+  if (!text.includes('\ufffd') || (getBOMEncoding(bytes) ?? 'utf-8') !== 'utf-8') return undefined;
   const encoded = Buffer.from(hasUtf8Bom(bytes) ? `\ufeff${text}` : text);
   if (encoded.equals(bytes)) return undefined;
   const offset = encoded.findIndex((byte, index) => byte !== bytes[index]);

@@ -1,5 +1,6 @@
 // frontdesk diff, which compares each live object with the result of applying its manifest in a
 // server dry run. As in kubectl, the exit code is 0 without a difference, 1 with one, and 2 on errors.
+import { createPatch, OMIT_HEADERS } from 'diff';
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
@@ -15,7 +16,6 @@ import { isSecret, maskError, maskSecret } from '../client/secret-mask.js';
 import { fileFlags, namespacedFlags } from '../client/write-flags.js';
 import { colorize } from '../output/colors.js';
 import type { Screen } from '../output/screen.js';
-import { unifiedDiff } from '../output/unified-diff.js';
 import { formatValue } from './inspect-format.js';
 
 export const diffFlags = {
@@ -111,18 +111,15 @@ function formatChange(applied: AppliedManifest, screen: Screen): string {
   const after = withoutBookkeeping(applied.after);
   if (before !== undefined && isUnchanged(before, after)) return '';
   const hunks = isSecret(after)
-    ? unifiedDiff(
-        linesOf(before && maskSecret(before, after, 'before')),
-        linesOf(maskSecret(after, before, 'after')),
-      )
-    : unifiedDiff(linesOf(before), linesOf(after));
+    ? hunksOf(before && maskSecret(before, after, 'before'), maskSecret(after, before, 'after'))
+    : hunksOf(before, after);
   return formatDiff(after, hunks, screen);
 }
 
 function formatRemoval(object: KubeObject, screen: Screen): string {
   const before = withoutBookkeeping(object);
   const shown = isSecret(before) ? maskSecret(before, undefined, 'before') : before;
-  return formatDiff(before, unifiedDiff(linesOf(shown), []), screen);
+  return formatDiff(before, hunksOf(shown, undefined), screen);
 }
 
 function formatDiff(object: KubeObject, hunks: readonly string[], screen: Screen): string {
@@ -156,5 +153,12 @@ function isUnchanged(before: KubeObject, after: KubeObject): boolean {
   });
 }
 
-const linesOf = (object: JsonObject | undefined): string[] =>
-  object === undefined ? [] : formatValue(object, 'yaml', true).slice(0, -1).split('\n');
+/** Returns the lines that `diff -u` prints after its header. */
+function hunksOf(before: JsonObject | undefined, after: JsonObject | undefined): string[] {
+  const options = { context: 3, headerOptions: OMIT_HEADERS };
+  const patch = createPatch('', yamlOf(before), yamlOf(after), undefined, undefined, options);
+  return patch.split('\n').filter((line) => line !== '');
+}
+
+const yamlOf = (object: JsonObject | undefined): string =>
+  object === undefined ? '' : formatValue(object, 'yaml', true);

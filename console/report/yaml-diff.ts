@@ -1,7 +1,7 @@
 // Compares two versions of an object as YAML, and keeps the changed lines with their parent keys.
+import { diffArrays } from 'diff';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { diffLines } from '../../runtime/diff-lines.js';
 
 const contextLines = 2;
 const maxLines = 300;
@@ -27,7 +27,11 @@ export function yamlDiff(
   const next = toLines(after);
   if (Math.min(old.length, next.length) > maxComparedLines)
     return '@The object is too large to compare.';
-  const kept = withContext(diffLines(old, next)).map((line) =>
+  const lines = diffArrays(old, next).flatMap(({ added, removed, value }) => {
+    const sign = added ? '+' : removed ? '-' : ' ';
+    return value.map((line) => sign + line);
+  });
+  const kept = withContext(lines).map((line) =>
     line.length > maxLineLength ? `${line.slice(0, maxLineLength)}…` : line,
   );
   if (kept.length === 0) return '@Only managedFields or the last applied configuration changed.';
