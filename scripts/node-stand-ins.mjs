@@ -45,6 +45,7 @@ const nodeOnlyFiles = [
   'node_modules/bcryptjs/',
   'store/member/member-auth',
   // The data directory.
+  'runtime/git-ignore',
   'runtime/glob',
   'runtime/sync-path',
   'store/backend/',

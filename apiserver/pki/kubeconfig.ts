@@ -5,6 +5,10 @@ import { ensureDirectory } from '../../store/index.js';
 import type { KeyPair } from './certificates.js';
 import { writePrivate } from './pki.js';
 
+/** The name of the cluster and of the context. */
+export const clusterName = 'frontdesk';
+export const adminUserName = 'frontdesk-admin';
+
 const base64 = (content: string): string => Buffer.from(content, 'utf8').toString('base64');
 
 export interface KubeconfigOptions {
@@ -25,7 +29,7 @@ export function formatKubeconfig(options: KubeconfigOptions): string {
   return `apiVersion: v1
 kind: Config
 clusters:
-- name: frontdesk
+- name: ${clusterName}
   cluster:
     server: ${url}
     certificate-authority-data: ${base64(authority)}
@@ -35,11 +39,11 @@ users:
     client-certificate-data: ${base64(client.certificate)}
     client-key-data: ${base64(client.key)}
 contexts:
-- name: frontdesk
+- name: ${clusterName}
   context:
-    cluster: frontdesk
+    cluster: ${clusterName}
     user: ${name}${namespace === undefined ? '' : `\n    namespace: ${JSON.stringify(namespace)}`}
-current-context: frontdesk
+current-context: ${clusterName}
 preferences: {}
 `;
 }

@@ -43,10 +43,11 @@ const requestTimeout = (text: string): number =>
   durationIn(0, maxTimeoutMs)(/^\d+$/.test(text) ? `${text}s` : text);
 
 export const clientFlags = {
-  kubeconfig: fileFlag(
-    'Kubeconfig file. Defaults to $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config.',
+  kubeconfig: fileFlag('Kubeconfig file. Defaults to $KUBECONFIG or ./frontdesk-data/kubeconfig.'),
+  context: textFlag(
+    'NAME',
+    'Context of the kubeconfig to use. If no file is named, it can also be one of ~/.kube/config.',
   ),
-  context: textFlag('NAME', 'Context of the kubeconfig to use instead of its current context.'),
   as: textFlag('USER', 'User to impersonate, such as system:serviceaccount:NAMESPACE:NAME.'),
   'request-timeout': {
     value: 'DURATION',

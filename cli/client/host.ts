@@ -58,6 +58,8 @@ export interface TextEditor {
 export interface Kubeconfigs {
   /** The value of $KUBECONFIG, or '' if it is unset. */
   readonly current: string;
+  /** Returns the path of ./frontdesk-data/kubeconfig, or '' if there is none. */
+  readonly findLocal: () => string;
   /** Without a `path`, it reads the current or the default kubeconfig. */
   readonly read: (path: string | undefined, overrides: ConfigOverrides) => Promise<ClientConfig>;
   /** Resolves to the name of the current context. Rejects if none is set. */

@@ -8,14 +8,15 @@ import { printable } from '../../runtime/sanitize.js';
 export class KubectlOnlyError extends UsageError {}
 
 /**
- * Returns the advice for a KubectlOnlyError. Unless $KUBECONFIG already names the command's cluster,
+ * Returns the advice for a KubectlOnlyError. Unless $KUBECONFIG or --context names the cluster,
  * it ends with a line that sets it, because kubectl would otherwise act on the one in ~/.kube/config.
  */
 export function adviseKubectl(argv: readonly string[], exported = ''): string {
   const args = argv.flatMap((word) => word.split(/(?<=^--kubeconfig)=/));
   const flagValue = args.find((_word, index) => args[index - 1] === '--kubeconfig') ?? '';
   const named = flagValue === '' ? exported : resolve(flagValue);
-  if (named !== '' && named === exported) return 'use kubectl for this';
+  const hasContext = args.some((word) => /^--context(?:=|$)/.test(word));
+  if (named === exported && (named !== '' || hasContext)) return 'use kubectl for this';
   const kubeconfig = named === '' ? resolve('frontdesk-data', 'kubeconfig') : named;
   const command = terminalShell(process.stderr).setVariables({ KUBECONFIG: kubeconfig });
   return `use kubectl for this, after you run:\n  ${printable(command)}`;

@@ -1,9 +1,11 @@
 // The client commands' host on this machine: the process's streams, its files and the network.
+import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { HttpTransport } from '../../client/transport/http-transport.js';
 import {
+  localKubeconfig,
   readClientConfig,
   readCurrentContext,
   type ClientConfig,
@@ -47,6 +49,7 @@ export const createLocalHost = (): ClientHost => ({
   listFiles,
   kubeconfigs: {
     current: process.env['KUBECONFIG'] ?? '',
+    findLocal: () => (existsSync(localKubeconfig) ? resolve(localKubeconfig) : ''),
     read: readClientConfig,
     readCurrentContext,
     writeTemporary,

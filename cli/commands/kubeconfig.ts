@@ -6,6 +6,8 @@ import { UsageError } from '../../cluster/flags/config.js';
 import { parseArguments, type FlagValues } from '../../runtime/flag-parser.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
 import {
+  checkLocalKubeconfig,
+  localKubeconfig,
   readClientConfig,
   type Cluster,
   type User,
@@ -44,12 +46,14 @@ const namedKubeconfig = ({ kubeconfig: path, 'data-dir': dataDir }: Values): str
   path ?? (dataDir && join(dataDir, 'kubeconfig'));
 
 async function readAdminKubeconfig(flags: Values): Promise<string> {
-  const path = namedKubeconfig(flags) ?? join('frontdesk-data', 'kubeconfig');
+  const path = namedKubeconfig(flags) ?? localKubeconfig;
   if (flags.kubeconfig !== undefined) return decodeText(await readFile(path));
-  return readFile(path, 'utf8').catch((cause: unknown) => {
+  const text = await readFile(path, 'utf8').catch((cause: unknown) => {
     const advice = 'specify the server data directory with --data-dir';
     throw new Error(`cannot read ${path}; ${advice}`, { cause });
   });
+  if (flags['data-dir'] === undefined) await checkLocalKubeconfig();
+  return text;
 }
 
 /** Returns undefined if the flags name no other user. */

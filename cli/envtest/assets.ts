@@ -28,6 +28,8 @@ import { startNodeScript } from './start-node.js';
  */
 const wrappedCommands = ['kube-apiserver', 'etcd'];
 
+const scriptHeader = '#!/bin/sh\n# Written by frontdesk envtest-assets.\n';
+
 export const envtestAssetsFlags = {
   'embedded-store': switchFlag(
     "Keep the data in kube-apiserver's memory, which saves CPU time. While it runs, other clients of etcd get an error.",
@@ -60,6 +62,7 @@ export async function envtestAssets(
         directoryName(pinned ?? releaseFromEnvironment(process.env), embedsStore),
       ),
   );
+  await Promise.all([...wrappedCommands, 'kubectl'].map((name) => checkReplaceable(dir, name)));
   ensureDirectory(dir, 0o777);
   // The compile cache lives next to the scripts and is filled by the first start.
   const exportCacheDir = `export NODE_COMPILE_CACHE=${shellQuote(join(dir, 'compiled'))}`;
@@ -95,6 +98,16 @@ function directoryName(release: string | undefined, embedsStore: boolean): strin
   return parts.filter((part) => part !== undefined).join('-');
 }
 
+/** The directory may be that of the real programs, such as the one that setup-envtest prints. */
+async function checkReplaceable(dir: string, name: string): Promise<void> {
+  const path = join(dir, name);
+  const text = await readFile(path, 'latin1').catch(() => undefined);
+  if (text === undefined || text.startsWith(scriptHeader)) return;
+  throw new UsageError(
+    `${path} was not written by frontdesk, and would be replaced; name another directory, or none`,
+  );
+}
+
 /** Writes a wrapper for the installed kubectl, which runs from its original location. */
 async function ensureKubectlScript(dir: string): Promise<void> {
   const path = join(dir, 'kubectl');
@@ -122,7 +135,7 @@ const isExecutable = (path: string): Promise<boolean> =>
 
 /** Leaves an up-to-date script untouched, because the directory may have become read-only. */
 async function ensureScript(path: string, command: string): Promise<void> {
-  const text = `#!/bin/sh\n# Written by frontdesk envtest-assets.\n${command}\n`;
+  const text = `${scriptHeader}${command}\n`;
   if ((await readFile(path, 'utf8').catch(() => '')) === text) return;
   // Concurrent test runs each write their own temporary file, and the last rename wins.
   const tempPath = `${path}.${process.pid}`;

@@ -57,7 +57,9 @@ async function switchKubeconfig(
     return 0;
   }
   const currentPath = flags.kubeconfig ?? host.kubeconfigs.current;
-  const originalPath = activeExtension?.back ?? currentPath;
+  // With an empty $KUBECONFIG, `at now` would move kubectl from the local server to ~/.kube/config.
+  const unnamedPath = flags.context === undefined ? host.kubeconfigs.findLocal() : '';
+  const originalPath = activeExtension?.back ?? (currentPath || unnamedPath);
   const nextPath = isNow
     ? originalPath
     : await writeRevisionKubeconfig(config, revision, originalPath, host, open);

@@ -27,6 +27,8 @@ import {
 import { runControlCommand } from './control-commands.js';
 import type { ListedMember, MemberState } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
+import { ignoreInGit } from '../../runtime/git-ignore.js';
+import { checkReplaceable } from '../../cluster/server/certs/replaceable-kubeconfig.js';
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
@@ -64,6 +66,8 @@ async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promi
     dataDirFlag === undefined
       ? await mkdtemp(join(tmpdir(), 'frontdesk-learn-'))
       : resolve(dataDirFlag);
+  await checkReplaceable(join(dir, 'kubeconfig'), 'choose another --data-dir');
+  ensureDirectory(dir, 0o777);
   const cleanups: (() => Promise<void> | void)[] = [];
   if (dataDirFlag === undefined) cleanups.push(() => rm(dir, removal));
   try {
@@ -93,7 +97,6 @@ async function startLearnCluster(
   flags: Flags,
   cleanups: (() => Promise<void> | void)[],
 ): Promise<string> {
-  ensureDirectory(dir, 0o777);
   let consoleServer: ConsoleServer | undefined = undefined;
   // The members inherit this variable, and a flag would override it.
   const hasUserKeys = Boolean(process.env['FRONTDESK_ENCRYPTION_PROVIDER_CONFIG']);
@@ -106,6 +109,7 @@ async function startLearnCluster(
   const members = await createMembers(dir, count, serverFlags, (member, state) => {
     consoleServer?.publish({ type: 'state', at: systemClock.now(), member, state });
   });
+  ignoreInGit(dir);
   cleanups.push(async () => {
     await Promise.all(members.map((member) => member.stop()));
   });

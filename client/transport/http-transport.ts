@@ -30,7 +30,7 @@ const maxRedirects = 10;
 /** An exec plugin that waits for a login takes longer than the timeout of a request. */
 const minRenewalMs = 300_000;
 
-/** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
+/** Without a `path`, it reads $KUBECONFIG or ./frontdesk-data/kubeconfig. */
 export async function openClient(path: string | undefined): Promise<ApiClient> {
   const config = await readClientConfig(path);
   const options = { namespace: config.namespace, maxRetries: kubectlMaxRetries };

@@ -1,5 +1,5 @@
 // Finds the kubeconfig that the client commands use, and resolves its context.
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -13,7 +13,7 @@ import {
 
 export type { ClientConfig, Cluster, User } from '../../apiserver/kubeconfig/kubeconfig.js';
 
-const localKubeconfig = join('frontdesk-data', 'kubeconfig');
+export const localKubeconfig = join('frontdesk-data', 'kubeconfig');
 const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** The values of --context and --as. */
@@ -23,28 +23,23 @@ export interface ConfigOverrides {
 }
 
 /**
- * Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. Without any
- * of those, it uses the Pod's ServiceAccount.
+ * Without a `path`, it reads $KUBECONFIG or ./frontdesk-data/kubeconfig, or uses the Pod's
+ * ServiceAccount. Only a `context` selects ~/.kube/config.
  */
 export async function readClientConfig(
   path: string | undefined,
   { context, as }: ConfigOverrides = {},
 ): Promise<ClientConfig> {
-  const { paths, isNamed } = findKubeconfigs(path);
-  if (paths.length === 0) {
-    const inCluster = context === undefined ? await readInClusterConfig() : undefined;
+  const paths = await findKubeconfigs(path, context);
+  // A job in a Pod that has ~/.kube/config may mean either cluster.
+  if (paths.length === 0 && context === undefined && !existsSync(homeKubeconfig())) {
+    const inCluster = await readInClusterConfig();
     if (inCluster !== undefined) return impersonate(inCluster, as);
   }
   const config = await readMerged(paths);
   try {
-    const resolved = resolveCurrentContext({
-      ...config,
-      currentContext: context ?? config.currentContext,
-    });
-    // The working directory may be an untrusted checkout, and the server never writes `exec`.
-    if (!isNamed && paths[0] === localKubeconfig && resolved.user.exec !== undefined)
-      throw new Error('to run its exec plugin, name this file with --kubeconfig or KUBECONFIG');
-    return impersonate(resolved, as);
+    const currentContext = context ?? config.currentContext;
+    return impersonate(resolveCurrentContext({ ...config, currentContext }), as);
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     throw new Error(`${paths.join(delimiter)}: ${cause.message}`, { cause });
@@ -53,27 +48,67 @@ export async function readClientConfig(
 
 /** Reads the same files as `readClientConfig`. As in kubectl, the context need not be defined. */
 export async function readCurrentContext(path: string | undefined): Promise<string> {
-  const { paths } = findKubeconfigs(path);
+  const paths = await findKubeconfigs(path, undefined);
   const { currentContext } = await readMerged(paths);
   if (currentContext === undefined)
     throw new Error(`${paths.join(delimiter)}: current-context is not set`);
   return currentContext;
 }
 
-const defaultKubeconfigs = (): string[] => [localKubeconfig, join(homedir(), '.kube', 'config')];
+const homeKubeconfig = (): string => join(homedir(), '.kube', 'config');
 
-function findKubeconfigs(path: string | undefined): { paths: readonly string[]; isNamed: boolean } {
+async function findKubeconfigs(
+  path: string | undefined,
+  context: string | undefined,
+): Promise<readonly string[]> {
   const named = path === undefined ? listedKubeconfigs() : [path];
-  if (named.length > 0) return { paths: named, isNamed: true };
-  const existing = defaultKubeconfigs().filter((it) => existsSync(it));
-  return { paths: existing.slice(0, 1), isNamed: false };
+  if (named.length > 0) return named;
+  if (context !== undefined && existsSync(homeKubeconfig()) && !(await hasLocalContext(context)))
+    return [homeKubeconfig()];
+  if (!existsSync(localKubeconfig)) return [];
+  await checkLocalKubeconfig();
+  return [localKubeconfig];
+}
+
+const hasLocalContext = async (name: string): Promise<boolean> =>
+  existsSync(localKubeconfig) &&
+  lstatSync(localKubeconfig).isFile() &&
+  (await readKubeconfig(localKubeconfig)).contexts.has(name);
+
+/** These fields read a file or run a program. A server writes none of them. */
+const externalFields = [
+  'certificate-authority',
+  'client-certificate',
+  'client-key',
+  'tokenFile',
+  'exec',
+];
+
+/**
+ * The working directory may be an untrusted checkout, so its kubeconfig is used unnamed only in the
+ * form in which a server writes it. Under the usual umask, git cannot create a file with mode 0600.
+ */
+export async function checkLocalKubeconfig(): Promise<void> {
+  const refuse = (problem: string): Error =>
+    new Error(
+      `${localKubeconfig} ${problem}, so it may not be a local server's; if you trust it, name this file with --kubeconfig or KUBECONFIG`,
+    );
+  const stats = lstatSync(localKubeconfig);
+  if (!stats.isFile()) throw refuse('is not a regular file');
+  const { clusters, users } = await readKubeconfig(localKubeconfig);
+  const fields = [...clusters.values(), ...users.values()].flatMap((entry) => Object.keys(entry));
+  const external = fields.find((field) => externalFields.includes(field));
+  if (external !== undefined) throw refuse(`has the field ${external}`);
+  // Windows has no modes.
+  if (process.platform !== 'win32' && (stats.mode & 0o077) !== 0)
+    throw refuse('does not have mode 0600');
 }
 
 async function readMerged(paths: readonly string[]): Promise<Kubeconfig> {
-  if (paths.length === 0) {
-    const defaults = defaultKubeconfigs().join(' or ');
-    throw new Error(`no kubeconfig at ${defaults}; name one with KUBECONFIG=FILE`);
-  }
+  if (paths.length === 0)
+    throw new Error(
+      `no kubeconfig at ${localKubeconfig}; name one with KUBECONFIG=FILE or --kubeconfig, or a context of ~/.kube/config with --context`,
+    );
   const directory = paths.find((it) => statSync(it, { throwIfNoEntry: false })?.isDirectory());
   if (directory !== undefined)
     throw new Error(`${directory} is a directory, not a kubeconfig file`);

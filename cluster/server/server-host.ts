@@ -10,6 +10,7 @@ import { openCaBundle } from './certs/ca-bundle.js';
 import { readCredentials } from './certs/credential-files.js';
 import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
 import { openTransport } from './storage-backend/peer-transport.js';
+import { ignoreInGit } from '../../runtime/git-ignore.js';
 
 export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'drain' | 'close'>;
 
@@ -30,10 +31,10 @@ export const nodeHost: ServerHost = {
   listen: (...args) => Listener.listen(...args),
   openTransport,
   readCredentials,
-  openPki: (config) => {
-    if (config.dataDir !== undefined && !config.inMemory)
-      syncDataSubdirectory(config.dataDir, 'pki');
-    return RenewablePki.open({
+  openPki: async (config) => {
+    const writtenDir = config.inMemory ? undefined : config.dataDir;
+    if (writtenDir !== undefined) syncDataSubdirectory(writtenDir, 'pki');
+    const pki = await RenewablePki.open({
       directory: config.dataDir && join(config.dataDir, 'pki'),
       persists: !config.inMemory,
       hosts: [
@@ -43,6 +44,8 @@ export const nodeHost: ServerHost = {
         ]),
       ],
     });
+    if (writtenDir !== undefined) ignoreInGit(writtenDir);
+    return pki;
   },
   openCaBundle,
   openServiceAccountTokens,

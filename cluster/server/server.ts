@@ -28,6 +28,7 @@ import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
 import type { CaBundle } from './certs/ca-bundle.js';
 import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.js';
 import { Kubeconfigs } from './certs/kubeconfigs.js';
+import { checkReplaceable } from './certs/replaceable-kubeconfig.js';
 import { createApi } from './create-api.js';
 import { createControllerApi } from './create-controller-api.js';
 import { selectControllers } from './enabled-controllers.js';
@@ -80,6 +81,7 @@ export async function startServer(
   if (config.ignoredSettings.length > 0)
     serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });
   // An invalid file is reported before the store is opened.
+  if (config.kubeconfigPath !== undefined) await checkReplaceable(config.kubeconfigPath);
   const credentials = await serverDeps.host.readCredentials(config);
   const admissionSetup = await loadAdmissionSetup(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);
@@ -148,7 +150,7 @@ async function serve(
   const kubeconfigPath = await resolveKubeconfigPath(config, served.url);
   const kubeconfigs = new Kubeconfigs(served.url, caBundle, pki);
   const caConsumers = { listener: served.listener, authenticator: access.authenticator };
-  await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
+  await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs, config));
   host.startCertificateRotation(config, { ...context, pki, trust: caBundle });
 
   // Start the controllers. Readiness waits only for the core controllers.

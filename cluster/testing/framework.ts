@@ -15,10 +15,6 @@ export interface Framework {
   readonly after?: Hook;
 }
 
-const concurrentResetWarning =
-  'frontdesk: the cluster was reset while another test was running, and its objects were deleted. Tests that run ' +
-  'at the same time need testCluster({ resetBetweenTests: false }) and a namespace each: cluster.newNamespace()';
-
 /** Registers a hook with its own timeout. */
 export function addHook(hook: Hook, timeoutMs: number, run: () => Promise<void>): void {
   // Safe because the frameworks that take no timeout here ignore it.
@@ -43,18 +39,20 @@ const hasEnded = ({ task, signal }: TestContext = {}): boolean =>
   (task?.result?.state ?? 'run') !== 'run' || signal?.aborted === true;
 
 /**
- * Runs `afterLastTest` after a test, unless another test is still running. Warns once if tests
- * overlap although they may not, because they would otherwise see only a 404. Jest runs no hooks
- * for concurrent tests, so it never resets the cluster for them.
+ * Runs `beforeFirstTest` before a test and `afterLastTest` after it, unless another test is running,
+ * such as a concurrent one or the parent of a subtest. Jest runs no hooks for concurrent tests.
  */
 export function trackTests(
   { beforeEach, afterEach }: Framework,
-  { mayOverlap }: { readonly mayOverlap: boolean },
+  beforeFirstTest: () => Promise<void>,
   afterLastTest: () => Promise<void>,
 ): void {
-  if (afterEach === undefined) return;
+  if (afterEach === undefined) {
+    beforeEach?.(beforeFirstTest);
+    return;
+  }
   let running: TestContext[] = [];
-  let shouldWarn = !mayOverlap;
+  let preparing: Promise<void> | undefined;
   beforeEach?.(function () {
     // oxlint-disable-next-line prefer-rest-params -- A declared parameter changes how the hook is run.
     const test = arguments[0] as TestContext; // Safe because all fields are optional.
@@ -62,11 +60,9 @@ export function trackTests(
     running = running.filter(
       (other) => other === undefined || (other !== test && !hasEnded(other)),
     );
-    if (running.length > 0 && shouldWarn) {
-      shouldWarn = false;
-      console.warn(concurrentResetWarning);
-    }
+    if (running.length === 0) preparing = beforeFirstTest();
     running.push(test);
+    return preparing;
   });
   afterEach(async function () {
     // oxlint-disable-next-line prefer-rest-params -- See above.

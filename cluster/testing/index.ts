@@ -8,16 +8,18 @@ import {
   type TestFailure,
   type UnmatchedRule,
 } from '../index.js';
+import { KubeconfigFile } from '../server/certs/kubeconfig-file.js';
 import { printWarning } from '../server/print-warning.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.js';
 import { readReportDirectory, writeTestReport } from '../server/report-file.js';
 import { createWaits, withDiagnosis, type Wait } from '../test-controls/wait-for.js';
 import { withFailureHook } from './failed-test.js';
 import { addHook, trackTests, type Framework } from './framework.js';
+import { isolateEnvironment, redirectEnvironment } from './redirect-environment.js';
 
 /** The options of {@link testCluster}. */
 export interface TestClusterOptions extends ClusterOptions {
-  /** Whether to reset the cluster to its initial state before each test. Default: true. */
+  /** Whether to reset the cluster to its initial state before each test that starts alone. Default: true. */
   readonly resetBetweenTests?: boolean;
 }
 
@@ -38,7 +40,8 @@ const startTimeoutMs = 120_000;
 
 /**
  * Registers hooks that start a cluster before the file's tests and stop it afterwards. Call it
- * outside of any test, and use the result only in tests and hooks.
+ * outside of any test, and use the result only in tests and hooks. From the call on, `KUBECONFIG`
+ * names this cluster while it runs, and no cluster otherwise.
  * @param framework The test framework's hooks. Omit it if they are global, as in jest.
  * @throws Error if no hooks are found.
  * @example
@@ -60,7 +63,11 @@ export function testCluster(
   }
   const keepMs = readKeepOnFailureMs();
   const reportDirectory = readReportDirectory();
+  isolateEnvironment();
   let started: Cluster | undefined;
+  // A file of its own keeps kubectl's cache out of a data directory.
+  const kubeconfigFile = new KubeconfigFile(() => started?.kubeconfig ?? '');
+  let endRedirection: (() => void) | undefined;
   addHook(beforeAll, startTimeoutMs, async () => {
     started = await startCluster({
       log,
@@ -68,6 +75,7 @@ export function testCluster(
       watchLag: process.env['FRONTDESK_WATCH_LAG'] || undefined,
       ...options,
     });
+    endRedirection = redirectEnvironment(kubeconfigFile.path);
   });
   const waits: Waits = new Set();
   const onFailure = async (failure: TestFailure): Promise<void> => {
@@ -79,7 +87,11 @@ export function testCluster(
   const hooks = observesFailures
     ? withFailureHook(framework, keepMs + 60_000, onFailure)
     : framework;
-  trackTests(hooks, { mayOverlap: !resetBetweenTests }, async () => {
+  // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
+  const beforeFirstTest = async (): Promise<void> => {
+    if (resetBetweenTests) await started?.reset();
+  };
+  trackTests(hooks, beforeFirstTest, async () => {
     // The framework's timeout ends a test without the report of its wait.
     const unfinished = [...waits];
     waits.clear();
@@ -87,11 +99,11 @@ export function testCluster(
       console.warn(`frontdesk: the test ended during a wait: ${await report().catch(String)}`);
     if (resetBetweenTests) failOnUnmatchedRules(started?.unmatchedRules());
   });
-  // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
-  if (resetBetweenTests) beforeEach(async () => started?.reset());
   afterAll(async () => {
     // Without resets, a rule can be meant for a later test.
     const unmatched = resetBetweenTests ? [] : started?.unmatchedRules();
+    endRedirection?.();
+    kubeconfigFile.remove();
     await started?.stop();
     failOnUnmatchedRules(unmatched);
   });

@@ -158,6 +158,7 @@ export class ClientProgram {
         Promise.resolve(files.isDirectory(path) ? filesIn(path, files) : undefined),
       kubeconfigs: {
         current,
+        findLocal: () => '',
         read: (path, overrides) => Promise.resolve(this.#readConfig(path ?? current, overrides)),
         readCurrentContext: (path = current) =>
           Promise.resolve(this.#readConfig(path, {}) === liveConfig ? 'frontdesk' : path),

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { ensureDirectory, isLockFile, lockDataDir, unfinishedRestoreName } from '../data-dir.js';
 import { syncPath, syncTree } from '../../runtime/sync-path.js';
 import { BackupRejectedError } from './errors.js';
+import { gitIgnoreName, ignoreInGit } from '../../runtime/git-ignore.js';
 
 /**
  * @param populate receives the path of the temporary directory.
@@ -29,6 +30,7 @@ export async function createMemberDir<T>(
     syncTree(temporary);
     fs.renameSync(temporary, join(target, 'member'));
     syncPath(target);
+    ignoreInGit(target);
     return result;
   } catch (error) {
     fs.rmSync(temporary, { recursive: true, force: true });
@@ -41,9 +43,12 @@ export async function createMemberDir<T>(
   }
 }
 
-/** A new ext4 volume has `lost+found`, and an interrupted restore leaves the other names behind. */
+/**
+ * A new ext4 volume has `lost+found`, and `rm -r DIR/*` leaves .gitignore. An interrupted restore
+ * leaves the other names behind.
+ */
 const isIgnored = (name: string): boolean =>
-  name === 'lost+found' || name === unfinishedRestoreName || isLockFile(name);
+  ['lost+found', gitIgnoreName, unfinishedRestoreName].includes(name) || isLockFile(name);
 
 function requireEmpty(dir: string): void {
   if (!fs.statSync(dir).isDirectory() || !fs.readdirSync(dir).every(isIgnored))

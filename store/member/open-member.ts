@@ -30,6 +30,7 @@ import type { Target } from './start/start-inputs.js';
 import { startReplica } from './start/start-replica.js';
 import { scheduler } from '../../runtime/scheduler/scheduler.js';
 import { removePartialSnapshots } from '../backup/schedule.js';
+import { ignoreInGit } from '../../runtime/git-ignore.js';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
@@ -49,6 +50,7 @@ export async function openMember(options: MemberOptions): Promise<Member> {
       if (settings.waitsForDisk) syncDataSubdirectory(dataDir, 'member');
     }
     const { member, target } = await buildMember(settings, unlock);
+    if (dataDir !== undefined) ignoreInGit(dataDir);
     const stop = (): void => {
       void member.close();
     };

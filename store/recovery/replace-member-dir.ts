@@ -15,6 +15,7 @@ import {
   replacedPathOf,
   stagedRecoveryPrefix,
 } from '../data-dir.js';
+import { ignoreInGit } from '../../runtime/git-ignore.js';
 
 /**
  * @param populate fills the directory that becomes `member`. If it fails, nothing has changed.
@@ -41,6 +42,7 @@ export async function replaceMemberDir<T>(
     }
     fs.renameSync(staging, member);
     syncPath(dataDir);
+    ignoreInGit(dataDir);
     return { ...result, oldDataPaths: listReplacedData(dataDir) };
   } finally {
     unlock();

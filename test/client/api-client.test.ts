@@ -334,22 +334,6 @@ describe('an exec plugin', () => {
     ]);
   });
 
-  it('is rejected in ./frontdesk-data/kubeconfig unless that file is named', async () => {
-    const path = join('frontdesk-data', 'kubeconfig');
-    await mkdir(join(dir, 'frontdesk-data'));
-    await writeFile(join(dir, path), await readFile(await write({ exec: exec({ token: 'x' }) })));
-    const [cwd, env] = [process.cwd(), process.env];
-    process.chdir(dir);
-    process.env = { ...env, KUBECONFIG: '' };
-    try {
-      await expect(readClientConfig(undefined)).rejects.toThrow('name this file with --kubeconfig');
-      expect((await readClientConfig(path)).user.exec.command).toBe(process.execPath);
-    } finally {
-      process.chdir(cwd);
-      process.env = env;
-    }
-  });
-
   it('does not run if the user has a token', async () => {
     const user = { token: 't', exec: exec({ token: 'x' }) };
     expect(await send(user)).toEqual({ authorization: ['Bearer t'] });

@@ -1,9 +1,11 @@
 // Generates a self-signed serving certificate in an empty --cert-dir, as kube-apiserver does.
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { servingSans } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
 import type { Config } from '../../flags/config.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
+import { ignoreInGit } from '../../../runtime/git-ignore.js';
 
 /** Never overwrites an existing certificate or key. */
 export async function fillCertDir(config: Config): Promise<void> {
@@ -16,4 +18,5 @@ export async function fillCertDir(config: Config): Promise<void> {
     nowMs: systemTimeMs(),
     paths: certDirFiles,
   });
+  ignoreInGit(dirname(certDirFiles.key));
 }

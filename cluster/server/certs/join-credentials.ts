@@ -11,6 +11,7 @@ import type { Config } from '../../flags/config.js';
 import type { Log, LogMessage } from '../logger.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { dayMs } from '../../../runtime/time-units.js';
+import { ignoreInGit } from '../../../runtime/git-ignore.js';
 
 export type CaAnswer =
   | { readonly type: 'ca'; readonly ca: KeyPair }
@@ -46,6 +47,8 @@ export async function receiveCa(
   const answer = await requestCa();
   if (answer.type === 'ca') await saveReceivedCa(directory, answer.ca);
   else warn('this member has a new CA', answer.reason);
+  // The key stays even if the join then fails.
+  ignoreInGit(dataDir);
 }
 
 /** Compares keys, because a CA's certificate changes when it is extended. */

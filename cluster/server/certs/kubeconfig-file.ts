@@ -1,13 +1,16 @@
 // Writes the admin kubeconfig at startup and whenever the CA bundle changes. A cluster without a
 // data directory gets a temporary file on demand.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { writeKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import type { Config } from '../../flags/config.js';
+import { ignoreInGit, writeGitIgnore } from '../../../runtime/git-ignore.js';
+import type { Kubeconfigs } from './kubeconfigs.js';
+import { checkReplaceable } from './replaceable-kubeconfig.js';
 
 /**
  * Returns the path to write to. An in-memory server does not lock the data directory, so the
@@ -49,13 +52,23 @@ function isListening({ hostname, port }: URL): Promise<boolean> {
 }
 
 /** Does nothing if `path` is undefined. */
-export async function saveKubeconfig(path: string | undefined, text: string): Promise<void> {
+export async function saveKubeconfig(
+  path: string | undefined,
+  kubeconfigs: Kubeconfigs,
+  { dataDir }: Pick<Config, 'dataDir'>,
+): Promise<void> {
   if (path === undefined) return;
+  // Other programs add entries to the file that $KUBECONFIG names, also while the server runs.
+  const { namespace } = await checkReplaceable(path);
+  const directory = dirname(path);
+  const isNewDirectory = !existsSync(directory);
   try {
-    await writeKubeconfig(path, text);
+    await writeKubeconfig(path, kubeconfigs.forAdmin(namespace));
   } catch (cause) {
     throw new Error(`cannot write the kubeconfig ${path}: ${errorMessage(cause)}`, { cause });
   }
+  if (isNewDirectory) writeGitIgnore(directory);
+  else if (dataDir !== undefined && directory === resolve(dataDir)) ignoreInGit(directory);
 }
 
 /** The kubeconfig of a library cluster. It is written to a temporary directory on first use. */

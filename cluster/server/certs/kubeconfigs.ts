@@ -1,6 +1,6 @@
 // Generates kubeconfigs with client certificates. Certificates use the system time, not the
 // cluster's injected clock, because TLS verification does too.
-import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
+import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import { issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
 import type { CaBundle } from './ca-bundle.js';
@@ -17,7 +17,7 @@ export class Kubeconfigs {
   }
 
   forAdmin(namespace?: string): string {
-    return this.#format('frontdesk-admin', this.#pki.admin, namespace);
+    return this.#format(adminUserName, this.#pki.admin, namespace);
   }
 
   /** Issues a certificate for any username. The user does not have to be registered. */

@@ -6,7 +6,7 @@ import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
 import { alwaysLeading } from '../../../controllers/framework/leader-election.js';
 import { parseFlags, type Config } from '../../flags/config.js';
 import { servingSans } from '../../../apiserver/pki/serving-sans.js';
-import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
+import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import { openPki } from '../../../apiserver/pki/pki.js';
 import { detectLayout } from '../../../apiserver/storage/detect-layout.js';
 import { Timeline } from '../../../apiserver/storage/revision-timeline.js';
@@ -108,7 +108,7 @@ export async function startBackupServer(
     const { authority, admin: client } = pki;
     return {
       url,
-      kubeconfig: formatKubeconfig({ url, authority, user: 'frontdesk-admin', client }),
+      kubeconfig: formatKubeconfig({ url, authority, user: adminUserName, client }),
       consoleLink: consoleServer?.newLink(),
       stop: () => lifetime.end(),
     };

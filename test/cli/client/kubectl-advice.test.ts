@@ -78,3 +78,8 @@ it("the tables have every command and flag of kubectl's help", async () => {
     }
   }
 });
+
+it('there is no export line if --context names the cluster', async () => {
+  process.env['KUBECONFIG'] = '';
+  expect((await runCli(['top', '--context=prod'])).stderr).toMatch(/use kubectl for this\n$/);
+});

@@ -1,8 +1,11 @@
+import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
 import { widgets } from '../../support/servers/cluster-in-process.js';
 import { TestServer } from '../../support/servers/running-server.js';
 import { runCli, useCli } from '../in-process.js';
+import { useFiles } from '../../support/use-files.js';
 
 const cli = useCli();
 
@@ -96,4 +99,18 @@ it('after a compaction, inspect --history tells an unchanged key from a missing 
     code: 1,
     stderr: expect.stringContaining('no history for key /registry/namespaces/defaul since'),
   });
+});
+
+it('at now returns kubectl to a local server that was not named', async () => {
+  useFiles({});
+  mkdirSync('frontdesk-data');
+  copyFileSync(cli.kubeconfigPath(), 'frontdesk-data/kubeconfig');
+  process.env['KUBECONFIG'] = '';
+  const { metadata } = await cli.client().list({ apiVersion: 'v1', kind: 'Namespace' });
+  const past = (await runCli(['at', metadata.resourceVersion])).stdout.trim().split('=')[1];
+  onTestFinished(() => rmSync(dirname(past), { recursive: true }));
+  process.env['KUBECONFIG'] = past;
+  expect((await runCli(['at', 'now'])).stdout).toContain(
+    `=${resolve('frontdesk-data/kubeconfig')};`,
+  );
 });

@@ -2,7 +2,7 @@
 // that Go's envtest uses. docs/examples/envtest runs envtest itself.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -74,6 +74,15 @@ describe('the assets directory', () => {
     const { stdout } = await run(process.execPath, program, 'envtest-assets');
     expect(stdout).toMatch(/\/place\/frontdesk\/envtest\/\d+\.\d+\.\d+-[0-9a-f]{8}\n$/);
     await rm(join(workDir, 'frontdesk'), { recursive: true });
+  });
+
+  it('is refused and unchanged if it holds a real program', async () => {
+    const real = join(dir, 'real');
+    await mkdir(real);
+    await writeFile(join(real, 'kubectl'), 'a binary');
+    const { code, stderr } = await run(process.execPath, program, 'envtest-assets', real);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('was not written by frontdesk')]);
+    expect(await readdir(real)).toEqual(['kubectl']);
   });
 
   it('is named in the error if it cannot be created', async () => {

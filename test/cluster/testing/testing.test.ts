@@ -119,11 +119,14 @@ describe('testCluster warnings', () => {
     expect(warn.mock.calls).toEqual([[expect.stringContaining('rule never matched')]]);
   });
 
-  it("are printed when concurrent tests would reset each other's objects", async () => {
-    for (const name of ['beforeEach', 'afterEach', 'beforeEach']) await call(name);
+  it('are not needed for overlapping tests, which keep their objects until the last has ended', async () => {
+    await call('beforeEach');
+    const created = await cluster.client().create(configMap('first'));
+    await call('beforeEach');
+    expect(await cluster.client().get(created)).toEqual(created);
+    for (const name of ['afterEach', 'afterEach', 'beforeEach']) await call(name);
+    await expect(cluster.client().get(created)).rejects.toMatchObject({ code: 404 });
     expect(warn).not.toHaveBeenCalled();
-    await Promise.all([call('beforeEach'), call('beforeEach')]);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('resetBetweenTests: false')]]);
   });
 
   it('are printed once for each API warning', async () => {
@@ -135,21 +138,21 @@ describe('testCluster warnings', () => {
 });
 
 it('a test whose afterEach hooks were skipped does not count as running', async () => {
-  const warn = jest.spyOn(console, 'warn').mockReturnValue().mockClear();
   const hooks = {};
+  const reset = jest.fn(() => Promise.resolve());
   const check = jest.fn(() => Promise.resolve());
   const framework = {
     beforeEach: (run) => (hooks.before = run),
     afterEach: (run) => (hooks.after = run),
   };
-  trackTests(framework, { mayOverlap: false }, check);
+  trackTests(framework, reset, check);
   // These are the contexts of vitest, which skips the other hooks when one has failed.
   const [failed, next] = [1, 2].map(() => ({ task: { result: { state: 'run' } } }));
   hooks.before(failed);
   failed.task.result.state = 'fail';
   hooks.before(next);
   await hooks.after(next);
-  expect([warn.mock.calls.length, check.mock.calls.length]).toEqual([0, 1]);
+  expect([reset.mock.calls.length, check.mock.calls.length]).toEqual([2, 1]);
 });
 
 describe('the waits of testCluster', () => {

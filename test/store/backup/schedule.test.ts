@@ -64,7 +64,10 @@ async function advance(running: SnapshotScheduler, minutes: number): Promise<voi
   await new Promise(setImmediate);
 }
 
-const files = (): string[] => readdirSync(snapshots).sort();
+const files = (): string[] =>
+  readdirSync(snapshots)
+    .filter((name) => name !== '.gitignore')
+    .sort();
 
 beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'frontdesk-schedule-'));

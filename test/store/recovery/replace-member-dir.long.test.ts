@@ -78,7 +78,7 @@ it.each([
       states.add((await describeData('started')) + where);
       expect(recover(-1, flags)).toMatchObject({ status: 0 });
       expect(await describeData('data')).toBe(recovered);
-      expect(fs.readdirSync('data').join()).toMatch(/^member(,member\.old-\w+)+$/);
+      expect(fs.readdirSync('data').join()).toMatch(/^\.gitignore,member(,member\.old-\w+)+$/);
     }
     expect([...states]).toEqual([
       'old with 2 keys',

@@ -1,7 +1,7 @@
 // Tests that the admin kubeconfig exists once the server is healthy, and never overwrites that of
-// another server.
+// another server, or a file with other contents.
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { request } from 'node:https';
@@ -10,6 +10,8 @@ import { writePrivate } from '../../../../apiserver/pki/pki.js';
 import { parseFlags } from '../../../../cluster/flags/config.js';
 import { startServer, type RunningServer } from '../../../../cluster/server/server.js';
 import { freePorts } from '../../../support/network/free-ports.js';
+import { startCluster } from '../../../../cluster/index.js';
+import { saveKubeconfig } from '../../../../cluster/server/certs/kubeconfig-file.js';
 
 let tempDir: string;
 const running: RunningServer[] = [];
@@ -72,4 +74,57 @@ it('can be written concurrently', async () => {
   await Promise.all(Array.from({ length: 20 }, (_, i) => writePrivate(path, `text ${i}`)));
   expect(await readFile(path, 'utf8')).toMatch(/^text \d+$/);
   expect((await readdir(tempDir)).filter((name) => name.endsWith('.new'))).toEqual([]);
+});
+
+const header = 'apiVersion: v1\nkind: Config\n';
+
+it.each([
+  ['a cluster', `${header}clusters: [{name: prod}]`, 'cluster "prod"'],
+  ['a user', `${header}clusters: [{name: frontdesk}]\nusers: [{name: me}]`, 'user "me"'],
+  ['a context', `${header}contexts: [{name: dev}]`, 'context "dev"'],
+  ['a second document', `${header}---\nusers: [{name: me}]`, "is not frontdesk's kubeconfig"],
+  ['a syntax error', `${header}users: [{name: me`, "is not frontdesk's kubeconfig"],
+  ['other JSON', '{"name": "shop"}', "is not frontdesk's kubeconfig"],
+  ['plain text', 'my notes', "is not frontdesk's kubeconfig"],
+])('does not replace a file with %s, and creates no store', async (name, text, problem) => {
+  const [path, dataDir] = [join(tempDir, name), join(tempDir, 'refused')];
+  await writeFile(path, text);
+  await expect(start(`--data-dir=${dataDir}`, `--kubeconfig=${path}`)).rejects.toThrow(problem);
+  expect([await readFile(path, 'utf8'), existsSync(dataDir)]).toEqual([text, false]);
+});
+
+it('does not replace a directory, and startCluster names its option', async () => {
+  await expect(startCluster({ kubeconfig: tempDir })).rejects.toMatchObject({
+    option: 'kubeconfig',
+    message: expect.stringContaining('is not a regular file'),
+  });
+});
+
+it("does not replace the data directory's file once another program has added to it", async () => {
+  const dataDir = join(tempDir, 'added');
+  const path = join(dataDir, 'kubeconfig');
+  const { kubeconfigs } = await start(`--data-dir=${dataDir}`, '--in-memory');
+  const text = kubeconfigs.forAdmin().replace('users:\n', 'users:\n- name: kind-kind\n');
+  await writeFile(path, text);
+  await expect(saveKubeconfig(path, kubeconfigs, { dataDir })).rejects.toThrow('"kind-kind"');
+  await expect(start(`--data-dir=${dataDir}`)).rejects.toThrow('"kind-kind"');
+  expect([await readFile(path, 'utf8'), existsSync(join(dataDir, 'member'))]).toEqual([
+    text,
+    false,
+  ]);
+});
+
+it('replaces an empty file, and then its own, whose namespace it keeps', async () => {
+  await mkdir(join(tempDir, 'own'));
+  const path = join(tempDir, 'own', 'config');
+  const { kubeconfigs } = await start('--in-memory', `--kubeconfig=${path}`);
+  for (const text of ['', '\0\0', `${header}clusters: null\n`]) {
+    await writeFile(path, text);
+    await saveKubeconfig(path, kubeconfigs, { dataDir: undefined });
+    expect(await readFile(path, 'utf8')).toBe(kubeconfigs.forAdmin());
+  }
+  await writeFile(path, kubeconfigs.forAdmin('shop'));
+  const next = await start('--in-memory', `--kubeconfig=${path}`);
+  expect(await readFile(path, 'utf8')).toBe(next.kubeconfigs.forAdmin('shop'));
+  expect(await readdir(join(tempDir, 'own'))).toEqual(['config']);
 });

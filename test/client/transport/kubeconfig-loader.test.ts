@@ -1,0 +1,101 @@
+// Tests which cluster a command reaches if the user has named no kubeconfig.
+import { chmodSync, renameSync, symlinkSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { expect, it } from '@jest/globals';
+import {
+  readClientConfig,
+  readCurrentContext,
+} from '../../../client/transport/kubeconfig-loader.js';
+import { runCli } from '../../cli/in-process.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { useFiles } from '../../support/use-files.js';
+
+const [home, local] = ['home/.kube/config', 'frontdesk-data/kubeconfig'];
+
+const kubeconfig = (name, user = {}, cluster = {}) => ({
+  'current-context': name,
+  contexts: [{ name, context: { cluster: name, user: name } }],
+  clusters: [{ name, cluster: { server: `https://127.0.0.1:1/${name}`, ...cluster } }],
+  users: [{ name, user }],
+});
+
+function setUp(localFile?: object): void {
+  useFiles({ [home]: kubeconfig('prod'), ...(localFile && { [local]: localFile }) });
+  Object.assign(process.env, {
+    HOME: resolve('home'),
+    USERPROFILE: resolve('home'),
+    KUBECONFIG: '',
+  });
+  if (localFile) chmodSync(local, 0o600);
+}
+
+const reached = async (path?: string, context?: string) =>
+  (await readClientConfig(path, { context })).cluster.server.split('/').at(-1);
+
+it.each([
+  'delete namespace shop',
+  'get pods',
+  'inspect',
+  'member list',
+  'log cm/a',
+  'cluster-info',
+  'config current-context',
+  'kubeconfig --token=t',
+])('frontdesk %s does not use ~/.kube/config', async (line) => {
+  setUp();
+  expect(await runCli(line.split(' '))).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/no kubeconfig.*KUBECONFIG.*--kubeconfig.*--context/),
+  });
+});
+
+it('a path, KUBECONFIG or a context selects ~/.kube/config', async () => {
+  setUp();
+  expect([await reached(home), await reached(undefined, 'prod')]).toEqual(['prod', 'prod']);
+  process.env.KUBECONFIG = home;
+  expect(await reached()).toBe('prod');
+});
+
+it("a local server's file is the default, and leaves other contexts to ~/.kube/config", async () => {
+  setUp(kubeconfig('frontdesk', { token: 'inline' }));
+  expect([await reached(), await reached(undefined, 'frontdesk')]).toEqual([
+    'frontdesk',
+    'frontdesk',
+  ]);
+  expect(await reached(undefined, 'prod')).toBe('prod');
+  process.env.KUBECONFIG = local;
+  await expect(reached(undefined, 'prod')).rejects.toThrow('context "prod" was not found');
+});
+
+it.each([
+  ['tokenFile', { tokenFile: '../../token' }, {}],
+  ['client-key', { 'client-key': 'key' }, {}],
+  ['client-certificate', { 'client-certificate': 'crt' }, {}],
+  ['exec', { exec: { command: 'plugin' } }, {}],
+  ['certificate-authority', {}, { 'certificate-authority': 'ca' }],
+])('a local file with %s must be named', async (field, user, cluster) => {
+  setUp(kubeconfig('prod', user, cluster));
+  const problem = `has the field ${field}`;
+  await expect(reached()).rejects.toThrow(problem);
+  await expect(reached(undefined, 'prod')).rejects.toThrow(problem);
+  await expect(readCurrentContext(undefined)).rejects.toThrow(problem);
+  expect((await runCli(['kubeconfig'])).stderr).toContain(problem);
+  expect(await reached(local)).toBe('prod');
+});
+
+it('a local file with the mode of a checkout must be named, except on Windows', async () => {
+  setUp(kubeconfig('frontdesk'));
+  chmodSync(local, 0o644);
+  await expect(reached()).rejects.toThrow('does not have mode 0600');
+  const { platform } = process;
+  Object.defineProperty(process, 'platform', { value: 'win32' });
+  onTestFinished(() => Object.defineProperty(process, 'platform', { value: platform }));
+  expect(await reached()).toBe('frontdesk');
+});
+
+it('a local link to ~/.kube/config is not followed', async () => {
+  setUp(kubeconfig('prod'));
+  renameSync(local, home);
+  symlinkSync(resolve(home), local);
+  await expect(reached()).rejects.toThrow('is not a regular file');
+});
