@@ -10,17 +10,16 @@ import re
 import shlex
 import sys
 import time
-import warnings
 from collections.abc import Generator, Iterator, Mapping, Sequence
-from contextlib import nullcontext
+from contextlib import ExitStack, nullcontext
 from pathlib import Path
 from typing import Any
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, WeakSet
 
 import pytest
 
 from ._cluster import Cluster
-from ._redirect import find_existing_clients, redirect_clients
+from ._redirect import isolate_clients, redirect_clients
 from ._report import MAX_ERROR_LENGTH, write_report
 from ._server import ClusterError, Server
 
@@ -37,6 +36,30 @@ REPORT_VARIABLE = "FRONTDESK_REPORT_DIR"
 SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 _clusters: WeakKeyDictionary[pytest.Item, Cluster] = WeakKeyDictionary()
+_passed_items: WeakSet[pytest.Item] = WeakSet()
+
+
+class _Isolation:
+    """Covers all fixtures of the tests that use a cluster, also those that do not depend on it."""
+
+    def __init__(self) -> None:
+        self._stack: ExitStack | None = None
+        self.has_session_cluster = False
+
+    def begin(self) -> None:
+        if self._stack is None:
+            stack = ExitStack()
+            stack.enter_context(isolate_clients())
+            self._stack = stack
+
+    def end(self) -> None:
+        # The redirection of `session_cluster` began later, so it must end first.
+        if self._stack is not None and not self.has_session_cluster:
+            self._stack.close()
+            self._stack = None
+
+
+_isolation = _Isolation()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -52,6 +75,28 @@ def pytest_configure(config: pytest.Config) -> None:
         "markers", f"frontdesk({', '.join(SETTINGS)}): replaces settings of the cluster fixture"
     )
     _read_keep_seconds()
+
+
+def _uses_cluster(item: pytest.Item | None) -> bool:
+    return "_frontdesk_servers" in getattr(item, "fixturenames", ())
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if _uses_cluster(item):
+        _isolation.begin()
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Generator[None, Any, None]:
+    yield
+    # Consecutive tests share the isolation, because its search for clients visits every object.
+    if not _uses_cluster(nextitem):
+        _isolation.end()
+
+
+def pytest_unconfigure() -> None:
+    _isolation.end()
 
 
 def _read_setting(config: pytest.Config, name: str) -> Any:
@@ -128,12 +173,6 @@ def _read_markers(item: pytest.Item) -> dict[str, Any]:
 def _frontdesk_servers(
     pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[_Servers]:
-    for url in find_existing_clients():
-        message = (
-            f"a Kubernetes client for {url} was created before the cluster fixture started, and "
-            "will not reach the test's cluster. Create it in a test, a fixture or a handler."
-        )
-        warnings.warn(pytest.PytestWarning(message), stacklevel=1)
     servers = _Servers(pytestconfig, tmp_path_factory)
     yield servers
     servers.stop()
@@ -142,28 +181,40 @@ def _frontdesk_servers(
 @pytest.fixture(scope="session")
 def session_cluster(_frontdesk_servers: _Servers) -> Iterator[Cluster]:
     """The configured cluster, for fixtures that outlive a test. It does not cause a reset."""
+    # `request.getfixturevalue` can ask for a fixture that the test has not declared.
+    _isolation.begin()
     server = _frontdesk_servers.get({})
     with redirect_clients(server.url, server.kubeconfig):
+        _isolation.has_session_cluster = True
         yield Cluster(server)
+    _isolation.has_session_cluster = False
 
 
 @pytest.fixture
 def cluster(request: pytest.FixtureRequest, _frontdesk_servers: _Servers) -> Iterator[Cluster]:
     """A Kubernetes cluster in its initial state, which clients and child processes reach."""
+    _isolation.begin()
     server = _frontdesk_servers.get(_read_markers(request.node))
     cluster = Cluster(server)
     cluster.reset()
     _clusters[request.node] = cluster
     with redirect_clients(server.url, server.kubeconfig):
         yield cluster
-    for rule in cluster.unmatched_rules() if server.is_running() else []:
-        message = f"a rule never matched a request: {json.dumps(rule)}"
-        warnings.warn(pytest.PytestWarning(message), stacklevel=1)
+    if request.node in _passed_items and server.is_running():
+        _fail_on_unmatched_rules(cluster)
+
+
+def _fail_on_unmatched_rules(cluster: Cluster) -> None:
+    if rules := cluster.unmatched_rules():
+        heading = 'these rules never matched, so no fault was tested (or set "optional": True):'
+        pytest.fail("\n  ".join([heading, *map(json.dumps, rules)]), pytrace=False)
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report = (yield).get_result()
+    if report.when == "call" and report.passed:
+        _passed_items.add(item)
     # Only the items of test functions have `funcargs`.
     cluster = _clusters.get(item, getattr(item, "funcargs", {}).get("session_cluster"))
     if not report.failed or report.when == "teardown" or not isinstance(cluster, Cluster):

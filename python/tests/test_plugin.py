@@ -147,17 +147,65 @@ def test_a_directory_named_kubernetes_is_not_taken_for_the_client(pytester, run)
     run("def test_fixture(cluster): pass").assert_outcomes(passed=1)
 
 
-def test_warnings_name_an_earlier_client_and_an_unmatched_rule(cluster, run):
+def test_earlier_clients_and_fixtures_cannot_reach_the_users_own_cluster(cluster, run):
     result = run(
         """
-        from kubernetes import config
-        EARLY = config.new_client_from_config()
+        import os, kr8s, pytest
+        from frontdesk import ClusterError
+        from kubernetes import client, config
 
-        def test_rule(cluster):
-            cluster.inject({"match": {"resource": "pods"}, "action": {"type": "watch-close"}})
+        OWN = os.environ["KUBECONFIG"]
+        EARLY = client.CoreV1Api(config.new_client_from_config())
+        EARLY_KR8S = kr8s.api()
+
+        @pytest.fixture(scope="module")
+        def independent():
+            with pytest.raises(config.ConfigException):
+                config.load_kube_config()
+            yield
+            assert os.environ["KUBECONFIG"] != OWN
+
+        def test_clients(cluster):
+            with pytest.raises(ClusterError, match="was created before the cluster fixture"):
+                EARLY.list_namespace()
+            with pytest.raises(ClusterError, match="was created before the cluster fixture"):
+                EARLY_KR8S.version()
+
+        def test_without_the_fixture():
+            EARLY.list_node()
+
+        def test_fixture(independent, cluster): pass
+
+        def test_session(session_cluster): pass
+
+        def test_during_the_session():
+            assert os.environ["KUBECONFIG"] != OWN
+            client.CoreV1Api().list_namespace()
         """
     )
-    result.stdout.fnmatch_lines([f"*client for {cluster.url} was created*", "*never matched*pods*"])
+    result.assert_outcomes(passed=5)
+    assert [each["resource"] for each in cluster.requests(verb="list")] == ["nodes"]
+
+
+def test_a_rule_that_never_matched_fails_a_test_that_would_pass(run):
+    result = run(
+        """
+        import pytest
+        RULE = {"match": {"resource": "pods"}, "action": {"type": "watch-close"}}
+
+        def test_unmatched(cluster):
+            cluster.inject(RULE)
+
+        def test_optional(cluster):
+            cluster.inject({**RULE, "optional": True})
+
+        def test_skipped(cluster):
+            cluster.inject(RULE)
+            pytest.skip()
+        """
+    )
+    result.assert_outcomes(passed=2, skipped=1, errors=1)
+    result.stdout.fnmatch_lines(["*teardown of test_unmatched*", "*never matched*", "*pods*"])
 
 
 def test_a_failure_shows_the_rejected_requests_and_keeps_the_cluster_open(run, monkeypatch):
