@@ -1,13 +1,13 @@
 # This directory is a GitHub action, not build output. Workflows refer to it by its path.
 name: frontdesk cache
-description: Keeps frontdesk's build and the pulled charts in the cache of GitHub Actions.
+description: Keeps frontdesk's build, and on request the pulled charts, in the cache of GitHub Actions.
 
 # Use it before the action at the root of this repository, and with the same ref, so that the runner
 # gives both one checkout.
 inputs:
   charts:
-    description: Whether to keep the pulled charts too, true or false.
-    default: 'true'
+    description: Whether to keep the pulled charts too, true or false. A pull request from a fork can read the cache, so use it only for public charts.
+    default: 'false'
 
 runs:
   using: composite

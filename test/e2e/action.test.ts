@@ -120,6 +120,14 @@ describe('action.yml', () => {
     });
   }, 60_000);
 
+  it('has a companion that keeps the pulled charts only on request, because forks read the cache', () => {
+    const { inputs, runs } = load(readFileSync(`${root}/cache/action.yml`, 'utf8'));
+    expect(inputs.charts.default).toBe('false');
+    expect(runs.steps.filter((it) => it.with?.path.includes('frontdesk-charts'))).toMatchObject([
+      { if: "inputs.charts == 'true'" },
+    ]);
+  });
+
   it('writes the report of a failure to a file, and keeps the exit code', () => {
     enterRepository({});
     const { status, stdout } = runAction({ output: 'sarif', 'output-file': 'try.sarif' });
