@@ -1,5 +1,6 @@
 // The entry point of test-controller, for the command and the library. README.md defines the terms.
 import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { adviseOnStuckObject } from './clean-runs/stuck-finalizers.js';
 import type { Expectation } from './compare/expectation.js';
 import { performFaultRuns } from './fault-runs.js';
 import type { PlannedRun } from './faults/fault.js';
@@ -49,6 +50,7 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
   const done: StageResults = { cleanRunsDurationMs: 0, plan: [] };
   const error = await sweep.performWithinBudget(async () => {
     done.expectation = await sweep.cleanRuns.createExpectation();
+    await reportStuckFinalizers(sweep, done.expectation);
     done.cleanRunsDurationMs = sweep.elapsedMs;
     const allRuns = planRuns(
       done.expectation,
@@ -61,6 +63,18 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
     if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.expectation, done.plan);
   });
   return redactReport(createReport(sweep, done, error), sweep.secrets);
+}
+
+async function reportStuckFinalizers(sweep: SweepContext, expectation: Expectation): Promise<void> {
+  for (const stuck of await sweep.cleanRuns.findStuckFinalizers(expectation))
+    sweep.results.addFinding(cleanRunId, {
+      type: 'stuck-finalizer',
+      summary: `a finalizer was not removed within ${seconds(sweep.settings.timeoutMs)}`,
+      differences: [stuck.message],
+      subjects: [{ object: stuck.key }],
+      hint: adviseOnStuckObject(stuck),
+      ...stuck.evidence,
+    });
 }
 
 /** @param error What has ended the sweep, or undefined if it has run to its end. */

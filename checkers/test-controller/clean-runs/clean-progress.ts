@@ -6,8 +6,8 @@
 //     Try: Add a StorageClass fast with -f, …
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { groupBy, uniqueBy } from '../../../runtime/collections.js';
+import type { Note } from '../../report.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
-import type { SweepNote } from '../model/remark-types.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import { shapeOfLine } from '../run/evidence.js';
@@ -24,7 +24,7 @@ export interface CleanProgressDeps {
   /** Must be called before progress quotes a run that has not ended. */
   readonly learnSecrets: (run: Run) => void;
   readonly hasTimeBudget: boolean;
-  readonly isAcceptedNote: (note: SweepNote) => boolean;
+  readonly isAcceptedNote: (note: Note) => boolean;
 }
 
 const maxShownSigns = 3;

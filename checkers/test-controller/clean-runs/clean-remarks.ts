@@ -13,6 +13,7 @@ import type { SweepDiagnosis } from '../model/types.js';
 import type { Inputs } from '../run/settings.js';
 import { seconds } from '../run/stopwatch.js';
 import { findLeakedClaims } from './leaked-claims.js';
+import { describeTerminating } from './stuck-finalizers.js';
 
 type Warning = Readonly<{ type: WarningType; message: string; acceptPattern: string }>;
 
@@ -55,12 +56,10 @@ function leftoversOf(
   const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
   const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
   return remaining.flatMap((history): Warning[] => {
-    const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
+    const { uid, deletionTimestamp } = history.latest.metadata;
     const key = expectation.keyOf(history, afterDeletion);
-    if (deletionTimestamp !== undefined) {
-      const condition = `still terminating, with finalizers [${finalizers.join(', ')}]`;
-      return [warnThatObjectIs('still-terminating', key, condition)];
-    }
+    if (deletionTimestamp !== undefined)
+      return [warnThatObjectIs('still-terminating', key, describeTerminating(history))];
     if (!history.isCreatedByController || initialUids.includes(uid)) return [];
     return [warnThatObjectIs('left-after-deletion', key, 'left after the deletion')];
   });

@@ -15,6 +15,7 @@ import {
 import type { SweepNote } from '../model/remark-types.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
 import { describeStep, type Scenario, type Step } from '../model/scenario.js';
+import type { Snapshot } from '../model/snapshot.js';
 import { groupOf, type State } from '../model/state.js';
 import type { Evidence, SweepDiagnosis } from '../model/types.js';
 import { collectEvidence } from '../run/evidence.js';
@@ -32,6 +33,7 @@ import {
   waitForLateWrites,
 } from './clean-step.js';
 import type { Sign } from './sign.js';
+import { listStuckObjects, waitForFinalizers, type StuckObject } from './stuck-finalizers.js';
 import { describeSigns, findStuckSteps, toStuckNote, type StuckStep } from './stuck-steps.js';
 
 export interface CleanRunsDeps extends CleanProgressDeps {
@@ -126,13 +128,13 @@ export class CleanRuns {
     this.stuckSteps = findStuckSteps(runs, settings.scenario).map((stuck) =>
       stuck.step === explained?.step ? explained : stuck,
     );
-    this.#throwIfSetupIsBroken();
+    this.#throwIfFaultsTestNothing();
     return new Expectation(runs, settings.scenario);
   }
 
-  #throwIfSetupIsBroken(): void {
+  #throwIfFaultsTestNothing(): void {
     const stuck = this.stuckSteps.find(
-      (it) => it.sign.isSetupError === true && !this.#deps.isAcceptedNote(toStuckNote(it)),
+      (it) => it.sign.endsSweep === true && !this.#deps.isAcceptedNote(toStuckNote(it)),
     );
     if (stuck === undefined) return;
     // The diagnosis takes the place of the notes.
@@ -162,6 +164,35 @@ export class CleanRuns {
       return checkpoints;
     });
     return finished === 'waited' ? this.#performInitialRun() : finished;
+  }
+
+  /**
+   * Returns the objects whose finalizers the controller does not remove by the end of the scenario.
+   * It performs one more run if an initial run has ended with such an object.
+   */
+  async findStuckFinalizers(
+    expectation: Expectation,
+  ): Promise<(StuckObject & { readonly evidence: Evidence })[]> {
+    const { settings, pool, onProgress, isAcceptedNote } = this.#deps;
+    const steps = settings.scenario.steps.filter(({ isRecreation }) => isRecreation !== true);
+    const listStuck = (snapshot: Snapshot): StuckObject[] =>
+      listStuckObjects(snapshot, expectation, settings).filter(
+        ({ message }) => !isAcceptedNote({ assumption: 'still-terminating', message }),
+      );
+    const [suspect] = expectation
+      .checkpoints(steps.length - 1)
+      .flatMap(({ snapshot }) => listStuck(snapshot));
+    if (suspect === undefined) return [];
+    onProgress(
+      `${suspect.message}; waiting for up to ${seconds(settings.timeoutMs)} in one more run`,
+    );
+    return this.#withRun(async (run, perform) => {
+      for (const step of steps) await perform(step);
+      const stuck = await waitForFinalizers(run, listStuck);
+      if (stuck.length > 0) pool.keepFailed(run, cleanRunId);
+      const evidence = collectEvidence(run, run.stepStartId);
+      return stuck.map((it) => ({ ...it, evidence }));
+    });
   }
 
   /** Says why the initial runs have used up the time budget, and what to do about it. */

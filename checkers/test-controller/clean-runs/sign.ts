@@ -18,8 +18,8 @@ export interface Sign {
    * - `symptom`: something is wrong, but the sign does not say why.
    */
   readonly type: 'blocked' | 'pending-pod' | 'possible-cause' | 'symptom';
-  /** Whether the user's own set-up is broken, so that the sweep ends unless the note is accepted. */
-  readonly isSetupError?: boolean;
+  /** Whether faults would test nothing, so that the sweep ends unless the note is accepted. */
+  readonly endsSweep?: boolean;
   /** The cause in plain words, for the line with the verdict. */
   readonly reason: string;
   /** The observation, such as a line of the log. */

@@ -45,7 +45,7 @@ export function findSigns(end: StepEnd): Sign[] {
   return collectSigns(end)
     .map((sign): Sign =>
       isSuccess && sign.type === 'blocked'
-        ? { ...sign, type: 'possible-cause', isSetupError: false }
+        ? { ...sign, type: 'possible-cause', endsSweep: false }
         : sign,
     )
     .sort((a, b) => Number(isCause(b)) - Number(isCause(a)));
@@ -110,7 +110,7 @@ function findUnservedStreams({ requests }: StepEnd): Sign[] {
 /** kube-apiserver rejects these requests too, so the simulation is not their cause. */
 const wrongContainer = /is not valid for pod|a container name must be specified/;
 
-const isUnserved = ({ subresource, code, message = '' }: RequestRecord): boolean =>
+export const isUnserved = ({ subresource, code, message = '' }: RequestRecord): boolean =>
   code === 400 &&
   !wrongContainer.test(message) &&
   (subresource === 'exec' || unservedStreams.includes(subresource));
@@ -118,8 +118,20 @@ const isUnserved = ({ subresource, code, message = '' }: RequestRecord): boolean
 const adviseOnRejection = (message: string): string =>
   adviseOnNotFound(message) ?? 'Correct the sample or the manifest that leads to this request.';
 
+/**
+ * Whether the controller cannot get past an invalid object, which no cluster would accept either. An
+ * invalid update does not count, because a controller may then delete the object and create it again.
+ */
+const failsToCreate = ({ verb, code, resource }: RequestRecord, end: StepEnd): boolean =>
+  verb === 'create' &&
+  code === 422 &&
+  !end.hasMetWait &&
+  keepsFailing(end) &&
+  !end.requests.some((it) => it.verb === verb && it.resource === resource && it.changed === true);
+
 /** A 404 or a 409 is part of normal work, and so is a rejection that a later request makes up for. */
-function findRejectedWrites({ requests, snapshot }: StepEnd): Sign[] {
+function findRejectedWrites(end: StepEnd): Sign[] {
+  const { requests, snapshot } = end;
   const writes = requests.filter(({ verb }) => writeVerbs.includes(verb));
   const lastWrites = new Map(writes.map((record) => [describeRequest(record), record]));
   return [...lastWrites]
@@ -127,6 +139,7 @@ function findRejectedWrites({ requests, snapshot }: StepEnd): Sign[] {
     .filter(([, record]) => !isUnserved(record))
     .map(([request, record]) => ({
       type: 'blocked',
+      endsSweep: failsToCreate(record, end),
       reason: `the API server rejects the request "${request}"`,
       evidence: `${request} is rejected: ${record.message ?? ''}`,
       advice:
@@ -244,7 +257,7 @@ function findFailingPrograms(end: StepEnd): Sign[] {
       const reason = "a Pod's program has exited";
       const advice =
         'Correct the rule of --pod-program, so that its program accepts its arguments and stays in the foreground.';
-      return [{ type: 'blocked', isSetupError: true, reason, evidence, advice }];
+      return [{ type: 'blocked', endsSweep: true, reason, evidence, advice }];
     }
     if (mayBeUnready) return [];
     const advice =

@@ -53,7 +53,7 @@ export function findSignsOfStep(
   return isLastStep && hasWrittenOnlyAtStart(run) ? [...signs, noReaction] : signs;
 }
 
-/** Such a controller passes every fault without reconciling, if it writes a certificate, for example. */
+/** Such a controller would pass every fault without reconciling, if it writes a certificate, for example. */
 function hasWrittenOnlyAtStart(run: readonly Checkpoint[]): boolean {
   const [atStart, ...later] = run.map(({ requests }) => requests.some(({ changed }) => changed));
   return atStart === true && later.length > 0 && !later.includes(true);
@@ -64,6 +64,7 @@ export const noReactionAdvice =
 
 const noReaction: Sign = {
   type: 'symptom',
+  endsSweep: true,
   reason: 'the controller does not react to the scenario',
   evidence: 'the controller has changed nothing since its start',
   advice: noReactionAdvice,

@@ -8,7 +8,8 @@ export const warningTypes = {
   'exit-not-repeated':
     'The operator exited in only one of two attempts, which often shows a race. `--accept controller-exit` covers this too.',
   'left-after-deletion': 'The Secret still exists after the Database was deleted.',
-  'still-terminating': 'The deleted Database still has its finalizer.',
+  'still-terminating':
+    'The deleted Database still has a finalizer after the quiet period, but the operator is only slow, cannot reach a server, or does not own the finalizer.',
 };
 
 /** These notes say that the sweep tested less than the user may expect. */

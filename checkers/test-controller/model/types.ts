@@ -84,6 +84,7 @@ export type ControllerFindingType =
   | 'never-at-rest'
   | 'writes-after-restart'
   | 'denied-request'
+  | 'stuck-finalizer'
   | 'skipped-work'
   | 'replaced-in-upgrade'
   | 'rejected-in-upgrade';

@@ -7,7 +7,7 @@ import { harmRankOf, type Difference } from '../model/difference.js';
 import { isOutcomePath, isStatusPath } from '../model/field-path.js';
 import type { ControllerFindingType } from '../model/types.js';
 
-/** A difference, or the permission that a denied request lacks. */
+/** A difference, the permission that a denied request lacks, or an object with a stuck finalizer. */
 type Harm = Difference | Readonly<{ type?: undefined; object: string }>;
 
 /** The parts of a finding that decide its group. */

@@ -50,7 +50,10 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
   for (const stuck of stuckSteps) results.addNote(toStuckNote(stuck));
   for (const note of setupNotes) results.addNote(note);
   if (expectation !== undefined) {
-    for (const warning of findLeftovers(expectation, scenario.steps)) results.addWarning(warning);
+    // A stuck finalizer that is a finding needs no warning as well.
+    const reported = results.findings(plan).flatMap(({ differences }) => differences);
+    for (const warning of findLeftovers(expectation, scenario.steps))
+      if (!reported.includes(warning.message)) results.addWarning(warning);
     for (const note of findUnwrittenKinds(expectation)) results.addNote(note);
     addSamplingNote(results, plan);
   }

@@ -23,6 +23,7 @@ import { ControllerSandbox } from '../pod/controller-sandbox.js';
 import { hideNodeVariables } from '../pod/node-variables.js';
 import { PodLauncher, type Launch } from '../pod/pod-launcher.js';
 import type { PodPrograms } from '../programs/pod-programs.js';
+import { hideHomeKubeconfig } from './controller-home.js';
 import { installSetup } from './install-setup.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
 import { removeRunDirectory } from './remove-directory.js';
@@ -99,7 +100,8 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     );
     const paths = { kubeconfig, 'cert-dir': certDir };
     const { command, previousCommand } = completeCommands(settings, ports, paths);
-    const env = { ...defaultVariables(settings, kubeconfig, directory), ...launch.env };
+    const home = sandbox === undefined ? await hideHomeKubeconfig(directory) : {};
+    const env = { ...defaultVariables(settings, kubeconfig, directory), ...home, ...launch.env };
     return {
       cluster,
       controls,

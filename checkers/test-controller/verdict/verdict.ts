@@ -132,6 +132,7 @@ export function summarize(
     'replaced-in-upgrade': 'the upgrade replaced what the old version had created',
     'rejected-in-upgrade': 'a write of the new version is rejected',
     'denied-request': 'RBAC denied a request',
+    'stuck-finalizer': `a finalizer was not removed within ${timeout}`,
   };
   return summaries[type];
 }

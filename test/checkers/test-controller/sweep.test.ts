@@ -1,4 +1,4 @@
-import { chmodSync, existsSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { writeFiles } from '../../support/mock-servers/backend-server.js';
 import { until } from '../../support/until.js';
@@ -55,4 +55,15 @@ it('a controller that is still making progress at the timeout needs a longer one
   ]);
   expect(diagnosis.message).toMatch(/the controller was still making progress after 1 s$/);
   expect(diagnosis.details).toContain('Raise --timeout, or use a smaller sample.');
+});
+
+it("the controller's home directory has the user's files, but not ~/.kube", async () => {
+  const path = await writeFiles({ '.toolrc': 'settings' });
+  mkdirSync(path('.kube'));
+  writeFileSync(path('.kube/config'), 'production');
+  const command = ['sh', '-c', 'cat ~/.toolrc; cat ~/.kube/config; exit 1'];
+  const { diagnosis } = await sweepReport([...sample, '--', ...command], { HOME: path('') });
+  expect(diagnosis.log.join()).toContain('settings');
+  expect(diagnosis.log.join()).not.toContain('production');
+  expect(existsSync(path('.toolrc'))).toBe(true);
 });

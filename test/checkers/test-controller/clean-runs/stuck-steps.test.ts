@@ -311,3 +311,20 @@ it('findStuckSteps asks for the namespace of a Lease that cannot be created, and
   const log = errors('cannot create lock: namespaces "system" not found');
   expect(setUp({ requests, log }).stuckSteps.at(-1).sign.advice).toContain('namespaces system');
 });
+
+const invalidCreate = request({ verb: 'create', name: 'A!', code: 422, error: 'Invalid' });
+const failing = { requests: [invalidCreate], log: errors('invalid name') };
+
+it.each([
+  ['keeps failing to create an invalid object', true, failing],
+  [
+    'changes nothing after its start',
+    true,
+    { earlier: { requests: [request({ verb: 'create', changed: true })] } },
+  ],
+  ['probes with an invalid object', false, { requests: [invalidCreate] }],
+  ['fails as the scenario expects', false, { ...failing, conditions: [{ object: sample }] }],
+  ['fails to update', false, { ...failing, requests: [{ ...invalidCreate, verb: 'update' }] }],
+])('a controller that %s ends the sweep: %s', (_case, endsSweep, input) => {
+  expect(setUp(input).stuckSteps.at(-1).sign.endsSweep).toBe(endsSweep);
+});
