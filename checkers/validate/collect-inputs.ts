@@ -48,6 +48,7 @@ import {
 import { toCandidate } from './kustomize/target.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
+import type { MissingRenderer } from './missing-programs.js';
 import { usesRemoteCharts, type Run } from './prepare-run.js';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
@@ -66,6 +67,8 @@ export interface Inputs {
   readonly selectedNames: readonly string[];
   /** The number of roots that were built, or that only list files and so needed no build. */
   readonly rootCount: number;
+  /** The number of roots that were not built, as for a remote base or a missing program. */
+  readonly unbuiltRootCount: number;
   /**
    * The repositories in which the run also looks for CRDs outside the selected files. Each entry is
    * the top directory of a repository that is only partly built or rendered.
@@ -84,7 +87,9 @@ export interface Inputs {
    * Tells which kustomizations were not built. An editor shows that to the user, and the baseline
    * keeps the entries that the run could not check.
    */
-  readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree' | 'lacksProgram'>;
+  readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree'>;
+  /** The programs that the run needed and could not start. */
+  readonly missingPrograms: readonly MissingRenderer[];
   readonly host: Host;
   /** The results of step 2, with one entry for each repository that needed rendering. */
   readonly deployed: readonly Deployed[];
@@ -112,11 +117,6 @@ export interface InputOptions {
   readonly isWithoutPrograms?: boolean;
   /** The result of `searchPaths`, if the caller already has it. */
   readonly searches?: readonly PathSearch[] | undefined;
-  /**
-   * The paths that count as named by the user. Default: `paths`. Naming a chart or one of its files
-   * turns on the warnings about the parts of that chart that could not be checked.
-   */
-  readonly namedPaths?: readonly string[];
 }
 
 export async function collectInputs(options: InputOptions): Promise<Inputs> {
@@ -211,6 +211,8 @@ async function buildInputs(
       treeInputs.listFilesOfSelectedRoots(),
     ),
     rootCount: treeInputs.rootCount,
+    unbuiltRootCount: treeInputs.unbuiltRootCount,
+    missingPrograms: [treeInputs, ...deployed].flatMap((it) => it.missingPrograms),
     partlyCheckedRepositories: new Set([
       ...selection.partlyCheckedRepositories,
       ...deployed.flatMap((it) => it.partlyCheckedRepository ?? []),

@@ -105,7 +105,7 @@ const isOtherFile: Counter = (result, { role, objectId }) =>
 
 export function countResults(
   results: Results,
-  { rootCount, deployed }: Inputs,
+  { rootCount, unbuiltRootCount, deployed }: Inputs,
 ): Omit<ValidateCounts, 'ignoredDiagnostics'> {
   const files = [...groupBy([...results], ([{ name }]) => name).values()];
   const sum = (counter: Counter): number =>
@@ -122,6 +122,7 @@ export function countResults(
     otherFiles: sum(isOtherFile),
     chartTemplates: sum((_, { role }) => role === 'chart-template'),
     kustomizations: rootCount,
+    ...(unbuiltRootCount > 0 && { unbuiltKustomizations: unbuiltRootCount }),
     ...(chartCount > 0 && { charts: chartCount }),
     ...(deliveryCount > 0 && { deliveries: deliveryCount }),
   };

@@ -10,7 +10,7 @@ import { causesFailure } from '../report.js';
 import { isInside } from '../repository/files/root.js';
 import { hideSecrets } from '../repository/secrets/hide-secrets.js';
 import type { BaselineUpdate } from './baseline/baseline-file.js';
-import { BaselineRun, listMissingPrograms } from './baseline/baseline-run.js';
+import { BaselineRun } from './baseline/baseline-run.js';
 import type { TentativeMatch, Evidence } from './baseline/evidence.js';
 import type { Inputs } from './collect-inputs.js';
 import { applyDecisions, countResults } from './count-results.js';
@@ -20,7 +20,9 @@ import { RunFacts } from './findings/run-facts.js';
 import type { IgnorePattern } from './ignore.js';
 import { qualifiedKindOf, type Results } from './input.js';
 import type { LoadProblems } from './load-schemas.js';
+import { describeMissingPrograms } from './missing-programs.js';
 import type { Run } from './prepare-run.js';
+import { realPathOf } from './survey.js';
 import type { Diagnostic, NotRenderedSource, ValidateReport } from './types.js';
 import {
   describeEmpty,
@@ -72,7 +74,6 @@ export function createReport(
     run.baseline && new BaselineRun(run.baseline, { run, inputs, results, evidence, acceptsAll });
   const runFacts = new RunFacts(run, inputs, results, baseline);
   const decisions = applyFilters(listFindings(results), runFacts);
-  if (baseline !== undefined) matchUnrequestedWarnings(decisions, runFacts);
 
   const filtered = { results, errors, notRendered, decisions, runFacts, baseline, acceptsAll };
   const report = assembleReport(filtered, checked, inputs, run);
@@ -116,10 +117,11 @@ function assembleReport(
   const ignored = decisions.endedBy('ignore');
 
   const warnings = [
-    ...run.warnings,
+    ...run.misplacedSettings,
     ...inputs.warnings,
     ...schemaProblems.warnings,
-    ...describeUnusedSettings(runFacts.listUnusedPatterns(ignored), inputs, run),
+    ...(namesDirectory(run) ? [] : describeUnusedValues(inputs, run)),
+    ...describeUnusedIgnores(runFacts.listUnusedPatterns(ignored), run),
     // An incomplete check misses findings, whose baseline entries would then seem outdated.
     ...(errors.length === 0 ? describeOutdatedBaseline(baseline, run) : []),
   ];
@@ -149,34 +151,22 @@ function assembleReport(
 function listRunErrors(
   checked: Checked,
   inputs: Inputs,
-  { options }: Run,
+  run: Run,
   notRendered: readonly NotRenderedSource[],
 ): string[] {
-  // A baseline that accepted "helm is not on PATH" would let every machine without Helm pass.
-  const missingPrograms = options.writeBaseline === true ? listMissingPrograms(inputs) : [];
+  // An editor marks each affected file instead, and shows no message at each save.
+  const missingPrograms = isEditor(run) ? [] : inputs.missingPrograms;
   return [
     ...inputs.errors,
     ...checked.errors,
     ...findEmptyPaths(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
-    ...missingPrograms.map((it) => `the baseline needs ${it} on PATH`),
+    ...describeMissingPrograms(missingPrograms),
+    ...(namesDirectory(run) ? describeUnusedValues(inputs, run) : []),
   ];
 }
 
-/**
- * Makes a baseline from `validate .` work for a pre-commit hook too. The hook names a chart's
- * files, so it reports warnings such as `missing-schema` that `validate .` hides in charts.
- *
- * The hidden warnings go through the filters again, as if each chart had been named. They stay out
- * of the report, but the filter `baseline` records them. --write-baseline therefore saves them, and
- * --prune-baseline keeps their entries.
- */
-function matchUnrequestedWarnings({ endedBy }: Decisions, runFacts: RunFacts): void {
-  const asRequested = endedBy('unrequested-chart').map((finding) => ({
-    ...finding,
-    facts: finding.facts.filter((it) => it !== 'unrequested-chart'),
-  }));
-  applyFilters(asRequested, runFacts);
-}
+/** The command and the library always set `searchedDirectories`, so only an editor's run lacks it. */
+const isEditor = (run: Run): boolean => run.searchedDirectories === undefined;
 
 /** Lists each mistake once, and each kind without a schema once. */
 const toDiagnostics = (findings: readonly Finding[], { selectedNames }: Inputs): Diagnostic[] =>
@@ -211,35 +201,38 @@ function advisePreprocessed(finding: Finding, runFacts: RunFacts): Finding {
  */
 function describeOutdatedBaseline(baseline: BaselineRun | undefined, run: Run): string[] {
   const { writeBaseline = false, pruneBaseline = false } = run.options;
-  // An editor shows no such warning, because a finding comes and goes while the user types. The
-  // command and the library always set `searchedDirectories`, so only an editor's run lacks it.
-  const isEditor = run.searchedDirectories === undefined;
-  return writeBaseline || pruneBaseline || isEditor ? [] : (baseline?.describeOutdated() ?? []);
+  // An editor shows no such warning, because a finding comes and goes while the user types.
+  return writeBaseline || pruneBaseline || isEditor(run)
+    ? []
+    : (baseline?.describeOutdated() ?? []);
 }
 
-/** Warns about the patterns of `eachValues` and `ignore` that match nothing. */
-function describeUnusedSettings(
-  unusedIgnores: readonly IgnorePattern[],
-  { deployed }: Inputs,
-  { settings, directories, bounds }: Run,
-): string[] {
-  const valuesWarnings = settings.eachValues
+/**
+ * A pattern of the settings may be meant for unselected files. It is therefore reported as unused
+ * only if the run covers the whole directory to which it is relative.
+ */
+const isWholeRun = ({ settings, directories }: Run): boolean =>
+  settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
+
+/** A pre-commit hook names only the changed files, which need not belong to a chart. */
+const namesDirectory = ({ settings, searchedDirectories = [] }: Run): boolean =>
+  settings.paths.some((it) => searchedDirectories.includes(realPathOf(it)));
+
+/** Describes the globs of `eachValues` that match nothing. */
+function describeUnusedValues({ deployed }: Inputs, run: Run): string[] {
+  // A glob of the flag --each-values is always reported, because it is meant for the paths on the
+  // same command line. `bounds` has an entry only for an option that comes from the settings file.
+  const areGlobsFromFlag = run.bounds?.eachValues === undefined;
+  if (!areGlobsFromFlag && !isWholeRun(run)) return [];
+  return run.settings.eachValues
     .filter((glob) => !deployed.some(({ usedPatterns }) => usedPatterns.has(glob)))
     .map(
       (glob) => `the values ${glob} match no file; the glob is relative to each chart's directory`,
     );
-  const ignoreWarnings = unusedIgnores.map(
-    ({ text }) => `the ignore pattern ${text} matches nothing`,
-  );
-  // A pattern may be meant for unselected files. It is therefore reported as unused only if the run
-  // covers the whole directory to which it is relative.
-  const isWholeRun = settings.paths.some((it) => isInside(it, directories.ignore ?? '.'));
-  if (isWholeRun) return [...valuesWarnings, ...ignoreWarnings];
-  // A glob of the flag --each-values is always reported, because it is meant for the paths on the
-  // same command line. `bounds` has an entry only for an option that comes from the settings file.
-  const areGlobsFromFlag = bounds?.eachValues === undefined;
-  return areGlobsFromFlag ? valuesWarnings : [];
 }
+
+const describeUnusedIgnores = (unused: readonly IgnorePattern[], run: Run): string[] =>
+  isWholeRun(run) ? unused.map(({ text }) => `the ignore pattern ${text} matches nothing`) : [];
 
 /** Returns the files that have objects or diagnostics. */
 function listFiles(results: Results, diagnostics: readonly Diagnostic[]): string[] {

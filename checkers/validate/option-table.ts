@@ -24,6 +24,15 @@ const onOrOff = (help: string): Option => ({
   flag: switchFlag(help),
 });
 
+/** Matches `pod`, `v1/pod`, `apps/v1/deployment` and `example.com/stable/widget`. */
+const skippedKind = /^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/;
+
+function parseSkippedKind(text: string): string {
+  const kind = nonEmpty(text).toLowerCase();
+  if (!skippedKind.test(kind)) throw new Error('expected KIND or APIVERSION/KIND');
+  return kind;
+}
+
 const kustomize = repeatable(
   'DIR',
   'Build and check this kustomization, even a base, and fetch its remote bases.',
@@ -53,7 +62,7 @@ export const validateOptionTable = {
   },
   skip: {
     ...repeatable('KIND', 'Kinds to leave out, such as Secret,apps/v1/Deployment.'),
-    parseEach: (text: string) => text.split(',').map((kind) => nonEmpty(kind.trim()).toLowerCase()),
+    parseEach: (text: string) => text.split(',').map((kind) => parseSkippedKind(kind.trim())),
   },
   ignore: {
     ...repeatable(

@@ -62,7 +62,6 @@ export function prepareRun(
     settings.crds.some((source) => isInside(source, file));
   return {
     ...combined,
-    warnings: [...combined.warnings, ...findSkipWarnings(settings.skip, nameOf)],
     settings,
     catalog: new KindCatalog(
       releaseWithGates(settings.kubernetesVersion, settings.featureGates),
@@ -72,18 +71,6 @@ export function prepareRun(
     matchesPreprocessed: compileExclude(settings.preprocessed, combined.directories.preprocessed),
   };
 }
-
-/** Matches `pod`, `v1/pod`, `apps/v1/deployment` and `example.com/stable/widget`. */
-const validSkipEntry = /^(?:v1\/|[\w.-]+\/v\d\w*\/|[\w-]+\.[\w.-]+\/[\w-]+\/)?[\w-]+$/;
-
-/**
- * Warns about a malformed `skip` entry such as `v1/Pod/web`. It is not an error, because scripts
- * that pass such an entry must keep working.
- */
-const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>
-  skip
-    .filter((entry) => !validSkipEntry.test(entry))
-    .map((entry) => `${nameOf('skip')} ${entry} has no effect: expected KIND or APIVERSION/KIND`);
 
 /** Whether remote charts may be rendered, after a download or from the cache of --chart-cache. */
 export const usesRemoteCharts = ({ options }: Pick<Run, 'options'>): boolean =>

@@ -83,6 +83,7 @@ export async function runValidate(
 
   const namedPaths = [...(await Promise.all(paths.map(expandPathPattern))).flat(), ...kustomize];
   const run = prepareRun(await applySettings(given), nameOf, namedPaths);
+  if (run.misplacedSettings.length > 0) throw new UsageError(run.misplacedSettings.join('; '));
   const searches = await searchPaths(paths, run.matchesExclude, createDiskHost());
   let excludedFiles = await countExcludedFiles(paths, run);
   const plan = planBySettings(searches, { paths, kustomize });
@@ -193,7 +194,7 @@ async function checkPaths(
   // copied. To tell which, the baseline may need the findings of files outside the run.
   const checkOtherFiles: FileChecker = async (files) => {
     const runWithoutBaseline = { ...run, baseline: undefined };
-    const selection = { paths: files, namedPaths: [], kustomize: [] };
+    const selection = { paths: files, kustomize: [] };
     const otherInputs = await collectInputs({ ...selection, run: runWithoutBaseline, signal });
     return (await reportOn(otherInputs, runWithoutBaseline, loadSchemas, signal)).findings;
   };

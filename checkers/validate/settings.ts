@@ -58,7 +58,8 @@ export interface CombinedOptions {
     readonly schemaLocation?: string;
     readonly eachValues?: string;
   };
-  readonly warnings: readonly string[];
+  /** The settings that would have no effect. They stop a command, and an editor shows them. */
+  readonly misplacedSettings: readonly string[];
 }
 
 /**
@@ -86,7 +87,11 @@ export async function applySettingsOf(
 ): Promise<CombinedOptions> {
   const text = file === undefined ? '' : readText(file);
   if (file === undefined || !hasSection(text))
-    return { options: given, directories: {}, warnings: findMisplacedSettings(file, text) };
+    return {
+      options: given,
+      directories: {},
+      misplacedSettings: findMisplacedSettings(file, text),
+    };
   const settingsFile = new SettingsFile(file);
   const isNotGiven = ([name]: [string, unknown]): boolean => Reflect.get(given, name) === undefined;
   const settings: Settings = Object.fromEntries(
@@ -107,7 +112,7 @@ export async function applySettingsOf(
     settingsFile: file,
     directories,
     bounds,
-    warnings: [],
+    misplacedSettings: [],
   };
 }
 
@@ -151,7 +156,7 @@ export function findNearestFile(
 const sharedKeys = ['ignore', 'failOnWarning'];
 
 /**
- * Warns about settings that seem to be for `validate` but have no effect: a file named `.yml`, a
+ * Describes the settings that seem to be for `validate` but have no effect: a file named `.yml`, a
  * typo such as `valdate:`, or a key such as `exclude:` at the top level.
  */
 function findMisplacedSettings(file: string | undefined, text: string): string[] {

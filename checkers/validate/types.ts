@@ -112,7 +112,7 @@ export interface ValidateReport {
   readonly newlyAccepted?: readonly Diagnostic[];
   /** The files that `writeBaseline` or `pruneBaseline` has written. Absent if none. */
   readonly writtenBaselines?: readonly string[];
-  /** Why an input could not be checked, such as a missing file or a failed download. */
+  /** Why an input could not be checked, such as a missing file or program, or a failed download. */
   readonly errors: readonly string[];
   /**
    * Problems of the run that never fail it, such as the use of an expired download. Absent if none.
@@ -204,6 +204,8 @@ export interface ValidateCounts {
   readonly deliveries?: number;
   /** The roots that were built, or that only list files and so needed no build. */
   readonly kustomizations: number;
+  /** The roots that were not built, as for a remote base. Absent if none. */
+  readonly unbuiltKustomizations?: number;
   /** The diagnostics that `ignore` has accepted. */
   readonly ignoredDiagnostics: number;
   /** The diagnostics that the baseline has accepted. Absent if none. */

@@ -11,7 +11,6 @@ import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { isInside } from '../repository/files/root.js';
 import type { Inputs } from './collect-inputs.js';
 import { hasObjects } from './count-results.js';
-import { hasFact } from './findings/facts.js';
 import type { Decisions } from './findings/filters.js';
 import { stopsCheck, type Finding } from './findings/finding.js';
 import { findingInput, resultOf, type Input, type Results } from './input.js';
@@ -70,12 +69,7 @@ function listUncheckedFiles({ endedBy }: Decisions): UncheckedFile[] {
   ];
 }
 
-/**
- * Whether a diagnostic is a `not-built` that the user will see. The filters hide it for an
- * unrequested chart, which is one that `validate .` has found but the user has not named.
- */
-const isReportedAsNotBuilt = (diagnostic: Diagnostic): boolean =>
-  diagnostic.code === 'not-built' && !hasFact(diagnostic, 'unrequested-chart');
+const isNotBuilt = ({ code }: Diagnostic): boolean => code === 'not-built';
 
 /**
  * Gives each unrendered chart, kustomization and delivery a `not-built` warning, which the filter
@@ -97,10 +91,10 @@ export function withNotBuiltFindings(
   // Each existing warning moves from its old result to a new one.
   const remainingResults = new Map<Input, FileResult>();
   for (const [input, result] of results) {
-    for (const it of result.diagnostics.filter(isReportedAsNotBuilt)) addNotBuilt(it, input.root);
+    for (const it of result.diagnostics.filter(isNotBuilt)) addNotBuilt(it, input.root);
     remainingResults.set(input, {
       ...result,
-      diagnostics: result.diagnostics.filter((it) => !isReportedAsNotBuilt(it)),
+      diagnostics: result.diagnostics.filter((it) => !isNotBuilt(it)),
     });
   }
 
@@ -126,7 +120,7 @@ export function findEmptyPaths({ groups }: Inputs, results: Results): string[] {
   // A kustomization that was not built is not empty: it may have all its objects in a remote base
   // or a chart.
   const hasContent = (result: FileResult | undefined): boolean =>
-    hasObjects(result) || result?.diagnostics.some(isReportedAsNotBuilt) === true;
+    hasObjects(result) || result?.diagnostics.some(isNotBuilt) === true;
   return [...groups]
     .filter(([, members]) => !members.some((input) => hasContent(results.get(input))))
     .map(([name]) => name);

@@ -32,7 +32,8 @@ each local chart. Nothing is downloaded, and other YAML is skipped. The settings
 To find a selector that matches no Pod, a wrong probe port or a missing ConfigMap, run
 frontdesk try. The code of each finding is explained in docs/reference/validate-codes.md.
 
-The exit code is 0 if all objects are valid, 1 if not, and 2 if an input could not be checked.`,
+The exit code is 0 if all objects are valid, 1 if not, and 2 if an input could not be checked, as
+when a chart or a kustomization needs a program that is not on PATH.`,
   examples: [
     ['Check a directory.', 'frontdesk validate manifests/examples'],
     [

@@ -130,12 +130,30 @@ function formatNotChecked(report: ValidateReport, options: ValidateOptions): str
   return lines && `Not checked:\n${lines}`;
 }
 
-function formatVerdict({
-  diagnostics,
-  counts,
-  kubernetesVersion,
-  errors: failures,
-}: ValidateReport): string {
+/** Counts the parts that may have errors which the run could not find. */
+function countUnchecked(report: ValidateReport): string[] {
+  const { counts, notRendered = [], unrenderedTemplates = [] } = report;
+  const { uncheckedFiles = [], unusedValuesFiles = [] } = report;
+  const chartCount = notRendered.filter(({ type }) => type === 'chart').length;
+  const files = new Set([...uncheckedFiles.map(({ file }) => file), ...unusedValuesFiles]);
+  const amounts: readonly (readonly [number, string, string?])[] = [
+    [counts.unbuiltKustomizations ?? 0, 'kustomization'],
+    [chartCount, 'chart'],
+    [notRendered.length - chartCount, 'delivery', 'deliveries'],
+    [unrenderedTemplates.length + counts.chartTemplates, 'template'],
+    [files.size, 'file'],
+    [counts.objectsWithoutSchema, 'object without a schema', 'objects without a schema'],
+    [counts.incompleteObjects, 'partial object'],
+    [counts.skippedObjects, 'skipped object'],
+    [counts.unknownValues, 'value'],
+  ];
+  return amounts
+    .filter(([count]) => count > 0)
+    .map(([count, noun, plural]) => pluralize(count, noun, plural));
+}
+
+function formatVerdict(report: ValidateReport): string {
+  const { diagnostics, counts, kubernetesVersion, errors: failures } = report;
   const errors = diagnostics.filter(({ severity }) => severity === 'error').length;
   const warnings = diagnostics.length - errors;
   const sources = [
@@ -156,5 +174,10 @@ function formatVerdict({
       `${counts.acceptedDiagnostics} accepted by the baseline`,
   ].filter((it) => it !== false);
   const acceptedSuffix = accepted.length === 0 ? '' : ` (${accepted.join(', ')})`;
-  return `${verdict}${warningSuffix}${acceptedSuffix}, for Kubernetes ${kubernetesVersion}${failures.length > 0 ? ', but the check is incomplete' : ''}\n`;
+  const incompleteSuffix = failures.length === 0 ? '' : ', but the check is incomplete';
+  // "No errors" must not read as a verdict on the parts that were not checked.
+  const unchecked = errors === 0 ? countUnchecked(report) : [];
+  const uncheckedSuffix =
+    unchecked.length === 0 ? '' : `; not fully checked: ${unchecked.join(', ')}`;
+  return `${verdict}${warningSuffix}${acceptedSuffix}, for Kubernetes ${kubernetesVersion}${incompleteSuffix}${uncheckedSuffix}\n`;
 }

@@ -97,7 +97,7 @@ export const diagnosticCodes = {
   },
   'not-built': {
     summary: 'A kustomization or a chart was not rendered, so a mistake may go unnoticed.',
-    fix: 'Supply what the message names, such as Helm or a copy of a remote base. `-k` fetches remote bases, and `--download` remote charts.',
+    fix: 'Supply what the message names, such as values or a copy of a remote base. `-k` fetches remote bases, and `--download` remote charts.',
   },
   'no-effect': {
     summary:

@@ -7,7 +7,7 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram } from '../../../runtime/programs.js';
 import type { CommandEnd } from '../../command.js';
 import type { RenderContext } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
+import { LacksProgram, NotRendered } from '../model/not-rendered.js';
 import { RepositoryReader } from '../model/reader.js';
 import type { HelmResult, HelmRun } from '../model/rendering.js';
 import { runRenderer } from '../programs/run-renderer.js';
@@ -22,7 +22,7 @@ export interface HelmContext extends Pick<RenderContext, 'directory' | 'signal'>
 
 /** @throws NotRendered */
 export function requireHelm(): void {
-  if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
+  if (findProgram('helm') === undefined) throw new LacksProgram('helm', 'helm is not on PATH');
 }
 
 export const describeFailedStart = (end: Extract<CommandEnd, { type: 'not-started' }>): string =>
@@ -74,7 +74,11 @@ export async function runHelmTemplate(
     const [name = '', ...releaseFlags] = args;
     const command = ['helm', 'template', name, resolve(path), ...releaseFlags, ...flags];
     const end = await runRenderer(command, { env, signal, timeoutMs });
-    if (end.type === 'not-started') throw new NotRendered(describeFailedStart(end));
+    if (end.type === 'not-started') throw new LacksProgram('helm', describeFailedStart(end));
+    const hasForeignError =
+      end.type === 'exited' && end.exitCode !== 0 && !/^Error: /m.test(end.stderr);
+    if (hasForeignError && !(await canRunHelm(env, signal)))
+      throw new LacksProgram('helm', 'the helm on PATH does not run');
     // Go's runtime exits with code 2, as when it runs out of memory.
     if (end.type === 'timed-out' || end.exitCode > 1)
       return { stdout: '', error: `helm ${end.description}`, isAborted: true };
@@ -91,6 +95,12 @@ export async function runHelmTemplate(
     stopServer?.();
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** The shim of a version manager is on PATH even if it has no program to run. */
+async function canRunHelm(env: NodeJS.ProcessEnv, signal: HelmContext['signal']): Promise<boolean> {
+  const end = await runRenderer(['helm', 'version', '--short'], { env, signal });
+  return end.type === 'exited' && end.exitCode === 0;
 }
 
 /** With --output-dir, Helm appends each document to its template's file, and prints `wrote FILE`. */

@@ -83,7 +83,7 @@ export async function prepareRelease(
 ): Promise<Release> {
   const { name, namespace, path, pulled, owner, set, setString } = request;
   const { cache } = context;
-  requireHelm();
+  if (context.mayLeaveReleases !== true) requireHelm();
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
   // Many releases share one chart, such as a generic one for applications.

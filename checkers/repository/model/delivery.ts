@@ -57,6 +57,8 @@ export interface FluxInstallation {
 
 /** The facts about the cluster that a delivery is meant for. No cluster needs to run. */
 export interface DeliveryContext extends RenderContext {
+  /** Whether the caller renders only some releases, so that preparing one does not need Helm. */
+  readonly mayLeaveReleases?: boolean;
   readonly manifests: KnownManifests;
   readonly flux: FluxInstallation;
   /** The namespace of a manifest that names none. */

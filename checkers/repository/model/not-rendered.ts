@@ -26,6 +26,9 @@ export interface LikelyMistake {
   readonly source?: Source | undefined;
 }
 
+/** A program that renders manifests, as a message names it. */
+export type Renderer = 'helm' | 'kubectl or kustomize';
+
 /** The message completes "not rendered, because". */
 export class NotRendered extends Error {
   /** Is reported as well, if the reason is a likely mistake, such as a misspelled path. */
@@ -33,6 +36,8 @@ export class NotRendered extends Error {
   readonly needsDownload: boolean = false;
   /** Whether the controller would fail for the same reason. */
   readonly isCertain: boolean = false;
+  /** The program that the rendering needs, and that cannot be started. */
+  readonly missingProgram: Renderer | undefined = undefined;
 
   constructor(reason: string, mistake?: LikelyMistake) {
     super(reason);
@@ -41,9 +46,18 @@ export class NotRendered extends Error {
 
   /** Returns a copy with a longer message. A cache may share the original between renderings. */
   withDetail(detail: string): NotRendered {
-    const { needsDownload, isCertain } = this;
+    const { needsDownload, isCertain, missingProgram } = this;
     const copy = new NotRendered(`${this.message}; ${detail}`, this.mistake);
-    return Object.assign(copy, { needsDownload, isCertain });
+    return Object.assign(copy, { needsDownload, isCertain, missingProgram });
+  }
+}
+
+export class LacksProgram extends NotRendered {
+  override readonly missingProgram: Renderer;
+
+  constructor(program: Renderer, reason: string) {
+    super(reason);
+    this.missingProgram = program;
   }
 }
 

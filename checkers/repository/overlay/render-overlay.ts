@@ -28,6 +28,7 @@ import {
   findKustomizationFile,
   findUnsafeFlags,
   hasKustomization,
+  MissingProgram,
   noProgramReason,
 } from '../kustomize/program.js';
 import type { Tree } from '../kustomize/tree.js';
@@ -41,7 +42,7 @@ import {
 } from '../model/rendering.js';
 import { digestOf } from '../model/render-cache.js';
 import type { RenderContext } from '../model/delivery.js';
-import { NotRendered, RemoteSource } from '../model/not-rendered.js';
+import { LacksProgram, NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { portableNameOf } from '../files/working-directory.js';
 import {
@@ -117,7 +118,7 @@ function hasDuplicates({ manifests }: Rendering): boolean {
 
 export function requireKustomize(): void {
   if ((findProgram('kubectl') ?? findProgram('kustomize')) === undefined)
-    throw new NotRendered(noProgramReason);
+    throw new LacksProgram('kubectl or kustomize', noProgramReason);
 }
 
 /** Runs kustomize, unless the entries are plain files that it would leave as they are. */
@@ -140,6 +141,8 @@ export async function renderOverlay(
   try {
     return { ...(await build(tree, kustomization, overlay, context)), trees };
   } catch (error) {
+    if (error instanceof MissingProgram)
+      throw new LacksProgram('kubectl or kustomize', noProgramReason);
     if (!(error instanceof UsageError || error instanceof ManifestError)) throw error;
     const { message } = error;
     const flags = findUnsafeFlags(message);

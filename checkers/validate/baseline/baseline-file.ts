@@ -108,6 +108,7 @@ const entryFields = new Map<keyof Entry, EntryField>([
   ],
   ['object', optionalString],
   ['field', optionalString],
+  ['fingerprint', optionalString],
   ['allTemplates', { expected: 'true', isValid: (it) => it === undefined || it === true }],
   ['count', { expected: 'a positive integer', isValid: isCount }],
   ['builds', { expected: 'a positive integer', isValid: (it) => it === undefined || isCount(it) }],

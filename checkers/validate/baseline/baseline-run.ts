@@ -5,12 +5,8 @@
 import { resolve } from 'node:path';
 import { isError } from '../../../client/diagnostics/problem.js';
 import { pluralize } from '../../../runtime/pluralize.js';
-import { findProgram } from '../../../runtime/programs.js';
-import { isInside } from '../../repository/files/root.js';
-import type { Inputs } from '../collect-inputs.js';
 import { stopsCheck, withAdvice, type Finding } from '../findings/finding.js';
 import type { Run } from '../prepare-run.js';
-import { realPathOf } from '../survey.js';
 import type { Baseline, BaselineUpdate } from './baseline-file.js';
 import {
   BaselineMatcher,
@@ -46,7 +42,7 @@ export class BaselineRun {
   readonly #baseline: Baseline;
   readonly #context: BaselineContext;
   readonly #matcher: BaselineMatcher;
-  readonly #comparisons: Comparison[] = [];
+  #comparison: Comparison = { reported: [], counted: [], accepted: new Set(), matches: new Map() };
   /** Explains for each finding of an exceeded entry why it is reported again. */
   readonly #advice = new Map<Finding, string>();
   // These three are computed at their first use, because only an entry with fewer findings than its
@@ -61,13 +57,10 @@ export class BaselineRun {
     this.#matcher = new BaselineMatcher(baseline, context);
   }
 
-  /**
-   * Returns the accepted findings. A run may call this again to record its hidden warnings too.
-   * Each call compares with the entries' full counts.
-   */
+  /** Returns the accepted findings. */
   accept(findings: readonly Finding[]): ReadonlySet<Finding> {
     const comparison = this.#matcher.compare(findings);
-    this.#comparisons.push(comparison);
+    this.#comparison = comparison;
     for (const [entry, { counts, findings: matched }] of comparison.matches)
       if (exceeds(counts, entry))
         for (const it of matched) this.#advice.set(it, describeExcess(counts, entry));
@@ -76,9 +69,8 @@ export class BaselineRun {
 
   /** Returns the findings that the baseline did not accept before this run. */
   listNew(): Finding[] {
-    return this.#comparisons.flatMap(({ reported, accepted }) =>
-      reported.filter((it) => !accepted.has(it)),
-    );
+    const { reported, accepted } = this.#comparison;
+    return reported.filter((it) => !accepted.has(it));
   }
 
   /** Returns the matches that unselected files or git's history could disprove (see evidence.ts). */
@@ -86,7 +78,7 @@ export class BaselineRun {
     const { repositories } = this.#context.inputs;
     const selected = new Set(repositories.flatMap(({ selectedFiles }) => selectedFiles));
     const tentative: TentativeMatch[] = [];
-    for (const [entry, match] of this.#comparisons.flatMap(({ matches }) => [...matches]))
+    for (const [entry, match] of this.#comparison.matches)
       for (const finding of match.findings) {
         const isUnselectedError =
           isError(finding.diagnostic) && !selected.has(finding.diagnostic.file);
@@ -132,7 +124,7 @@ export class BaselineRun {
     return {
       baseline: this.#baseline,
       removed: this.#listEntries('current', 'moved', 'exceeded', 'outdated'),
-      added: this.#comparisons.flatMap(({ counted }) => this.#matcher.toEntries(counted)),
+      added: this.#matcher.toEntries(this.#comparison.counted),
     };
   }
 
@@ -151,7 +143,7 @@ export class BaselineRun {
   }
 
   #findMatch(entry: Entry): Match | undefined {
-    return this.#comparisons.find(({ matches }) => matches.has(entry))?.matches.get(entry);
+    return this.#comparison.matches.get(entry);
   }
 
   #stateOf(entry: Entry): EntryState {
@@ -180,7 +172,7 @@ export class BaselineRun {
     if (entry.code === 'server-warning' && this.#newErrors.some(isAboutSameKind)) return true;
     // A file that is gone may have moved into a chart or a kustomization that cannot be rendered now.
     this.#hasStoppedCheck ??=
-      this.#newErrors.some(stopsCheck) || listMissingPrograms(this.#context.inputs).length > 0;
+      this.#newErrors.some(stopsCheck) || this.#context.inputs.missingPrograms.length > 0;
     return this.#hasStoppedCheck && isGone(resolve(this.#baseline.directory, entry.file));
   }
 }
@@ -189,16 +181,4 @@ function describeExcess(found: Counts, entry: Entry): string {
   return found.count > entry.count
     ? `the baseline accepts ${entry.count} of these ${found.count} findings`
     : `the baseline accepts this in ${entry.builds ?? 1} of ${found.builds ?? 1} builds`;
-}
-
-/** Returns the programs that the selected files need, and that are not on PATH. */
-export function listMissingPrograms({ trees, repositories }: Inputs): string[] {
-  const hasSelectedChart = (): boolean =>
-    repositories.some(({ charts, selectedFiles }) =>
-      charts.some((chart) => selectedFiles.some((file) => isInside(chart, realPathOf(file)))),
-    );
-  return [
-    ...(trees.lacksProgram ? ['kubectl or kustomize'] : []),
-    ...(findProgram('helm') === undefined && hasSelectedChart() ? ['helm'] : []),
-  ];
 }

@@ -14,6 +14,7 @@ import { qualifiedKindOf, stdinName } from '../input.js';
 import { realPathOf } from '../survey.js';
 import type { Baseline } from './baseline-file.js';
 import { keyOf, type Entry, type EntryId } from './entry.js';
+import { fingerprintOf } from './fingerprint.js';
 import { findDocumentOf, identifyObject } from './written-objects.js';
 
 export class EntryIds {
@@ -23,6 +24,7 @@ export class EntryIds {
   readonly #redactedEntries: readonly Entry[];
   /** Maps a diagnostic's `file` to an entry's `file`. It is a cache, because resolving links is slow. */
   readonly #entryFilesByReportName = new Map([[stdinName, stdinName]]);
+  readonly #fingerprints = new Map<Finding, string>();
 
   constructor({ directory, entries }: Baseline, inputs: Inputs) {
     this.#directory = directory;
@@ -49,18 +51,12 @@ export class EntryIds {
       severity,
       object: this.#objectOf(finding),
       field: field?.replaceAll(/\[\d+\]/g, '[]'),
+      fingerprint: getOrCompute(this.#fingerprints, finding, () =>
+        fingerprintOf(finding, this.#inputs.host.sources),
+      ),
       // Only --all-templates generates values, to render what the chart's own values disable.
       allTemplates: finding.facts.includes('from-generated-values') || undefined,
     };
-  }
-
-  /**
-   * Returns the ID that earlier versions of frontdesk wrote. They recorded no object for a syntax
-   * error or a repeated key, whose diagnostics name none.
-   */
-  legacyIdOf(finding: Finding): EntryId {
-    const id = this.idOf(finding);
-    return finding.diagnostic.object === undefined ? { ...id, object: undefined } : id;
   }
 
   /**
@@ -71,7 +67,9 @@ export class EntryIds {
     // Existing entries also show what to hide, because a run on a few files may not have read the
     // Secret. For example, an entry for `Pod/web-<hidden>` gives `Pod/web-s3cret` that spelling.
     const redactedEntry = this.#redactedEntries.find(
-      (it) => it.file === id.file && matchesParts(keyOf(id), keyOf(it).split(hiddenValue)),
+      (it) =>
+        it.file === id.file &&
+        matchesParts(keyOf({ ...id, fingerprint: it.fingerprint }), keyOf(it).split(hiddenValue)),
     );
     const { object, field } = redactedEntry ?? id;
     const { redact } = this.#inputs.secrets;

@@ -20,10 +20,15 @@ export interface Entry {
   /** The field without list indexes, as in `spec.containers[].image`, because those may shift. */
   readonly field?: string | undefined;
   /**
+   * A hash of the mistake's text and place (see fingerprint.ts). An entry without one accepts any
+   * mistake that its other fields describe.
+   */
+  readonly fingerprint?: string | undefined;
+  /**
    * Whether only --all-templates finds the mistake, because the chart's values disable its lines.
    */
   readonly allTemplates?: boolean | undefined;
-  /** The number of mistakes with this ID, such as 2 for the same typo in two containers. */
+  /** The number of mistakes with this ID, such as 2 for the same typo in two ports without names. */
   readonly count: number;
   /**
    * The number of builds that an error breaks, if there are several. A build is a kustomize root,
@@ -69,8 +74,10 @@ const toCounts = (count: number, builds: number): Counts => ({
 });
 
 /** Returns an ID as a string. The file comes first, because the baseline is sorted by this key. */
-export const keyOf = ({ file, object, field, code, severity, allTemplates }: EntryId): string =>
-  [file, object, field, code, severity, allTemplates === true].join('\0');
+export function keyOf(id: EntryId): string {
+  const { file, object, field, code, severity, allTemplates, fingerprint } = id;
+  return [file, object, field, code, severity, allTemplates === true, fingerprint].join('\0');
+}
 
 /** Indexes entries by `keyOf`. A git merge may repeat an ID, which then gets the higher counts. */
 export function indexEntries(entries: readonly Entry[]): Map<string, Entry> {

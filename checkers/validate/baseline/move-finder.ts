@@ -99,8 +99,9 @@ export function findMoves(
 /** Neither standard input nor a kind without a schema has a file that could move. */
 const isInFile = ({ file }: EntryId): boolean => file !== undefined && file !== stdinName;
 
-/** Returns a key that is equal for the same mistake in any file, as an error or as a warning. */
-const mistakeKeyOf = (id: EntryId): string => keyOf({ ...id, file: undefined, severity: 'error' });
+/** Returns a key that is equal for similar mistakes in any file, as errors or as warnings. */
+const mistakeKeyOf = (id: EntryId): string =>
+  keyOf({ ...id, file: undefined, severity: 'error', fingerprint: undefined });
 
 /** Whether the entry's file certainly no longer has the object. The run need not have checked it. */
 function hasObjectLeftFile(entry: Entry, context: MoveContext): boolean {
@@ -162,6 +163,12 @@ function mayFollow(entry: Entry, group: FindingGroup, context: MoveContext): boo
   const findingId = group.id;
   // An accepted warning that has become an error is a new finding.
   if (entry.severity === 'warning' && findingId.severity === 'error') return false;
+  // Without a name or a fingerprint, nothing shows that the finding is about the entry's object.
+  const isSameMistake =
+    entry.fingerprint === undefined
+      ? hasObjectName(entry)
+      : entry.fingerprint === findingId.fingerprint;
+  if (!isSameMistake) return false;
   // A file that existed at the baseline's last commit may belong to another environment, so a move
   // to it needs more evidence than a move to a new file.
   if (!context.earlierFiles.has(pathOf(findingId, context))) return true;
@@ -200,7 +207,6 @@ function mayHaveMovedEarlier(
   { id, findings }: FindingGroup,
   context: MoveContext,
 ): boolean {
-  if (!hasObjectName(entry) && !isInValues(id, context)) return true;
   const target = pathOf(id, context);
   const objects = selectObjectsOf(entry, listEarlierObjects(target, context) ?? []);
   // A missing field has no line of its own, and its parent's line was there in any case.
@@ -240,12 +246,8 @@ function mayHaveMerged(
   // Two files describe the same object only in a kustomize build, as two of its patches do.
   if (hasObjectName(entry))
     return findings.some((it) => it.input.root !== undefined && hadLine(it));
-  return !isInValues(id, context) || findings.some(hadLine);
+  return findings.some(hadLine);
 }
-
-/** A chart often has a values file for each environment. */
-const isInValues = (id: EntryId, context: MoveContext): boolean =>
-  context.inputs.host.roles.of(pathOf(id, context)) === 'chart-values';
 
 /**
  * Prefers the candidate that the findings use up exactly, then one with a count to spare, and last

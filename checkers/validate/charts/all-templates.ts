@@ -210,7 +210,6 @@ export class AllTemplates {
     return {
       run,
       name: this.#start.chartCase.name,
-      isRequested: false,
       isPartial: true,
       isOptional: true,
       knownValuesFiles: this.#start.chartCase.knownValuesFiles,

@@ -34,11 +34,6 @@ export interface ChartCase {
    */
   readonly hasUnknownValues?: boolean;
   /**
-   * Whether to warn the user if the case cannot be checked. An argument or --each-values must name
-   * the chart. For a file such as `values-prod.yaml`, an argument must name the file itself.
-   */
-  readonly isRequested: boolean;
-  /**
    * Whether a real installation may add further values, as it may to the defaults or to
    * `values-prod.yaml`. A missing value is no mistake in a partial case.
    */

@@ -208,7 +208,6 @@ export class ChartChecks {
       owner,
       tree,
       isPulled: isArchive(run.chart),
-      isRequested: this.#deps.selected.isNamed(run.chart),
     };
   }
 
@@ -245,9 +244,7 @@ export class ChartChecks {
     return {
       name,
       role: 'complete',
-      facts: chartCase.isRequested
-        ? ['installed-by-helm']
-        : ['installed-by-helm', 'unrequested-chart'],
+      facts: ['installed-by-helm'],
       chartCase: chartCase.name,
       objectId,
       check: (catalog, options) => {

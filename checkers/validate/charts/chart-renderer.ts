@@ -88,7 +88,6 @@ interface OwnCasesContext {
   readonly chart: string;
   readonly prepared: PreparedChart;
   readonly valuesFiles: ValuesFiles;
-  readonly isRequested: boolean;
   readonly hasUnknownValues: boolean;
   /** Whether another chart of the repository has this one as a dependency. */
   readonly isDependency: boolean;
@@ -215,7 +214,6 @@ export class ChartRenderer {
     const description = {
       name: label,
       owner,
-      isRequested: selected.isNamed(chart),
       isPulled: pulled !== undefined,
     };
     // A values file has a `location` in place of its content if it could not be read.
@@ -256,7 +254,7 @@ export class ChartRenderer {
     const renderAll = (chart: string): Promise<void> =>
       this.#renderAllTemplates(chart).catch((error: unknown) => {
         if (!(error instanceof NotRendered)) throw error;
-        this.#deps.checks.unchecked.reportUnchecked(chart, error, { isRequested: true });
+        this.#deps.checks.unchecked.reportUnchecked(chart, error);
       });
     await inParallel(selectedCharts, renderAll, maxParallelRenderers);
   }
@@ -277,7 +275,7 @@ export class ChartRenderer {
         ...context,
         capabilities: this.capabilities,
       });
-      const chartCase = { run: output.run, name: undefined, isRequested: false };
+      const chartCase = { run: output.run, name: undefined };
       if (output.error === undefined) candidates.push({ chartCase, input, documents: [] });
     }
     // The case of the defaults has no name, so it sorts first.
@@ -313,9 +311,7 @@ export class ChartRenderer {
   #addRefusedPatterns(chart: string, patterns: readonly string[]): void {
     for (const pattern of patterns) {
       const reason = `one of the values files ${pattern} leads out of the repository`;
-      this.#deps.checks.unchecked.reportUnchecked(chart, new NotRendered(reason), {
-        isRequested: true,
-      });
+      this.#deps.checks.unchecked.reportUnchecked(chart, new NotRendered(reason));
     }
   }
 
@@ -346,7 +342,6 @@ export class ChartRenderer {
     );
     if (cases.length === 0) return [];
 
-    const isRequested = valuesFiles.hasRequested || selected.isNamed(chart);
     const hasUnknownValues = valuesFiles.hasRequested || this.#isInstalledByRepository(chart);
     const isDependency = this.#isLocalDependency(chart);
     try {
@@ -356,7 +351,6 @@ export class ChartRenderer {
         chart,
         prepared: await this.#prepare(chart),
         valuesFiles,
-        isRequested,
         hasUnknownValues,
         isDependency,
         hasSeveralCases: cases.length > 1,
@@ -369,7 +363,9 @@ export class ChartRenderer {
       return (await Promise.all(cases.map(render))).flat();
     } catch (error) {
       if (!(error instanceof NotRendered)) throw error;
-      if (cases.some(isAffected)) checks.unchecked.reportUnchecked(chart, error, { isRequested });
+      if (cases.some(isAffected)) checks.unchecked.reportUnchecked(chart, error);
+      // The deliveries in an entrypoint's output may apply a selected file.
+      else this.#deps.results.recordMissingProgram(portableNameOf(chart) || '.', error);
       return [];
     }
   }
@@ -406,9 +402,8 @@ export class ChartRenderer {
     common: OwnCasesContext,
     { isChecked }: { isChecked: boolean },
   ): Promise<Output> {
-    const { context, selected, checks } = this.#deps;
-    const { chart, prepared, isRequested, hasUnknownValues, isDependency, hasSeveralCases } =
-      common;
+    const { context, checks } = this.#deps;
+    const { chart, prepared, hasUnknownValues, isDependency, hasSeveralCases } = common;
     const { complete, partial } = common.valuesFiles;
     const input = inputOf(chart, prepared, file);
     const { sources } = context.repository.kustomizations;
@@ -418,9 +413,6 @@ export class ChartRenderer {
     const lacksParent = type === 'defaults' && isDependency;
     const description = {
       name: file && portableNameOf(file),
-      // A partial file often lacks values on purpose. The user gets a warning about that only after
-      // naming the file itself.
-      isRequested: type === 'partial' && file !== undefined ? selected.isNamed(file) : isRequested,
       hasUnknownValues,
       isPartial,
       otherPartialFiles: type === 'partial' ? partial.filter((it) => it !== file) : [],

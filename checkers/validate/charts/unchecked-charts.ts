@@ -1,8 +1,8 @@
 // Tells the user about a chart that could not be checked, or only in part, as when it needs values
 // or lacks a dependency. The report lists it under "Not checked":
 //
-// - A local chart is listed by its path. If the user has named the chart, its Chart.yaml also gets
-//   a warning, such as `the chart web was not checked, because it needs values`.
+// - A local chart is listed by its path. Its Chart.yaml also gets a warning, such as
+//   `the chart web was not checked, because it needs values`.
 // - A downloaded chart is listed by the name of its case, such as the HelmRelease that installs it.
 import { dirname, join, relative } from 'node:path';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
@@ -26,7 +26,7 @@ interface UncheckedChartsDeps {
 }
 
 /** The fields of a case that are available before Helm runs. */
-type ChartRequest = Partial<Omit<ChartCase, 'run'>> & Pick<ChartCase, 'isRequested'>;
+type ChartRequest = Partial<Omit<ChartCase, 'run'>>;
 
 export class UncheckedCharts {
   readonly #deps: UncheckedChartsDeps;
@@ -55,7 +55,7 @@ export class UncheckedCharts {
    * that its chart repository lacks, which is an error at its entry in Chart.yaml
    * (`reason.position`).
    */
-  reportUnchecked(chart: string, reason: NotRendered, request: ChartRequest): void {
+  reportUnchecked(chart: string, reason: NotRendered, request: ChartRequest = {}): void {
     if (reason instanceof NotPublished && reason.position !== undefined) {
       const error = placeAtLine(reason.message, reason.position, this.#deps.selected.nameOf);
       this.#deps.results.addInput(findingInput(error, undefined), [chart]);
@@ -99,6 +99,8 @@ export class UncheckedCharts {
     const extent = reason instanceof LacksDependency ? 'not fully' : 'not';
     const file = join(chart, 'Chart.yaml');
     this.#deps.results.addNotRendered('chart', name, file, reason);
+    // A missing program is an error of the whole run.
+    if (reason.missingProgram !== undefined) return [];
     // A named case of a local chart is usually a values file, whose path is `request.name`.
     const hint =
       request.name === undefined
@@ -112,7 +114,6 @@ export class UncheckedCharts {
       message: `the chart ${name} was ${extent} checked, because ${reason.message}`,
       hint: needsValues ? hint : undefined,
     };
-    // This fact hides the warning if the user has not named the chart, as with `validate .`.
-    return [request.isRequested ? warning : withFact(warning, 'unrequested-chart')];
+    return [warning];
   }
 }

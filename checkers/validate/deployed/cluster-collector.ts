@@ -220,6 +220,7 @@ export class ClusterCollector {
       // from such a source is read from git or left out. A Flux Kustomization, and a chart from the
       // source `flux-system`, are still rendered from the work tree.
       omitsPinned: true,
+      mayLeaveReleases: true,
       comparesRevisions: false,
       // Argo CD objects are rendered whichever cluster is their destination.
       hasOneCluster: false,

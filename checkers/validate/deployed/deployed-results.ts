@@ -22,6 +22,7 @@ import type { Survey } from '../host.js';
 import { findingInput, type Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
+import type { MissingRenderer } from '../missing-programs.js';
 import { realPathOf } from '../survey.js';
 import type { NotRenderedSource } from '../types.js';
 import { ClusterCoverage } from './cluster-coverage.js';
@@ -40,6 +41,7 @@ export class DeployedResults implements Deployed {
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));
   readonly errors = new Set<string>();
   readonly warnings = new Set<string>();
+  readonly missingPrograms: MissingRenderer[] = [];
   readonly coverage: ClusterCoverage;
   deliveryCount = 0;
   readonly #root: string;
@@ -121,6 +123,12 @@ export class DeployedResults implements Deployed {
       reason: error.message,
     };
     this.#notRendered.set(`${name}\n${file}`, source);
+    this.recordMissingProgram(name, error);
+  }
+
+  /** Fails the run if the reason why `subject` was not rendered is a missing program. */
+  recordMissingProgram(subject: string, { missingProgram: program }: NotRendered): void {
+    if (program !== undefined) this.missingPrograms.push({ program, subject });
   }
 
   listNotRendered(): NotRenderedSource[] {

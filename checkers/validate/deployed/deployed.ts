@@ -8,6 +8,7 @@ import type { Tree } from '../../repository/kustomize/tree.js';
 import type { Input } from '../input.js';
 import type { SelectedTree } from '../kustomize/select-trees.js';
 import type { TreeOutcome } from '../kustomize/tree-outcome.js';
+import type { MissingRenderer } from '../missing-programs.js';
 import type { NotRenderedSource } from '../types.js';
 import type { ClusterCoverage } from './cluster-coverage.js';
 
@@ -28,6 +29,7 @@ export interface Deployed {
   /** The failures that are no mistakes in the user's files, such as a failed download. */
   readonly errors: ReadonlySet<string>;
   readonly warnings: ReadonlySet<string>;
+  readonly missingPrograms: readonly MissingRenderer[];
   /** The glob patterns of --each-values that match a values file. */
   readonly usedPatterns: ReadonlySet<string>;
   /** The real paths of the values files with which a chart was rendered. */

@@ -50,11 +50,6 @@ import { SelectedFiles } from './selected-files.js';
 interface Options extends RunContext {
   /** The files and directories to check. */
   readonly paths: readonly string[];
-  /**
-   * The arguments that the user has typed. If one of them is a chart or a file in it, that chart
-   * gets a warning for each part that was not checked. The default is `paths`.
-   */
-  readonly namedPaths?: readonly string[];
   readonly run: Run;
   readonly host: Host;
 }
@@ -63,7 +58,7 @@ export async function renderDeployed(
   survey: SurveyedRepository,
   options: Options,
 ): Promise<Deployed> {
-  const selected = new SelectedFiles(survey, options.namedPaths ?? options.paths);
+  const selected = new SelectedFiles(survey, options.paths);
   const results = new DeployedResults(survey, selected);
   try {
     await new RepositoryRenderer(survey, selected, results, options).render();
@@ -249,6 +244,9 @@ class RepositoryRenderer {
     if (trees.length === 0)
       for (const { position } of delivery.manifests)
         if (position) this.#results.markRendered(position.file);
+    // A program is started only for a delivery that a selected file may affect, or that leads to
+    // one. Without its output, the test below cannot tell whether that is so.
+    for (const reason of omissions) this.#results.recordMissingProgram(delivery.key, reason);
     // `locations` are the paths in the repository from which the delivery was rendered.
     const hasRenderedPaths = locations.length > 0;
     const wasSkipped = !hasRenderedPaths && omissions.some((it) => it instanceof Unaffected);

@@ -1,7 +1,7 @@
 // Holds the files of a repository that the user has selected: those at or below the arguments of
 // the command. `validate apps/web` selects each YAML and JSON file below `apps/web`. To save time,
 // the renderers skip each chart and each Flux or Argo CD object that no selected file affects.
-import { dirname, relative } from 'node:path';
+import { dirname } from 'node:path';
 import { isInside, type Repository } from '../../repository/files/root.js';
 import { displayNameOf, realPathOf, type SurveyedRepository } from '../survey.js';
 
@@ -14,7 +14,7 @@ export class SelectedFiles {
   readonly #names = new Map<string, string>();
   /** Each directory that has a selected file at any depth. */
   readonly #directories = new Set<string>();
-  /** The real paths of the command's arguments, other than the working directory. */
+  /** The real paths of the command's arguments. */
   readonly #namedPaths: readonly string[];
 
   constructor(
@@ -23,9 +23,7 @@ export class SelectedFiles {
   ) {
     this.hasAll = isRootNamed;
     this.#repository = repository;
-    // `.` is left out, so that `validate .` names no chart, even if the whole repository is one.
-    // Only a named chart gets a warning for each part that was not checked.
-    this.#namedPaths = paths.filter((path) => relative('.', path) !== '').map(realPathOf);
+    this.#namedPaths = paths.map(realPathOf);
     // If symbolic links give a file several names, the reversed order lets the first name win.
     for (const name of selectedFiles.toReversed()) {
       const file = realPathOf(name);

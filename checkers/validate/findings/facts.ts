@@ -8,10 +8,6 @@ export type Fact =
   /** Helm installs the object, so the size limit of `kubectl apply` does not hold for it. */
   | 'installed-by-helm'
   /**
-   * `validate .` or a similar search has found the chart. The user has not asked for it by name.
-   */
-  | 'unrequested-chart'
-  /**
    * The mistake is in a chart that was downloaded or is pinned to a commit, so the user cannot edit
    * it.
    */

@@ -71,14 +71,6 @@ export const filters = [
     applies: ({ diagnostic, facts }) => facts.includes('in-pulled-chart') && !isError(diagnostic),
   },
   {
-    // Earlier versions did not render a chart that `validate .` merely finds. A run that passed
-    // then must still pass with --fail-on-warning.
-    name: 'unrequested-chart',
-    outcome: 'not checked',
-    applies: ({ diagnostic: { code }, facts }) =>
-      facts.includes('unrequested-chart') && (code === 'missing-schema' || code === 'not-built'),
-  },
-  {
     name: 'unused-patch',
     outcome: 'warning',
     applies: ({ facts }) => facts.includes('unused-patch'),

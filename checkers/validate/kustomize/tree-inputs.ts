@@ -31,7 +31,6 @@ import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
 import { append } from '../../../runtime/collections.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import { describeMissingProgram } from '../../repository/kustomize/program.js';
 import { listEnvFiles, type Layer, type TreeRole } from '../../repository/kustomize/tree.js';
 import { selectString } from '../../repository/files/source-files.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
@@ -46,6 +45,7 @@ import {
   unrenderedDeliveryReason,
   type Input,
 } from '../input.js';
+import type { MissingRenderer } from '../missing-programs.js';
 import { displayNameOf } from '../survey.js';
 import { writtenNameOf, type BuiltObject } from './built-object.js';
 import { placeProblem, Placement } from './placement.js';
@@ -78,8 +78,9 @@ export class TreeInputs {
   readonly errors: string[] = [];
   /** The number of kustomizations that were built, or that needed no build. */
   readonly rootCount: number;
-  /** Whether a tree was not built because neither kubectl nor kustomize is installed. */
-  readonly lacksProgram: boolean;
+  /** The number of kustomizations that were not built, although they have no known mistake. */
+  readonly unbuiltRootCount: number;
+  readonly missingPrograms: MissingRenderer[] = [];
   readonly #givenNames: ReadonlyMap<string, string>;
   readonly #usesByFile = new Map<string, FileUse[]>();
   readonly #inputsByTree = new Map<SelectedTree['tree'], Input[]>();
@@ -97,7 +98,10 @@ export class TreeInputs {
     givenNames: ReadonlyMap<string, string>,
   ) {
     this.#givenNames = givenNames;
-    this.lacksProgram = [...outcomes.values()].some(({ type }) => type === 'no-program');
+    this.unbuiltRootCount = [...outcomes].filter(
+      ([{ tree }, { type }]) =>
+        type === 'no-program' || (type === 'unbuildable' && tree.buildBlockers.length > 0),
+    ).length;
     const covered = [...outcomes].filter(([, outcome]) => isBuiltOrListed(outcome));
     this.rootCount = new Set(covered.map(([{ tree }]) => tree.top.file)).size;
     for (const [selected, outcome] of outcomes) this.#addTree(selected, outcome);
@@ -159,15 +163,16 @@ export class TreeInputs {
     const checked: CheckedTree = { ...selected, outcome, placement, rootName };
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
     if (outcome.type === 'built') this.#addBuild(outcome.objects, checked);
+    if (outcome.type === 'no-program')
+      this.missingPrograms.push({ program: 'kubectl or kustomize', subject: rootName });
     this.#addEnvFiles(checked);
     this.#addArgumentErrors(checked);
     this.#addTreeProblems(checked);
   }
 
-  /** Fails the run if an argument of `-k` needs a missing program, or kubectl cannot build it. */
-  #addArgumentErrors({ requestedAs, tree, outcome }: CheckedTree): void {
+  /** Fails the run if an argument of `-k` cannot be built by kubectl. */
+  #addArgumentErrors({ requestedAs, tree }: CheckedTree): void {
     if (requestedAs === undefined) return;
-    if (outcome.type === 'no-program') this.errors.push(describeMissingProgram(requestedAs));
     // A remote base does not count, because `kubectl apply -k` fetches it. `helmCharts` does.
     const blocker = tree.buildBlockers.find(({ failsPlainBuild }) => failsPlainBuild === true);
     if (blocker !== undefined)

@@ -318,8 +318,7 @@ const collectInputsOf = (
   paths: readonly string[],
   { run, host }: Folder,
   options: CollectOptions,
-): Promise<Inputs> =>
-  collectInputs({ ...options, paths, namedPaths: [], kustomize: [], run, host });
+): Promise<Inputs> => collectInputs({ ...options, paths, kustomize: [], run, host });
 
 async function reportOnInputs(
   inputs: Inputs,

@@ -138,14 +138,21 @@ describe('.frontdesk.yaml', () => {
     ['projects: [', ''],
     ['validate:', ''],
     ['validate: {ignore: }', ''],
-    ['crds: a', 'frontdesk: warning: .frontdesk.yaml has "crds", which belongs under "validate"\n'],
-    [
-      'validte: {}',
-      'frontdesk: warning: .frontdesk.yaml has "validte"; did you mean "validate"?\n',
-    ],
   ])('with only %s does not stop validate', async (text, stderr) => {
     useFiles({ '.frontdesk.yaml': text, 'a.yaml': configMap('a') });
     expect(await validate('.')).toMatchObject({ code: 0, stderr });
+  });
+
+  it.each([
+    ['.frontdesk.yaml', 'failOnUnchecked: true', 'which belongs under "validate"'],
+    ['.frontdesk.yaml', 'validte: {}', 'did you mean "validate"?'],
+    ['.frontdesk.yml', 'validate: {}', 'rename .frontdesk.yml to .frontdesk.yaml'],
+  ])('is rejected if %s has %s, which would have no effect', async (file, text, message) => {
+    useFiles({ [file]: text, 'a.yaml': configMap('a') });
+    expect(await validate('.')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(message),
+    });
   });
 
   it('with only `validate` does not change what try does', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
-import { chart } from '../../checkers/validate/check.js';
+import { application, chart } from '../../checkers/validate/check.js';
 import { useFiles } from '../../support/use-files.js';
 import { runCli } from '../in-process.js';
 
@@ -42,15 +42,42 @@ it('a file named -a.yaml is checked, as pre-commit passes it', async () => {
   });
 });
 
-it('--skip warns about an entry that cannot match a kind', async () => {
+it.each([
+  ['Pod,v1/Pod,apps/v1/Deployment,example.com/alpha/Box', 0],
+  ['v1/Pod/web', 2],
+  ['Pod,apps/Job', 2],
+])('--skip=%s exits with %i', async (kinds, code) => {
   useFiles({ 'a.yaml': configMapOf('a') });
-  const skip = '--skip=Pod,v1/Pod,apps/v1/Deployment,example.com/alpha/Box,v1/Pod/web,apps/Job';
-  const warningOf = (entry) =>
-    `frontdesk: warning: --skip ${entry} has no effect: expected KIND or APIVERSION/KIND\n`;
-  expect(await validate('.', skip, '--fail-on-warning')).toMatchObject({
-    code: 0,
-    stderr: warningOf('v1/pod/web') + warningOf('apps/job'),
-  });
+  expect(await validate('.', `--skip=${kinds}`)).toMatchObject({ code });
+});
+
+it.each([
+  ['nothing', {}, ''],
+  [
+    'a kind without a schema',
+    { 'b.yaml': '{apiVersion: example.com/v1, kind: Box, metadata: {name: a}}' },
+    '; not fully checked: 1 object without a schema',
+  ],
+  [
+    'a remote base',
+    { 'b/kustomization.yaml': 'resources: ["https://example.com/base.git"]' },
+    '; not fully checked: 1 kustomization',
+  ],
+  [
+    'a remote chart',
+    { 'b.yaml': application('b', 'chart: web\n    targetRevision: 1.0.0') },
+    '; not fully checked: 1 delivery, 1 object without a schema',
+  ],
+  [
+    'a chart that needs values',
+    { ...chart, 'web/templates/a.yaml': '{{ required "a" .Values.a }}' },
+    '; not fully checked: 1 chart, 3 templates',
+  ],
+])('the last line counts what was not checked: %s', async (_case, files, suffix) => {
+  useFiles({ 'a.yaml': configMapOf('a'), ...files });
+  const { code, stdout } = await validate('.', '--ignore-missing-schemas');
+  expect(code).toBe(0);
+  expect(/^No errors .*, for Kubernetes [\d.]+(.*)\n$/m.exec(stdout)[1]).toBe(suffix);
 });
 
 it.each([

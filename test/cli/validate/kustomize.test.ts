@@ -26,6 +26,8 @@ function removePrograms() {
   process.env.PATH = '';
 }
 
+const lacksKustomize = expect.stringContaining('needs kubectl or kustomize on PATH');
+
 const deployment = `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -462,7 +464,7 @@ describe('a kustomization', () => {
     useFiles({ ...repository, 'bin/kubectl': '#!/bin/sh\necho No version is set >&2; exit 126' });
     chmodSync('bin/kubectl', 0o755);
     process.env.PATH = resolve('bin');
-    expect(await check()).toEqual(['prod/kustomization.yaml:1 not-built warning']);
+    expect(await check()).toEqual(['prod/kustomization.yaml:1 not-built warning', lacksKustomize]);
   });
 
   it('gets the bare error of a kubectl that logs it on several lines', async () => {
@@ -515,7 +517,7 @@ describe('a root that only lists files', () => {
     useFiles({ 'kustomization.yaml': 'resources: [a.yaml]', 'a.yaml': configMap('a', rest) });
     expect(await check()).toEqual(expected);
     removePrograms();
-    expect(await check()).toEqual(['kustomization.yaml:1 not-built warning']);
+    expect(await check()).toEqual(['kustomization.yaml:1 not-built warning', lacksKustomize]);
   });
 
   it.each([
@@ -528,7 +530,7 @@ describe('a root that only lists files', () => {
     });
     expect(await check()).toEqual(expected);
     removePrograms();
-    expect(await check()).toEqual(['kustomization.yaml:1 not-built warning']);
+    expect(await check()).toEqual(['kustomization.yaml:1 not-built warning', lacksKustomize]);
   });
 
   it.each([
@@ -577,7 +579,7 @@ describe('a root that is not built', () => {
     useFiles(repository);
     removePrograms();
     expect(await runCli(['validate', '.', '-o', format])).toMatchObject({
-      code: 0,
+      code: 2,
       stdout: expect.stringContaining('not built, because neither kubectl nor kustomize'),
     });
   });
@@ -607,6 +609,7 @@ vars: [{name: ACCOUNT, objref: {apiVersion: apps/v1, kind: Deployment, name: web
     expect(await check()).toEqual([
       'kustomization.yaml:1 not-built warning',
       'web.yaml:18 invalid-value',
+      lacksKustomize,
     ]);
   });
 
@@ -842,9 +845,11 @@ metadata: {name: a}`,
     ["a chart's values", { 'Chart.yaml': 'name: a', 'values.yaml': partial }],
   ])('has no error if it is %s, with or without a program', async (_, files) => {
     useFiles({ 'a.yaml': configMap('a'), ...files });
-    expect(await check()).toEqual([]);
+    const listErrors = async () =>
+      (await validateManifests({ paths: '.' })).diagnostics.filter((it) => it.severity === 'error');
+    expect(await listErrors()).toEqual([]);
     removePrograms();
-    expect((await validateManifests({ paths: '.' })).ok).toBe(true);
+    expect(await listErrors()).toEqual([]);
   });
 
   it.each([

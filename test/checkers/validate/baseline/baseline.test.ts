@@ -55,8 +55,8 @@ describe('writeBaseline', () => {
     );
     expect(readEntries()).toEqual([
       '  - {code: "missing-schema", severity: "warning", object: "example.com/v1/Widget", count: 1}',
-      '  - {file: "a.yaml", code: "invalid-value", severity: "error", object: "Service/web", field: "spec.ports[].port", count: 1}',
-      '  - {file: "b.yaml", code: "unknown-field", severity: "error", object: "Service/web", field: "spec.ports[].scheme", count: 1}',
+      '  - {file: "a.yaml", code: "invalid-value", severity: "error", object: "Service/web", field: "spec.ports[].port", fingerprint: "7e96570b", count: 1}',
+      '  - {file: "b.yaml", code: "unknown-field", severity: "error", object: "Service/web", field: "spec.ports[].scheme", fingerprint: "38ee1ec3", count: 1}',
     ]);
   });
 
@@ -150,14 +150,14 @@ describe('an accepted finding', () => {
   });
 
   it.each([
-    ['another field', 'a.yaml', service('{port: 80, scheme: HTTP, path: a}'), 1],
+    ['another field', 'a.yaml', service('{name: a, port: 80, scheme: HTTP, path: a}'), 1],
     ['another object', 'a.yaml', service(undefined, 'api'), 1],
     ['another file', 'b.yaml', service(), 1],
     [
       'a second item',
       'a.yaml',
       service('{name: a, port: 80, scheme: a}, {name: b, port: 81, scheme: a}'),
-      2,
+      1,
     ],
   ])('hides no mistake in %s', async (_case, file, text, count) => {
     await adopt({ 'a.yaml': service() });
@@ -209,7 +209,7 @@ describe('an accepted finding', () => {
     expect(await check(withSchemaWarnings)).toEqual(['a.yaml:3 missing-schema warning']);
   });
 
-  it("covers a chart's random names, and the warnings that only naming the chart gives", async () => {
+  it("covers a chart's random names, and its warnings", async () => {
     await adopt(
       {
         ...chart,
@@ -334,7 +334,7 @@ it('a run on one of several roots has no spare count', async () => {
     'base/a.yaml',
     service('{name: a, port: 80, scheme: a}, {name: b, port: 81, scheme: a}'),
   );
-  expect(await check({ paths: 'prod' })).toEqual(Array(2).fill('base/a.yaml:4 unknown-field'));
+  expect(await check({ paths: 'prod' })).toEqual(['base/a.yaml:4 unknown-field']);
 });
 
 it('a directory with its own settings reads the baseline above it', async () => {
@@ -359,7 +359,9 @@ it('writeBaseline accepts nothing without the programs that the repository needs
   });
   process.env.PATH = '';
   const report = await write();
-  expect(report.errors.join()).toMatch(/kustomize on PATH.*helm on PATH.*no baseline was written/);
+  expect(report.errors.join()).toMatch(
+    /(?=.*kustomize on PATH)(?=.*helm on PATH).*no baseline was written/,
+  );
   expect(report).not.toHaveProperty('accepted');
   expect(existsSync(baseline)).toBe(false);
 });
@@ -649,7 +651,11 @@ describe('pruneBaseline', () => {
   });
 
   it.each([
-    ['its count is exceeded', twoMistakes, 'the baseline accepts 1 of these 2 findings'],
+    [
+      'its count is exceeded',
+      service('{name: a, port: 80, scheme: a}, {name: a, port: 81, scheme: a}'),
+      'the baseline accepts 1 of these 2 findings',
+    ],
     ['its file does not parse', 'apiVersion: v1\nkind: Service\n<<<<<<< a\n', 'markers'],
   ])('keeps the entry of a moved object while %s', async (_case, text, hint) => {
     await adopt({ 'a.yaml': service() });
@@ -677,17 +683,15 @@ describe('pruneBaseline', () => {
     expect(existsSync(baseline)).toBe(false);
   });
 
-  it('converts the entries of earlier releases, which accept their findings until then', async () => {
+  it('adds the fingerprint to an entry without one, which accepts its finding until then', async () => {
     useFiles({
-      ...edit(chart, 'web/values.yaml', 'limits:\n    memory: 1Gi', 'requests:\n    memory: 1.2Gi'),
-      'web/ci/a-values.yaml': 'resources: {requests: {memory: 1.2Gi}}',
-      'a.yaml': brokenYaml('a'),
+      'a.yaml': service('{port: 80000}'),
       [baseline]: `accepted:
-- {file: a.yaml, code: syntax, severity: error, count: 1}
-- {file: web/templates/pod.yaml, code: server-warning, severity: warning, object: Pod, field: "spec.containers[].resources.requests.memory", count: 1}`,
+- {file: a.yaml, code: invalid-value, severity: error, object: Service/web, field: "spec.ports[].port", count: 1}`,
     });
-    expect((await prune()).diagnostics).toEqual([]);
-    expect(listFiles()).toEqual(['a.yaml', 'web/ci/a-values.yaml', 'web/values.yaml']);
+    expect(await check()).toEqual([]);
+    await prune();
+    expect(readEntries()).toEqual([expect.stringContaining('fingerprint')]);
     expect(await check()).toEqual([]);
   });
 });
@@ -726,18 +730,6 @@ describe('a new faulty value of a chart', () => {
     expect(await check({ paths })).toEqual(['web/values.yaml:9 server-warning warning']);
     await write({ paths });
     expect(await check()).toEqual([]);
-  });
-
-  it('is not accepted by the entry that an earlier release wrote for another value', async () => {
-    useFiles({
-      ...chart,
-      'web/ci/a-values.yaml': values('0.2Gi'),
-      'web/ci/b-values.yaml': values('0.3Gi'),
-      [baseline]: `accepted:
-- {file: web/templates/pod.yaml, code: server-warning, severity: warning, object: Pod, field: "spec.containers[].resources.requests.memory", count: 1}`,
-    });
-    await prune();
-    expect(await check()).toContain('web/ci/b-values.yaml:1 server-warning warning');
   });
 });
 

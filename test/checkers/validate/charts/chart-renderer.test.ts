@@ -21,6 +21,8 @@ const dependingOn = (fields: string) => ({
   'web/Chart.yaml': `${chart['web/Chart.yaml']}dependencies: [{name: db, version: 1.0.0, ${fields}}]`,
 });
 
+const notBuilt = 'web/Chart.yaml:1 not-built warning';
+
 describe('a values file beside Chart.yaml', () => {
   it.each([
     ['type: Wrong', [`${prod}:1 invalid-value`]],
@@ -32,10 +34,10 @@ describe('a values file beside Chart.yaml', () => {
     ['port: 80: 80\nconfig: |\n  a: {{ .Release.Name }}', [`${prod}:1 syntax`]],
     ['port:80', [`${prod}:1 build-failed`]],
     ['image:\n  # tag: v2', [`${prod}:1 build-failed`]],
-    ['type: $TYPE\nport: __PORT__', []],
-    ['type: ref+vault://a/b\nport: 8#{port}#', []],
-    ['type: "{{ type }}"', []],
-    ['type: Wrong\nport: $PORT', [`${prod}:1 invalid-value`]],
+    ['type: $TYPE\nport: __PORT__', [notBuilt]],
+    ['type: ref+vault://a/b\nport: 8#{port}#', [notBuilt]],
+    ['type: "{{ type }}"', [notBuilt]],
+    ['type: Wrong\nport: $PORT', [notBuilt, `${prod}:1 invalid-value`]],
     ['apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ntype: Opaque', []],
   ])('with %j has the findings %j', async (text, found) => {
     useFiles({ ...chart, [prod]: text });
@@ -88,7 +90,7 @@ describe('a values file beside Chart.yaml', () => {
       [prod]: 'port: 81',
       'web/eu.yaml': 'type: NodePort',
     });
-    expect(await check({ eachValues: 'eu.yaml' })).toEqual([]);
+    expect(await check({ eachValues: 'eu.yaml' })).toEqual([notBuilt]);
   });
 
   const eu = 'web/values-prod-eu.yaml';
@@ -147,7 +149,11 @@ it.each([
     },
     [],
   ],
-  ['a missing value that int turns into 0', edit(chart, service, '.port', '.listener | int'), []],
+  [
+    'a missing value that int turns into 0',
+    edit(chart, service, '.port', '.listener | int'),
+    [notBuilt],
+  ],
   [
     'a file for tpl',
     {
@@ -197,13 +203,13 @@ describe('a missing dependency', () => {
   ])('that is enabled: %s leaves the chart checked', async (isEnabled, causes) => {
     useFiles(edit(files, 'web/values.yaml', 'ClusterIP', `Wrong\ndb: {enabled: ${isEnabled}}`));
     const { diagnostics, notRendered = [] } = await validate();
-    expect(diagnostics).toMatchObject([{ code: 'invalid-value' }]);
+    expect(diagnostics.at(-1)).toMatchObject({ code: 'invalid-value' });
     expect(notRendered.map(({ cause }) => cause)).toEqual(causes);
   });
 
   it.each(['include "web.nme" .', '.Values.imgae.tag'])('does not excuse %s', async (action) => {
     useFiles(edit(files, service, 'web', `{{ ${action} }}`));
-    expect(await check()).toEqual([`${service}:4 build-failed`]);
+    expect(await check()).toEqual([notBuilt, `${service}:4 build-failed`]);
   });
 
   it('that is disabled does not excuse a case that lacks a value', async () => {
@@ -212,19 +218,22 @@ describe('a missing dependency', () => {
       [service]: needsHost[service],
       'web/ci/a-values.yaml': 'db: {enabled: false}',
     });
-    expect(await check()).toEqual([`${service}:4 build-failed`]);
+    expect(await check()).toEqual([notBuilt, `${service}:4 build-failed`]);
   });
 
   it('may supply any key with import-values', async () => {
     const importing = dependingOn('repository: "@other", import-values: [data]');
     useFiles(edit(importing, service, 'web', '{{ .Values.images.a }}'));
-    expect(await validate()).toMatchObject({ diagnostics: [], notRendered: [{ name: 'web' }] });
+    expect(await validate()).toMatchObject({
+      diagnostics: [{ code: 'not-built' }],
+      notRendered: [{ name: 'web' }],
+    });
   });
 
   it('may have a helper that the chart includes', async () => {
     useFiles(edit(files, service, 'web', '{{ include "db.name" . }}'));
     expect(await validate()).toMatchObject({
-      diagnostics: [],
+      diagnostics: [{ code: 'not-built' }],
       notRendered: [{ cause: 'missing-dependency' }],
     });
   });
@@ -244,11 +253,11 @@ describe('a file:// dependency', () => {
   });
 
   it.each([
-    ['1.0.0,', '0.9.0,'],
-    ['../db', '../none'],
-  ])('gets a warning with %s as %s', async (from, to) => {
+    ['1.0.0,', '0.9.0,', []],
+    ['../db', '../none', [notBuilt]],
+  ])('gets a warning with %s as %s', async (from, to, others) => {
     useFiles(edit({ ...files, [template]: '' }, 'web/Chart.yaml', from, to));
-    expect(await check()).toEqual(['web/Chart.yaml:4 build-failed warning']);
+    expect(await check()).toEqual([...others, 'web/Chart.yaml:4 build-failed warning']);
   });
 
   const faulty = { ...files, [template]: `${account('a')}dta: {}` };

@@ -18,6 +18,7 @@ const [values, helpers, pod, service] = [
   'web/templates/pod.yaml',
   'web/templates/service.yaml',
 ];
+const notBuilt = 'web/Chart.yaml:1 not-built warning';
 const ci = 'web/ci/a-values.yaml';
 const namespace = { 'namespace.yaml': '{apiVersion: v1, kind: Namespace, metadata: {name: a}}' };
 
@@ -144,8 +145,9 @@ describe('a chart that lacks something', () => {
     'is not checked with its defaults if it %s, but fails in a declared case',
     async (_, files) => {
       useFiles({ ...files, ...namespace });
-      expect(await validate({ failOnWarning: true })).toMatchObject({
+      expect(await validate()).toMatchObject({
         ok: true,
+        diagnostics: [{ code: 'not-built', severity: 'warning' }],
         notRendered: [{ type: 'chart', name: 'web', cause: 'needs-values' }],
       });
       writeFileSync('web/mine.yaml', '{}');
@@ -155,16 +157,7 @@ describe('a chart that lacks something', () => {
 
   it('still has an error for an unknown field beside an empty value', async () => {
     useFiles(edit(edit(chart, values, 'port: 80', 'port:'), service, '  type:', '  typ:'));
-    expect(await check()).toEqual([`${service}:6 unknown-field`]);
-  });
-
-  it('passes without Helm, and gets a warning only if one of its files is named', async () => {
-    useFiles({ ...chart, ...namespace });
-    const { PATH } = process.env;
-    onTestFinished(() => void (process.env.PATH = PATH));
-    process.env.PATH = '';
-    expect(await check()).toEqual([]);
-    expect(await check({ paths: pod })).toEqual(['web/Chart.yaml:1 not-built warning']);
+    expect(await check()).toEqual([notBuilt, `${service}:6 unknown-field`]);
   });
 
   it.each(['text', 'short', 'json', 'junit', 'sarif', 'github'])(
@@ -183,11 +176,14 @@ describe('a chart that lacks something', () => {
     },
   );
 
-  it('warns about a glob of --each-values that matches nothing', async () => {
+  it('fails for a glob of --each-values that matches nothing, unless only files are named', async () => {
     useFiles(chart);
-    expect((await validate({ eachValues: 'none/*' })).warnings).toEqual([
-      expect.stringContaining('none/* match no file'),
-    ]);
+    const unused = [expect.stringContaining('none/* match no file')];
+    expect((await validate({ eachValues: 'none/*' })).errors).toEqual(unused);
+    expect(await validate({ eachValues: 'none/*', paths: pod })).toMatchObject({
+      ok: true,
+      warnings: unused,
+    });
   });
 });
 
@@ -364,6 +360,7 @@ it('a directory whose only chart is not rendered fails with the reason', async (
     'web/templates/a.yaml': '{{ required "a" .Values.a }}',
   });
   expect(await check()).toEqual([
+    notBuilt,
     'nothing in . was checked: web was not rendered, because it needs values',
   ]);
 });

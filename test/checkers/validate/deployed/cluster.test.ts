@@ -537,10 +537,16 @@ describe('a chart whose defaults do not render', () => {
     ]),
   ].join('---\n');
   const failure = ['web/templates/a.yaml:1 build-failed'];
+  const warning = ['web/Chart.yaml:1 not-built warning'];
 
   it.each([
-    ['passes if an ApplicationSet may give another type', set, 'eq .Values.flag "a"', []],
-    ['passes if a pinned HelmRelease may give another type', pinned, 'eq .Values.flag "a"', []],
+    ['passes if an ApplicationSet may give another type', set, 'eq .Values.flag "a"', warning],
+    [
+      'passes if a pinned HelmRelease may give another type',
+      pinned,
+      'eq .Values.flag "a"',
+      warning,
+    ],
     ['fails without that ApplicationSet', pod(), 'eq .Values.flag "a"', failure],
     ['fails if no value can cure it', set, 'eq 1 "a"', failure],
   ])('%s', async (_case, other, action, expected) => {
