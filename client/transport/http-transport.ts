@@ -11,7 +11,6 @@ import {
   type RequestHeaders,
   type ServerEndpoint,
 } from '../../apiserver/kubeconfig/connection.js';
-import { errorMessage } from '../../runtime/error-message.js';
 import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 import { chooseProxy, parseProxyUrl } from '../../runtime/net/proxy.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
@@ -21,7 +20,6 @@ import { SharedTask } from '../shared-task.js';
 import { ConnectionPool } from './connection-pool.js';
 import { headerValues, type ConnectionResponse } from './connection.js';
 import { fileMaxAgeMs, obtainCredentials } from './credentials.js';
-import type { ProxySetting } from './dial.js';
 import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
 import { readSystemRoots } from './system-roots.js';
 import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js';
@@ -52,7 +50,7 @@ interface Session {
 interface SessionDeps {
   readonly config: ClientConfig;
   readonly server: ServerEndpoint;
-  readonly proxy: ProxySetting | undefined;
+  readonly proxy: URL | undefined;
   readonly timer: Timer;
 }
 
@@ -156,15 +154,9 @@ export class HttpTransport implements ClientTransport {
   }
 }
 
-function findProxy({ cluster }: ClientConfig, { url }: ServerEndpoint): ProxySetting | undefined {
+function findProxy({ cluster }: ClientConfig, { url }: ServerEndpoint): URL | undefined {
   const named = cluster['proxy-url'];
-  if (named !== undefined) return { type: 'required', url: parseProxyUrl(named, 'proxy-url') };
-  try {
-    const inherited = chooseProxy(url);
-    return inherited && { type: 'optional', url: inherited };
-  } catch (error) {
-    return { type: 'unusable', reason: errorMessage(error) };
-  }
+  return named === undefined ? chooseProxy(url) : parseProxyUrl(named, 'proxy-url');
 }
 
 function decode(response: ConnectionResponse, { certificate }: Session): HttpResponse {

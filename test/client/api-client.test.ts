@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
-import { createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { createServerCertificate } from '../../apiserver/pki/certificates.js';
 import { ApiClient } from '../../client/api-client.js';
 import { HttpTransport, openClient } from '../../client/transport/http-transport.js';
 import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
@@ -185,6 +185,20 @@ describe('a kubeconfig without a CA', () => {
   });
 });
 
+it.each([
+  [2090, 'is not valid yet'],
+  [2020, 'has expired'],
+])("the error for a server's certificate of %i names the clock", async (year, problem) => {
+  const validity = { notBeforeMs: Date.UTC(year, 0), notAfterMs: Date.UTC(year, 1) };
+  const issued = createServerCertificate(team, 'team', 'server', ['kubernetes'], validity);
+  const server = createServer({ cert: issued.certificate, key: issued.key }, echo);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close());
+  await expect(send({}, { server: `https://127.0.0.1:${server.address().port}` })).rejects.toThrow(
+    `${problem} by this machine's clock`,
+  );
+});
+
 describe('a proxy', () => {
   async function startProxy() {
     const proxy = await startForwardProxy();
@@ -208,43 +222,14 @@ describe('a proxy', () => {
     expect(proxy.requests).toHaveLength(1);
   });
 
-  it('in HTTPS_PROXY is bypassed if it refuses the tunnel, or is not supported', async () => {
+  it('in HTTPS_PROXY is bypassed only for the hosts in NO_PROXY', async () => {
     const proxy = await startProxy();
     proxy.refusal = 403;
-    for (const url of [proxy.url, proxy.url.replace('http', 'socks5'), 'not a URL']) {
-      process.env.HTTPS_PROXY = url;
-      expect(await send({ token: 't' }, byName())).toEqual({ authorization: ['Bearer t'] });
-    }
-    expect(proxy.requests).toHaveLength(1);
-  });
-
-  it('in HTTPS_PROXY is bypassed and disconnected if it is silent for a second', async () => {
-    await startProxy();
-    const silent = createTcpServer().listen(0, '127.0.0.1');
-    onTestFinished(() => silent.close());
-    await once(silent, 'listening');
-    process.env.HTTPS_PROXY = `127.0.0.1:${silent.address().port}`;
-    const clock = new SteppedClock();
-    const config = await readClientConfig(await write({}, byName()));
-    const client = new ApiClient(await HttpTransport.open(config, clock), { namespace: 'default' });
-    onTestFinished(() => client.close());
-    const response = client.send({ path: '/api' });
-    const [socket] = await once(silent, 'connection');
-    const closed = once(socket.resume(), 'close');
-    clock.advance(1000);
-    expect((await response).code).toBe(200);
-    await closed;
-  });
-
-  it('in HTTPS_PROXY is named in the error if the direct connection fails too', async () => {
-    (await startProxy()).refusal = 407;
-    await expect(send({}, { ...byName(), 'certificate-authority': 'sibling.crt' })).rejects.toThrow(
-      /through the proxy .* 407; without the proxy: self-signed/,
-    );
+    await expect(send({}, byName())).rejects.toThrow(/through the proxy .* 403$/);
     process.env.HTTPS_PROXY = 'socks5://127.0.0.1:1';
-    await expect(send({}, { ...byName(), 'certificate-authority': 'sibling.crt' })).rejects.toThrow(
-      /HTTPS_PROXY is a socks5:.* without the proxy: self-signed/,
-    );
+    await expect(send({}, byName())).rejects.toThrow('HTTPS_PROXY is a socks5:// URL');
+    process.env.NO_PROXY = 'api.test';
+    expect(await send({ token: 't' }, byName())).toEqual({ authorization: ['Bearer t'] });
   });
 
   it('in proxy-url takes precedence, and is used for loopback and for plain HTTP', async () => {
