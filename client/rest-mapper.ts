@@ -1,20 +1,13 @@
 // Maps resource names and kinds to API resources through discovery, and builds their URL paths.
 import { ServerError, type ApiClient } from './api-client.js';
+import { findResource, hasFullName, type ServedResource } from './resource-names.js';
 import { SharedTask } from './shared-task.js';
+import { deduplicate } from '../runtime/deduplicate.js';
 import { UsageError } from '../runtime/flag-parser.js';
 import { didYouMean } from '../runtime/suggest.js';
 import { parseApiVersion } from '../apiserver/apimachinery/kube-object.js';
 
-export interface ServedResource {
-  readonly groupVersion: string;
-  readonly plural: string;
-  readonly singular: string;
-  readonly kind: string;
-  readonly shortNames: readonly string[];
-  readonly categories: readonly string[];
-  readonly verbs: readonly string[];
-  readonly namespaced: boolean;
-}
+export type { ServedResource };
 
 interface ResourceList {
   readonly groupVersion: string;
@@ -73,52 +66,75 @@ export class RestMapper {
   readonly #lists = new Map<string, readonly ServedResource[]>();
   readonly #requests = new Map<string, SharedTask<readonly ServedResource[]>>();
 
-  constructor(client: ApiClient) {
+  readonly #onWarning: ((text: string) => void) | undefined;
+  /** The group versions whose extension server did not answer the API server. */
+  readonly #stale = new Set<string>();
+  #available: Promise<readonly ServedResource[]> | undefined;
+
+  /** @param onWarning Is told if a short name is ambiguous. */
+  constructor(client: ApiClient, onWarning?: (text: string) => void) {
     this.#client = client;
+    this.#onWarning = onWarning && deduplicate(onWarning);
   }
 
-  /**
-   * Resolves `pods`, `po`, `Pod`, `deployments.apps` or `deployments.v1.apps`. The core group is
-   * searched first.
-   */
+  /** Resolves `pods`, `po`, `Pod`, `deployments.apps` or `deployments.v1.apps`. */
   async resolveName(word: string): Promise<ServedResource> {
     if (word.includes(',')) throw new UsageError(`one resource type at a time, not ${word}`);
-    const [name = '', ...qualifier] = word.toLowerCase().split('.');
-    const known: string[] = [];
+    const core = await this.#findInCore(word);
+    if (core !== undefined) return core;
+    const found = findResource(word, await this.#listAvailable(), this.#onWarning);
+    if (found !== undefined) return found;
+
     const failures: string[] = [];
-    for await (const resource of this.#discover(qualifier.join('.'), failures)) {
-      if (isNamed(resource, name)) return resource;
-      known.push(resource.plural);
-    }
+    const [name = '', ...qualifier] = word.toLowerCase().split('.');
+    const candidates: ServedResource[] = [];
+    for await (const resource of this.#discover(qualifier.join('.'), failures))
+      candidates.push(resource);
+    const recovered = findResource(word, candidates);
+    if (recovered !== undefined) return recovered;
     const advice =
       failures.length > 0
         ? `; discovery failed for ${failures.join(', ')}`
-        : didYouMean(name, known);
+        : didYouMean(
+            name,
+            candidates.map(({ plural }) => plural),
+          );
     throw new UsageError(`the server has no resource type ${JSON.stringify(word)}${advice}`);
   }
 
-  /** Like `resolveName`, but also expands a category such as `all`. */
+  /** Like `resolveName`, but also expands a category such as `all`. As in kubectl, that comes first. */
   async resolveNameOrCategory(word: string): Promise<readonly ServedResource[]> {
-    try {
-      return [await this.resolveName(word)];
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      const { resources } = await this.listPreferred();
-      const members = resources.filter(({ categories }) => categories.includes(word));
-      if (members.length === 0) throw error;
-      return members;
-    }
+    const core = await this.#findInCore(word);
+    if (core !== undefined) return [core];
+    const resources = await this.#listAvailable();
+    const members = bestVersions(resources.filter(({ categories }) => categories.includes(word)));
+    return members.length > 0 ? members : [await this.resolveName(word)];
+  }
+
+  /** No other group can take precedence over these names, so they need no further discovery. */
+  async #findInCore(word: string): Promise<ServedResource | undefined> {
+    return (await this.#list('v1')).find((resource) => hasFullName(resource, word.toLowerCase()));
+  }
+
+  /** Like kubectl, it skips the stale versions, because a request for one can take until its timeout. */
+  #listAvailable(): Promise<readonly ServedResource[]> {
+    const list = async (): Promise<readonly ServedResource[]> => {
+      const resources = [...(await this.#list('v1'))];
+      for (const groupVersion of await this.#listGroupVersions(aggregatedOrPlain))
+        if (!this.#stale.has(groupVersion))
+          resources.push(...(await this.#listOrSkip(groupVersion, [])));
+      return resources;
+    };
+    return (this.#available ??= list());
   }
 
   /** Lists each resource once, in the best version that has it, and the versions that failed. */
   async listPreferred(): Promise<{ resources: ServedResource[]; failures: string[] }> {
-    const byName = new Map<string, ServedResource>();
+    const resources: ServedResource[] = [];
     const failures: string[] = [];
-    for await (const resource of this.#discover('', failures, aggregatedOrPlain)) {
-      const key = formatObjectName(resource, '');
-      if (!byName.has(key)) byName.set(key, resource);
-    }
-    return { resources: [...byName.values()], failures };
+    for await (const resource of this.#discover('', failures, aggregatedOrPlain))
+      resources.push(resource);
+    return { resources: bestVersions(resources), failures };
   }
 
   /** Unlike `resolveKind`, it looks for an unknown kind on each call, so that a new CRD is found. */
@@ -164,6 +180,7 @@ export class RestMapper {
   /** Drops the cached discovery document of a group version, so that new CRDs are found. */
   invalidate(apiVersion: string): void {
     this.#lists.delete(apiVersion);
+    this.#available = undefined;
   }
 
   /**
@@ -181,12 +198,16 @@ export class RestMapper {
     for (const groupVersion of await this.#listGroupVersions(accept)) {
       const { group, version } = parseApiVersion(groupVersion);
       if (!['', group, `${version}.${group}`].includes(qualifier)) continue;
-      yield* await this.#list(groupVersion).catch((error: unknown) => {
-        if (!(error instanceof ServerError)) throw error;
-        failures.push(`${groupVersion} (${error.message})`);
-        return [];
-      });
+      yield* await this.#listOrSkip(groupVersion, failures);
     }
+  }
+
+  #listOrSkip(groupVersion: string, failures: string[]): Promise<readonly ServedResource[]> {
+    return this.#list(groupVersion).catch((error: unknown) => {
+      if (!(error instanceof ServerError)) throw error;
+      failures.push(`${groupVersion} (${error.message})`);
+      return [];
+    });
   }
 
   /** An aggregated response also has the resources, which saves a request for each version. */
@@ -203,7 +224,8 @@ export class RestMapper {
         const groupVersion = `${metadata.name}/${version}`;
         groupVersions.add(groupVersion);
         // A stale version is requested by itself, which tells why it is unavailable.
-        if (freshness !== 'Stale' && !this.#lists.has(groupVersion))
+        if (freshness === 'Stale') this.#stale.add(groupVersion);
+        else if (!this.#lists.has(groupVersion))
           this.#lists.set(
             groupVersion,
             resources.flatMap((it) => fromAggregated(it, groupVersion)),
@@ -282,11 +304,15 @@ function fromAggregated(entry: AggregatedResource, groupVersion: string): Served
   ];
 }
 
-const isNamed = (resource: ServedResource, name: string): boolean =>
-  resource.plural === name ||
-  resource.singular === name ||
-  resource.kind.toLowerCase() === name ||
-  resource.shortNames.includes(name);
+/** Keeps the first version of each resource. */
+function bestVersions(resources: readonly ServedResource[]): ServedResource[] {
+  const byName = new Map<string, ServedResource>();
+  for (const resource of resources) {
+    const key = formatObjectName(resource, '');
+    if (!byName.has(key)) byName.set(key, resource);
+  }
+  return [...byName.values()];
+}
 
 export const groupVersionPath = (groupVersion: string): string =>
   groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;

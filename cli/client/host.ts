@@ -9,6 +9,7 @@ import {
 } from '../../client/api-client.js';
 import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.js';
 import type { ManifestInputs } from '../../client/manifests/manifests.js';
+import { RestMapper } from '../../client/rest-mapper.js';
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -103,6 +104,12 @@ export async function connect(
 ): Promise<ApiClient> {
   return createClient(host, await host.kubeconfigs.read(flags.kubeconfig, flags), flags);
 }
+
+/** Returns a mapper for the resource types that the user has typed. */
+export const createMapper = (host: ClientHost, client: ApiClient): RestMapper =>
+  new RestMapper(client, (text) => {
+    reportWarning(host, text);
+  });
 
 /** Prints an error, prefixed with the position of the manifest that caused it. */
 export function reportError(host: ClientHost, error: unknown, source?: string): void {

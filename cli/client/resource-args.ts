@@ -4,11 +4,11 @@ import type { ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.js';
 import {
   checkName,
-  RestMapper,
+  type RestMapper,
   splitResourceAndName,
   type ServedResource,
 } from '../../client/rest-mapper.js';
-import { connect, type ClientHost } from './host.js';
+import { connect, createMapper, type ClientHost } from './host.js';
 
 export interface ResourceArgs {
   readonly client: ApiClient;
@@ -27,6 +27,41 @@ export function checkNamedObject(
     throw new UsageError('a resource cannot be retrieved by name across all namespaces');
 }
 
+/** One resource type of a command line, and the name of an object if it has one. */
+export interface TypeArgument {
+  readonly type: string;
+  readonly name: string | undefined;
+  /** As in kubectl, a type is no category in `TYPE/NAME` or in `TYPE,TYPE NAME`. */
+  readonly mayBeCategory: boolean;
+}
+
+/** Parses `TYPE[,TYPE...] [NAME...]` or `TYPE/NAME...`. */
+export function parseTypeArguments(words: readonly string[]): TypeArgument[] {
+  const [first = '', ...names] = words;
+  if (first.includes('/'))
+    return words
+      .map(splitResourceAndName)
+      .map(([type, name]) => ({ type, name, mayBeCategory: false }));
+  for (const name of names) checkName(name);
+  const types = [...new Set(first.split(','))];
+  if (names.length === 0)
+    return types.map((type) => ({ type, name: undefined, mayBeCategory: true }));
+  return types.flatMap((type) =>
+    names.map((name) => ({ type, name, mayBeCategory: types.length === 1 })),
+  );
+}
+
+export async function resolveTypeArgument(
+  mapper: RestMapper,
+  { type, name, mayBeCategory }: TypeArgument,
+): Promise<readonly ServedResource[]> {
+  if (!mayBeCategory) return [await mapper.resolveName(type)];
+  const resources = await mapper.resolveNameOrCategory(type);
+  if (name !== undefined && resources.length > 1)
+    throw new UsageError(`${type} is a category of several resources; specify RESOURCE/${name}`);
+  return resources;
+}
+
 export async function parseResourceArgs(
   command: ClientCommand,
   argv: readonly string[],
@@ -41,7 +76,7 @@ export async function parseResourceArgs(
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   if (name !== undefined) checkName(name);
   const client = await connect(host, flags);
-  const resource = await new RestMapper(client).resolveName(resourceName);
+  const resource = await createMapper(host, client).resolveName(resourceName);
   const namespace =
     flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
   return { client, resource, name, namespace, flags };

@@ -3,19 +3,18 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { ApiClient } from '../../client/api-client.js';
 import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
-import {
-  checkName,
-  resourcePath,
-  RestMapper,
-  splitResourceAndName,
-  type ServedResource,
-} from '../../client/rest-mapper.js';
+import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { flagNameOf } from '../kubectl-names.js';
 import { selectorQuery, splitShorthands, type ClientArguments } from './flags.js';
-import { reportError, type ClientHost } from './host.js';
+import { createMapper, reportError, type ClientHost } from './host.js';
 import { KubectlOnlyError } from './kubectl-advice.js';
-import { checkNamedObject } from './resource-args.js';
+import {
+  checkNamedObject,
+  parseTypeArguments,
+  resolveTypeArgument,
+  type TypeArgument,
+} from './resource-args.js';
 
 type FlagName =
   | 'namespace'
@@ -88,42 +87,38 @@ export async function createPlanner(
   const { flags, positionals } = args;
   if (isSelection(flags)) {
     const words = parseSelectedResources(verb, args, argv);
-    return (client) => planSelection(client, words, flags);
+    return (client) => planSelection(client, createMapper(host, client), words, flags);
   }
   if (flags.filename === undefined) {
     const names = parseNames(verb, positionals);
-    return (client) => planNames(client, names, flags);
+    return (client) => planNames(client, createMapper(host, client), names, flags);
   }
   if (positionals.length > 0) throw new UsageError('specify either resource names or -f, not both');
   const manifests = await loadNamedManifests(flags, host);
   return (client) => planManifests(client, manifests, flags, host);
 }
 
-type ResourceAndName = readonly [resource: string, name: string];
-
-/** Parses `RESOURCE NAME...` or `RESOURCE/NAME...`. */
-function parseNames(verb: string, words: readonly string[]): ResourceAndName[] {
-  const [first = '', ...names] = words;
-  if (first.includes('/')) return words.map(splitResourceAndName);
-  if (names.length === 0)
+function parseNames(verb: string, words: readonly string[]): TypeArgument[] {
+  const parsed = parseTypeArguments(words);
+  if (parsed.some(({ name }) => name === undefined))
     throw new UsageError(
       `specify what to ${verb}: RESOURCE NAME, ${['patch', 'expose'].includes(verb) ? '' : 'RESOURCE -l LABELS, '}or -f FILE`,
     );
-  for (const name of names) checkName(name);
-  return names.map((name) => [first, name]);
+  return parsed;
 }
 
 async function planNames(
   client: ApiClient,
-  names: readonly ResourceAndName[],
+  resources: RestMapper,
+  names: readonly TypeArgument[],
   flags: Flags,
 ): Promise<Plan> {
-  const resources = new RestMapper(client);
   const targets: Target[] = [];
-  for (const [word, name] of names) {
-    const resource = await resources.resolveName(word);
-    checkNamedObject(resource, flags);
-    targets.push(targetOf(resource, flags.namespace ?? client.namespace, name));
+  for (const argument of names) {
+    for (const resource of await resolveTypeArgument(resources, argument)) {
+      checkNamedObject(resource, flags);
+      targets.push(targetOf(resource, flags.namespace ?? client.namespace, argument.name ?? ''));
+    }
   }
   return { targets, isComplete: true };
 }
@@ -156,10 +151,10 @@ function parseSelectedResources(
 
 async function planSelection(
   client: ApiClient,
+  resources: RestMapper,
   words: readonly string[],
   flags: Flags,
 ): Promise<Plan> {
-  const resources = new RestMapper(client);
   const namespace =
     flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
   const query = selectorQuery(flags).toString();

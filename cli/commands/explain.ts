@@ -72,8 +72,12 @@ async function resolveSubject(
   }
   for (let length = rest.length; length > 0; length--) {
     try {
-      const resource = await mapper.resolveName([name, ...rest.slice(0, length)].join('.'));
-      return { resource, path: rest.slice(length) };
+      const qualifier = rest.slice(0, length).join('.');
+      const resource = await mapper.resolveName(`${name}.${qualifier}`);
+      // The start of a group does not count, or `secrets.data` could mean `secrets.database.io`.
+      const { group, version } = parseApiVersion(resource.groupVersion);
+      if ([group, `${version}.${group}`].includes(qualifier.toLowerCase()))
+        return { resource, path: rest.slice(length) };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
     }

@@ -3,20 +3,19 @@ import { withoutManagedFields } from '../../apiserver/apimachinery/without-manag
 import { UsageError } from '../../runtime/flag-parser.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { connect, reportError, watchLines, type ClientHost } from '../client/host.js';
+import { connect, createMapper, reportError, watchLines, type ClientHost } from '../client/host.js';
 import { withMissingNamespace } from '../client/missing-namespace.js';
 import { formatDocument, formatValue } from './inspect-format.js';
 import { itemsOf } from '../../client/list-items.js';
-import {
-  checkName,
-  resourcePath,
-  RestMapper,
-  formatObjectName,
-  splitResourceAndName,
-  type ServedResource,
-} from '../../client/rest-mapper.js';
+import { resourcePath, formatObjectName, type ServedResource } from '../../client/rest-mapper.js';
 import { TablePrinter, type Table } from '../output/table.js';
-import { checkNamedObject, parseResourceArgs, type ResourceArgs } from '../client/resource-args.js';
+import {
+  checkNamedObject,
+  parseTypeArguments,
+  resolveTypeArgument,
+  parseResourceArgs,
+  type ResourceArgs,
+} from '../client/resource-args.js';
 import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.js';
 import {
   compileFlag,
@@ -66,7 +65,7 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
   if (flags['output-watch-events'] === true)
     throw new UsageError('--output-watch-events needs --watch');
   const plan =
-    flags.filename === undefined ? planNames(args) : await planManifests(args, argv, host);
+    flags.filename === undefined ? planNames(args, host) : await planManifests(args, argv, host);
   const client = await connect(host, flags);
   try {
     const { targets, isComplete } = await plan(client);
@@ -80,17 +79,19 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
 /** Resolves arguments that have been checked to what the server has. */
 type GetPlanner = (client: ApiClient) => Promise<{ targets: ResourceArgs[]; isComplete: boolean }>;
 
-function planNames({ flags, positionals }: ClientArguments): GetPlanner {
-  const requested = parseTargets(positionals);
-  if (selectorQuery(flags).size > 0 && requested.some(([, name]) => name !== undefined))
+function planNames({ flags, positionals }: ClientArguments, host: ClientHost): GetPlanner {
+  if (!positionals[0]) throw new UsageError('specify the resource to get: RESOURCE [NAME]');
+  const requested = parseTypeArguments(positionals);
+  if (selectorQuery(flags).size > 0 && requested.some(({ name }) => name !== undefined))
     throw new UsageError('specify either resource names or a selector, not both');
   return async (client) => {
-    const resources = new RestMapper(client);
+    const resources = createMapper(host, client);
     const namespace =
       flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
     const targets: ResourceArgs[] = [];
-    for (const [word, name] of requested) {
-      for (const resource of await resources.resolveNameOrCategory(word)) {
+    for (const argument of requested) {
+      const { name } = argument;
+      for (const resource of await resolveTypeArgument(resources, argument)) {
         if (name !== undefined) checkNamedObject(resource, flags);
         targets.push({ client, resource, name, namespace, flags });
       }
@@ -136,17 +137,6 @@ async function getRaw(
   } finally {
     client.close();
   }
-}
-
-/** Parses `RESOURCE[,RESOURCE...] [NAME...]` or `RESOURCE/NAME...`. */
-function parseTargets(words: readonly string[]): [resource: string, name?: string][] {
-  const [first = '', ...names] = words;
-  if (first === '') throw new UsageError('specify the resource to get: RESOURCE [NAME]');
-  if (first.includes('/')) return words.map(splitResourceAndName);
-  for (const name of names) checkName(name);
-  const resources = first.split(',');
-  if (names.length === 0) return resources.map((resource) => [resource]);
-  return resources.flatMap((resource) => names.map((name): [string, string] => [resource, name]));
 }
 
 export async function watch(argv: readonly string[], host: ClientHost): Promise<number> {

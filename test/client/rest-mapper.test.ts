@@ -67,3 +67,21 @@ it('listPreferred reports a stale version, and omits a resource that has only su
     failures: ['metrics.test/v1 (down)'],
   });
 });
+
+it('resolveName requests a stale version only if no other has the name', async () => {
+  const resources = [{ name: 'pods', singularName: 'pod', kind: 'Pod', shortNames: ['po'] }];
+  const items = [
+    { metadata: { name: 'metrics.test' }, versions: [{ version: 'v1', freshness: 'Stale' }] },
+  ];
+  const documents = { '/api/v1': { resources }, '/apis': { items } };
+  const paths: string[] = [];
+  const mapper = new RestMapper({
+    async json({ path }) {
+      paths.push(path);
+      return documents[path] ?? Promise.reject(new ServerError(503, 'down'));
+    },
+  });
+  expect(await mapper.resolveName('po')).toMatchObject({ plural: 'pods' });
+  expect(paths).toEqual(['/api/v1', '/apis']);
+  await expect(mapper.resolveName('meters')).rejects.toThrow('failed for metrics.test/v1 (down)');
+});
