@@ -100,7 +100,7 @@ export const commandHelp = {
   },
   delete: {
     examples: [
-      ['Delete an object, and wait until it is gone.', 'frontdesk delete pod my-pod --wait'],
+      ['Delete an object, and wait until it is gone.', 'frontdesk delete pod my-pod'],
       ['Delete the objects of a manifest.', 'frontdesk delete -f manifests/examples/web.yaml'],
     ],
   },

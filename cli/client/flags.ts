@@ -138,12 +138,12 @@ export const clientFlags = {
   'ignore-not-found': switchFlag('Do not treat an object that does not exist as an error.'),
   wait: {
     ...switchFlag('Wait until the objects are gone, which includes waiting for their finalizers.'),
-    default: undefined,
+    default: 'true',
   },
   timeout: {
     value: 'DURATION',
     default: undefined,
-    help: 'Fail if the objects are not gone after this time, such as 30s. Implies --wait. 0 sets no limit.',
+    help: 'Fail if the objects are not gone after this time, such as 30s. 0 sets no limit.',
     parse: durationIn(0, maxTimeoutMs),
   },
   'server-side': {

@@ -25,8 +25,8 @@ const propagationPolicies = {
 const forceWarning =
   'Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.';
 
-/** kubectl waits by default, so its users expect --timeout alone to wait. */
-const shouldWait = (flags: Flags): boolean => flags.wait ?? flags.timeout !== undefined;
+/** A deletion that takes longer than this gets a note, so that the command does not seem to hang. */
+const quietWaitMs = 3000;
 
 /** As in kubectl, only --force deletes at once. Undefined leaves the choice to the server. */
 function gracePeriodOf({ force, 'grace-period': seconds = -1 }: Flags): number | undefined {
@@ -58,12 +58,7 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
     let exitCode = isComplete ? 0 : 1;
     const deleted: [Target, Deletion][] = [];
     if (targets.length === 0 && flags.filename === undefined) host.stdout('No resources found\n');
-    const ignoresNamespace = targets.some(({ resource }) => !resource.namespaced);
-    if (isSelection(flags) && flags.namespace !== undefined && ignoresNamespace)
-      reportWarning(
-        host,
-        'deleting cluster-scoped resources, not scoped to the provided namespace',
-      );
+    checkClusterScoped(targets, flags, host);
     // Manifests are deleted in the reverse of the apply order, with Namespaces and CRDs last.
     for (const target of flags.filename === undefined ? targets : targets.toReversed()) {
       try {
@@ -75,7 +70,7 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
         exitCode = 1;
       }
     }
-    if (!shouldWait(flags) || flags['dry-run'] !== 'none') return exitCode;
+    if (flags.wait === false || flags['dry-run'] !== 'none') return exitCode;
     return Math.max(exitCode, await waitForAll(client, deleted, flags, host));
   } finally {
     client.close();
@@ -91,13 +86,48 @@ async function waitForAll(
 ): Promise<number> {
   const deadline = deadlineAfter(timeoutMs === 0 ? Infinity : timeoutMs);
   let exitCode = 0;
-  for (const [{ path, resource, name }, deletion] of deleted) {
-    if ((await waitUntilGone(client, path, deletion, deadline)) === 'gone') continue;
-    const problem = `timed out waiting for the condition on ${resource.plural}/${name}`;
+  for (const [target, deletion] of deleted) {
+    if ((await waitForOne(client, target, deletion, deadline, host)) !== 'timed-out') continue;
+    const problem = `timed out waiting for the condition on ${target.resource.plural}/${target.name}`;
     reportError(host, new Error(problem));
     exitCode = 1;
   }
   return exitCode;
+}
+
+async function waitForOne(
+  client: ApiClient,
+  { path, resource, name }: Target,
+  deletion: Deletion,
+  deadline: AbortSignal,
+  host: ClientHost,
+): Promise<'gone' | 'timed-out' | 'unreadable'> {
+  const label = formatObjectName(resource, name);
+  const { finalizers } = deletion;
+  const cause = finalizers.length === 0 ? '' : ` (finalizers: ${finalizers.join(', ')})`;
+  const note = `Note: waiting until ${label} is gone${cause}. The deletion goes on if you interrupt this, and --wait=false skips the wait.\n`;
+  const timer = setTimeout(host.stderr, quietWaitMs, note);
+  try {
+    return await waitUntilGone(client, path, deletion, deadline);
+  } catch (error) {
+    // As in kubectl, the permission to delete is enough for success.
+    if (!(error instanceof ServerError && [403, 405].includes(error.code))) throw error;
+    reportWarning(host, `cannot wait until ${label} is gone: ${error.message}`);
+    return 'unreadable';
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** kubectl only warns, and `delete pv,pvc --all -n dev` then deletes the volumes of every namespace. */
+function checkClusterScoped(targets: readonly Target[], flags: Flags, host: ClientHost): void {
+  const plural = targets.find(({ resource }) => !resource.namespaced)?.resource.plural;
+  if (plural === undefined || flags.namespace === undefined || !isSelection(flags)) return;
+  if (flags.all === true)
+    throw new UsageError(
+      `${plural} are cluster-scoped, so --namespace does not limit --all; to delete all of them, leave --namespace out`,
+    );
+  reportWarning(host, 'deleting cluster-scoped resources, not scoped to the provided namespace');
 }
 
 async function deleteTarget(
@@ -120,6 +150,6 @@ async function deleteTarget(
   const label = formatObjectName(target.resource, target.name);
   const result = `${force ? 'force deleted' : 'deleted'}${dryRunSuffixes[dryRun]}`;
   host.stdout(flags.output === 'name' ? `${label}\n` : `${label} ${result}\n`);
-  if (!shouldWait(flags)) warnOfFinalizers(label, deletion, onWarning);
+  if (flags.wait === false) warnOfFinalizers(label, deletion, onWarning);
   return deletion;
 }

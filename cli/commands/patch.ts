@@ -1,5 +1,5 @@
 // frontdesk patch and scale.
-import { getOptionalInt } from '../../apiserver/apimachinery/field-accessors.js';
+import { getObject, getOptionalInt } from '../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
@@ -67,10 +67,11 @@ export async function scale(argv: readonly string[], host: ClientHost): Promise<
     };
     await writer.endpoint(client, `${path}/scale`).patch('merge', change);
     // -o prints the scaled object, and not its Scale.
-    writer.print(
-      resource,
-      output === undefined ? current : await readObject(client, path),
-      'scaled',
-    );
+    const object = output === undefined ? current : await readObject(client, path);
+    // A dry run has not stored the new count.
+    const spec = getObject(object, 'spec');
+    if (spec?.['replicas'] === count && args.flags['dry-run'] !== 'none')
+      spec['replicas'] = replicas;
+    writer.print(resource, object, 'scaled');
   });
 }

@@ -43,11 +43,15 @@ export async function wait(argv: readonly string[], host: ClientHost): Promise<n
   const waitFor = async (target: Target, client: ApiClient): Promise<void> => {
     const { resource, name, path } = target;
     // This reports a name that does not exist, which would otherwise only time out.
-    if (condition.type === 'state') await readObject(client, path);
+    let last = condition.type === 'state' ? await readObject(client, path) : undefined;
+    let isDeleted = false;
     let first: KubeObject | undefined;
     const states = followTarget(host, client, target, deadline);
     for await (const object of withControllersNote(host, states)) {
       first ??= object;
+      last = object ?? last;
+      isDeleted = condition.type === 'state' && object === undefined;
+      if (isDeleted && !mayBeRecreated(last)) break;
       if (!isMet(condition, object, first)) continue;
       const { groupVersion: apiVersion, kind } = resource;
       // As in kubectl, a name that never existed gets no line.
@@ -55,12 +59,18 @@ export async function wait(argv: readonly string[], host: ClientHost): Promise<n
         writer.print(resource, object ?? { apiVersion, kind, metadata: { name } }, 'condition met');
       return;
     }
+    if (isDeleted)
+      throw new Error(`${resource.plural}/${name} was deleted before it met the condition`);
     const problem =
       timeoutMs === 0 ? 'condition not met for' : 'timed out waiting for the condition on';
     throw new Error(`${problem} ${resource.plural}/${name}`);
   };
   return writer.forEachTarget(planFor(condition, plan, deadline), waitFor);
 }
+
+/** A controller can create an object again under the same name, as a StatefulSet does with a Pod. */
+const mayBeRecreated = (object: KubeObject | undefined): boolean =>
+  object?.metadata.ownerReferences?.some(({ controller }) => controller === true) === true;
 
 /** @param first The first state in which the object existed. */
 function isMet(

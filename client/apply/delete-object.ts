@@ -3,7 +3,9 @@ import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
 import { ServerError, type ApiClient } from '../api-client.js';
 import type { WriteOptions } from '../object-endpoint.js';
 
-const waitIntervalMs = 100;
+/** The pause between two reads doubles, because a finalizer can keep an object for hours. */
+const minPauseMs = 50;
+const maxPauseMs = 1000;
 
 /** The control plane removes these finalizers itself, once it has dealt with the dependents. */
 const cascadeFinalizers = [
@@ -79,11 +81,11 @@ export async function waitUntilGone(
   deadline?: AbortSignal,
 ): Promise<'gone' | 'timed-out'> {
   try {
-    for (;;) {
+    for (let pauseMs = minPauseMs; ; pauseMs = Math.min(2 * pauseMs, maxPauseMs)) {
       const { metadata } = asResponse(await client.json({ path }));
       if (uid !== undefined && metadata?.uid !== uid) return 'gone';
       if (deadline?.aborted === true) return 'timed-out';
-      await client.pause(waitIntervalMs);
+      await client.pause(pauseMs);
     }
   } catch (error) {
     if (!(error instanceof ServerError && error.code === 404)) throw error;

@@ -534,7 +534,7 @@ it('delete, apply and --prune say that a finalizer keeps an object', async () =>
     'Warning: configmap/held still exists until its finalizer is removed: example.com/hold\n';
   await apply([held]);
   expect((await run('delete', [held], '--dry-run=server')).stderr).toBe('');
-  expect(await run('delete', [held])).toEqual({
+  expect(await run('delete', [held], '--wait=false')).toEqual({
     code: 0,
     stdout: 'configmap/held deleted\n',
     stderr: warning,

@@ -3,7 +3,7 @@ import { ApiClient } from '../../../client/api-client.js';
 import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 import { configMap } from '../../support/objects/objects.js';
-import { openClient } from '../../../client/transport/http-transport.js';
+import { onTestFinished } from '../../support/cleanup.js';
 
 const cli = useCli({ objects: [configMap('a'), configMap('b')] });
 const remaining = async (): Promise<string[]> =>
@@ -93,34 +93,68 @@ it('delete with a selector deletes only the objects that match', async () => {
   expect(await remaining()).toEqual(['b']);
 });
 
-it('delete waits for finalizers only with --wait', async () => {
-  const held = (finalizers: string[]) => ({
-    ...configMap('c'),
-    metadata: { name: 'c', finalizers },
-  });
-  await cli.apply(held(['example.com/hold']));
-  expect((await cli.run('delete', 'cm', 'c')).code).toBe(0);
-  expect((await cli.run('delete', 'cm', 'c', '--wait', '--dry-run=server')).code).toBe(0);
-  const client = await openClient(cli.kubeconfigPath());
+const held = { ...configMap('c'), metadata: { name: 'c', finalizers: ['example.com/hold'] } };
+
+/** Starts to delete `held`, and resolves when the command has found that it still exists. */
+async function startWaiting() {
+  await cli.client().create(held);
   const reads = jest.spyOn(ApiClient.prototype, 'json');
-  const path = '/api/v1/namespaces/default/configmaps/c';
-  const waiting = cli.run('delete', 'cm', 'c', '--wait');
-  await until(() => reads.mock.calls.filter(([request]) => request.path === path).length > 1);
-  const body = '{"metadata":{"finalizers":null}}';
-  await client.send({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body });
-  client.close();
-  reads.mockRestore();
-  expect(await waiting).toEqual({ code: 0, stdout: 'configmap/c deleted\n', stderr: '' });
+  onTestFinished(() => reads.mockRestore());
+  const result = cli.run('delete', 'cm', 'c');
+  await until(() => reads.mock.calls.filter(([{ path }]) => path.endsWith('/c')).length > 1);
+  return { result };
+}
+
+it('delete waits until the finalizers are removed', async () => {
+  const { result } = await startWaiting();
+  await cli.client().patch(held, { metadata: { finalizers: null } });
+  expect(await result).toEqual({ code: 0, stdout: 'configmap/c deleted\n', stderr: '' });
   expect(await remaining()).toEqual(['a', 'b']);
 });
 
-it('delete --all warns that -n does not limit a cluster-scoped resource', async () => {
-  const deleteAll = (resource: string) =>
-    cli.run('delete', resource, '--all', '-n', 'default', '--dry-run=client');
-  expect((await deleteAll('cm,clusterroles')).stderr).toBe(
+it('delete does not wait for a new object with the same name', async () => {
+  const { result } = await startWaiting();
+  await cli.client().patch(held, { metadata: { finalizers: null } });
+  await cli.client().create(held);
+  expect((await result).code).toBe(0);
+  expect(await remaining()).toEqual(['a', 'b', 'c']);
+});
+
+it.each(['--wait=false', '--dry-run=server', '--dry-run=client'])(
+  'delete %s does not wait',
+  async (flag) => {
+    await cli.client().create(held);
+    expect((await cli.run('delete', 'cm', 'c', flag)).code).toBe(0);
+    expect(await remaining()).toEqual(['a', 'b', 'c']);
+  },
+);
+
+it('delete succeeds for a user who may not read the object, and says that it did not wait', async () => {
+  const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'deleter' } };
+  const rules = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['delete'] }];
+  const roleRef = { kind: 'Role', name: 'deleter' };
+  const subjects = [{ kind: 'User', name: 'bob' }];
+  await cli.client().create({ ...rbac, kind: 'Role', rules });
+  await cli.client().create({ ...rbac, kind: 'RoleBinding', roleRef, subjects });
+  await cli.client().create(held);
+  expect(await cli.run('delete', 'cm', 'c', '--as=bob')).toEqual({
+    code: 0,
+    stdout: 'configmap/c deleted\n',
+    stderr: expect.stringMatching(/^Warning: cannot wait until configmap\/c is gone: .*Forbidden/),
+  });
+});
+
+it('delete with -n refuses --all for a cluster-scoped resource, and warns of a selector', async () => {
+  expect(await cli.run('delete', 'cm,clusterroles', '--all', '-n', 'default')).toEqual({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining('clusterroles are cluster-scoped'),
+  });
+  expect(await remaining()).toEqual(['a', 'b']);
+  const selector = '--field-selector=metadata.name=view';
+  expect((await cli.run('delete', 'clusterroles', selector, '-n', 'default')).stderr).toBe(
     'Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n',
   );
-  expect((await deleteAll('cm')).stderr).toBe('');
 });
 
 it('delete -o name prints only the names', async () => {
@@ -140,7 +174,7 @@ it.each(['--force', '--force --grace-period=0', '--grace-period 0 --force'])(
   'delete %s removes a Pod that is in its grace period',
   async (flags) => {
     await cli.apply(scheduledPod);
-    await cli.run('delete', 'pod', 'web');
+    await cli.run('delete', 'pod', 'web', '--wait=false');
     expect(await cli.run('delete', 'pod', 'web', ...flags.split(' '))).toEqual({
       code: 0,
       stdout: 'pod/web force deleted\n',
@@ -154,7 +188,7 @@ it('delete --grace-period shortens the grace period, but to 0 only with --force'
   await cli.apply(scheduledPod);
   const periods = [];
   for (const seconds of [-1, 5, 0]) {
-    await cli.run('delete', 'pod', 'web', `--grace-period=${seconds}`);
+    await cli.run('delete', 'pod', 'web', `--grace-period=${seconds}`, '--wait=false');
     const path = '-o=jsonpath={.metadata.deletionGracePeriodSeconds}';
     periods.push((await cli.run('get', 'pod', 'web', path)).stdout);
   }

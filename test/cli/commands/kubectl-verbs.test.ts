@@ -38,6 +38,13 @@ it(
   timeoutMs,
 );
 
+it.each(['client', 'server'])('scale --dry-run=%s -o prints the new count', async (mode) => {
+  await cli.run('create', 'deploy', 'a', '--image=a');
+  const output = '-o=jsonpath={.spec.replicas}';
+  const preview = await cli.run('scale', 'deploy/a', '--replicas=3', `--dry-run=${mode}`, output);
+  expect([preview.stdout, (await cli.run('get', 'deploy/a', output)).stdout]).toEqual(['3', '1']);
+});
+
 it(
   'create deployment, run and scale do what kubectl does',
   async () => {

@@ -51,6 +51,28 @@ it.each([
   expect(await result).toEqual({ code: 0, output: `configmap/${name} condition met\n` });
 });
 
+it('wait fails at once if the object is deleted', async () => {
+  await run('create cm a');
+  const { state, result } = start('wait --for=condition=Ready cm/a --timeout=1h');
+  await until(() => state.watches === 1);
+  await run('delete cm a');
+  const output = 'frontdesk: configmaps/a was deleted before it met the condition\n';
+  expect(await result).toEqual({ code: 1, output });
+});
+
+it('wait goes on if a controller may create the object again', async () => {
+  const kind = { apiVersion: 'v1', kind: 'ConfigMap' };
+  const { metadata } = await cli.client().create({ ...kind, metadata: { name: 'owner' } });
+  const ownerReferences = [{ ...kind, name: 'owner', uid: metadata.uid, controller: true }];
+  const owned = { ...kind, metadata: { name: 'a', ownerReferences } };
+  await cli.client().create(owned);
+  const { state, result } = start('wait --for=jsonpath={.data.ready} cm/a');
+  await until(() => state.watches === 1);
+  await cli.client().delete(owned);
+  await cli.client().create({ ...owned, data: { ready: 'yes' } });
+  expect(await result).toEqual({ code: 0, output: 'configmap/a condition met\n' });
+});
+
 it('wait outlasts --request-timeout', async () => {
   const { state, result } = start('wait --for=create cm/a --request-timeout=1s');
   await until(() => state.watches === 2);
