@@ -1,12 +1,12 @@
 // Creates the client of `frontdesk/client` from a kubeconfig or from a Pod's ServiceAccount.
-import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
 import type { LocalClient, UntypedObject } from '../apiserver/apimachinery/local-client-types.js';
 import { parseKubeconfig, resolveCurrentContext } from '../apiserver/kubeconfig/kubeconfig.js';
 import { ObjectClient } from '../apiserver/object-client/object-client.js';
+import { publicClient } from '../apiserver/object-client/public-client.js';
 import { UsageError } from '../runtime/flag-parser.js';
 import { aSignal, aString, checkOptionTypes } from '../runtime/option-validation.js';
 import { systemTimer } from '../runtime/timer.js';
-import { ApiClient } from './api-client.js';
+import { ApiClient, kubectlMaxRetries } from './api-client.js';
 import { HttpBackend } from './http-backend.js';
 import { HttpTransport } from './transport/http-transport.js';
 import {
@@ -33,7 +33,7 @@ export interface ConnectOptions {
   readonly fieldManager?: string | undefined;
   /**
    * How often a request is repeated after a 429 or 5xx with `Retry-After`, or a read after a lost
-   * connection. Default: 0. client-go uses 10.
+   * connection. Default: 10, as in client-go.
    */
   readonly maxRetries?: number | undefined;
   /** Cancels `connect` itself, which may wait for an exec plugin. It does not affect the client. */
@@ -67,14 +67,14 @@ export async function connect(options: ConnectOptions = {}): Promise<TypedClient
   if (typeof options !== 'object')
     throw new UsageError('connect expects an options object, such as { kubeconfig }');
   checkOptionTypes(options, optionTypes);
-  const { fieldManager = 'frontdesk-client', maxRetries, signal } = options;
+  const { fieldManager = 'frontdesk-client', maxRetries = kubectlMaxRetries, signal } = options;
   const config = await findConfig(options);
   const api = new ApiClient(await HttpTransport.open(config, systemTimer, signal), {
     namespace: config.namespace,
     userAgent: encodeURI(fieldManager),
     maxRetries,
   });
-  const client: Client = bindMethods(new ObjectClient(new HttpBackend(api, fieldManager)));
+  const client: Client = publicClient(new ObjectClient(new HttpBackend(api, fieldManager)));
   return client;
 }
 

@@ -9,7 +9,7 @@ import type {
   WatchEvent,
 } from '../apiserver/apimachinery/local-client-types.js';
 import type { Call, ChangeSteps, ClientBackend } from '../apiserver/object-client/backend.js';
-import { unknownKindError, type Target } from '../apiserver/object-client/target.js';
+import { checkScope, unknownKindError, type Target } from '../apiserver/object-client/target.js';
 import { UsageError } from '../runtime/flag-parser.js';
 import { parseWatchEvent, ServerError, type ApiClient, type ApiRequest } from './api-client.js';
 import { withJitter } from './jitter.js';
@@ -46,7 +46,6 @@ const genericReasons: Readonly<Partial<Record<number, string>>> = {
 
 export class HttpBackend implements ClientBackend {
   readonly defaultNamespace: string;
-  readonly isStrictOnDeletion = true;
   readonly fieldManager: string;
   readonly #client: ApiClient;
   readonly #mapper: RestMapper;
@@ -127,6 +126,7 @@ export class HttpBackend implements ClientBackend {
     const namespace = isClusterWide ? undefined : target.namespace;
     const resource = await this.#mapper.findKind(target, signal);
     if (resource === undefined) throw unknownKindError(target);
+    checkScope(target, resource.namespaced);
     let path = resourcePath(resource, namespace, target.name);
     if (target.subresource !== undefined) path += `/${encodeURIComponent(target.subresource)}`;
     if (query.size > 0) path += `?${query.toString()}`;

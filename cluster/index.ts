@@ -20,6 +20,8 @@ import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
 import { releaseFromEnvironment } from './flags/runtime-config.js';
 import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
+import { publicClient } from '../apiserver/object-client/public-client.js';
+import { deduplicate } from '../runtime/deduplicate.js';
 import type {
   UntypedObject,
   LocalClient as ClientOf,
@@ -399,25 +401,15 @@ function checkOptions(options: unknown): void {
   if (problem !== undefined) throw new ClusterError(problem.message, { option: problem.option });
 }
 
-/** The maximum number of distinct API warnings that one cluster logs. */
-const maxDistinctWarnings = 1000;
-
-/** Wraps a callback so that it is called only once for each distinct string. */
-function deduplicate(callback: (text: string) => void): (text: string) => void {
-  const seen = new Set<string>();
-  return (text) => {
-    if (seen.has(text) || seen.size >= maxDistinctWarnings) return;
-    seen.add(text);
-    callback(text);
-  };
-}
-
 function checkUser(user: User): void {
   const input: unknown = user;
   if (typeof input !== 'object' || input === null)
     throw new ClusterError(
       `expected a user, such as { name: 'alice' }, not ${formatOptionValue(input)}`,
     );
+  const unknown = Object.keys(user).find((field) => field !== 'name' && field !== 'groups');
+  if (unknown !== undefined)
+    throw new ClusterError(`a user has a name and groups, but no "${unknown}"`);
   const problem = findInvalidOption(user, { name: aString, groups: strings });
   if (problem !== undefined) throw new ClusterError(problem.message);
   // The server treats a certificate without a common name as no certificate.
@@ -460,10 +452,12 @@ class LocalCluster implements Cluster {
   }
 
   client(name?: string, groups: readonly string[] = []): LocalClient {
-    if (name === undefined) return bindMethods(this.#server.client(admin));
-    checkUser({ name, groups });
-    const user = withImpliedGroups({ name, groups, uid: '', extra: {} });
-    return bindMethods(this.#controls.client(user));
+    // Groups without a name must not yield the administrator's client.
+    if (name === undefined && groups.length === 0) return publicClient(this.#server.client(admin));
+    const named = { name: name ?? '', groups };
+    checkUser(named);
+    const user = withImpliedGroups({ ...named, uid: '', extra: {} });
+    return publicClient(this.#controls.client(user));
   }
 
   async addUser(user: User): Promise<string> {

@@ -117,7 +117,7 @@ export interface WriteOptions extends CallOptions {
   readonly dryRun?: boolean | undefined;
   /** The field manager recorded in managedFields. Defaults to the client's name. */
   readonly fieldManager?: string | undefined;
-  /** How unknown fields are handled. Defaults to `Warn`. */
+  /** How unknown fields are handled. Defaults to `Strict`, but to `Warn` for a patch. */
   readonly fieldValidation?: 'Ignore' | 'Warn' | 'Strict' | undefined;
 }
 
@@ -174,7 +174,8 @@ export interface Subresource<Default = KubeObject> {
 
 /**
  * A Kubernetes API client that acts as one user. It never mutates or retains its arguments, and the
- * caller owns the objects it returns. A request that the server rejects fails with an ApiError. A
+ * caller owns the objects it returns. A request that the server rejects fails with an ApiError, as
+ * does a call with an unknown option or a value of the wrong type. A
  * result has the type argument's type, the type of an argument such as a `CoreV1.Pod`, or else the
  * type `Default`. The default namespace is `default`, or that of the kubeconfig's context or the Pod.
  *

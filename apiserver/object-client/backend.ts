@@ -33,8 +33,6 @@ export interface ClientBackend {
   readonly defaultNamespace: string;
   /** The field manager of a write that names none. */
   readonly fieldManager: string;
-  /** If false, `deleteCollection` only warns about an unknown option, as it did in 0.4.0. */
-  readonly isStrictOnDeletion: boolean;
   requestObject<T>(call: Call): Promise<T>;
   requestList<T>(call: Call): Promise<ObjectList<T>>;
   /** Resolves to the object if it still exists. */

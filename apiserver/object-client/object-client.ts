@@ -27,12 +27,7 @@ import type {
 import { patchMediaTypes } from '../apimachinery/patch-media-types.js';
 import type { Call, ClientBackend } from './backend.js';
 import { changedObject } from './change-callback.js';
-import { collectionTarget, nameOf, objectTarget, type Target } from './target.js';
-import {
-  rejectUnknownOptions,
-  warnAboutUnknownOptions,
-  type ClientMethod,
-} from './unknown-options.js';
+import { collectionTarget, objectTarget, type Target } from './target.js';
 
 /** The number of attempts after which `change` gives up on conflicts. */
 const maxAttempts = 100;
@@ -45,26 +40,22 @@ export class ObjectClient implements LocalClient {
   }
 
   async get<T>(ref: ObjectRef, options: GetOptions & SubresourceOptions = {}): Promise<Stored<T>> {
-    warnAboutUnknownOptions('get', options);
     return this.#backend.requestObject(toCall('get', this.#target(ref, options), options));
   }
 
   async list<T>(kind: KindRef, options: ListOptions = {}): Promise<ObjectList<T>> {
-    warnAboutUnknownOptions('list', options);
     return this.#backend.requestList(
       toCall('list', collectionTarget(kind), withSelectorsOf(kind, options)),
     );
   }
 
   async *watch<T>(kind: KindRef, options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>> {
-    warnAboutUnknownOptions('watch', options);
     yield* this.#backend.watch<T>(
       toCall('watch', collectionTarget(kind), withSelectorsOf(kind, options)),
     );
   }
 
   async create<T extends ObjectLike>(object: T, options: WriteOptions = {}): Promise<Stored<T>> {
-    warnAboutUnknownOptions('create', options);
     return this.#write('create', { ...this.#target(object), name: undefined }, object, options);
   }
 
@@ -72,7 +63,6 @@ export class ObjectClient implements LocalClient {
     object: T,
     options: WriteOptions & SubresourceOptions = {},
   ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('update', options);
     return this.#write('update', this.#target(object, options), object, options);
   }
 
@@ -81,7 +71,6 @@ export class ObjectClient implements LocalClient {
     patch: object,
     options: PatchOptions & SubresourceOptions = {},
   ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('patch', options);
     return this.#patch(this.#target(ref, options), patch, options);
   }
 
@@ -90,7 +79,6 @@ export class ObjectClient implements LocalClient {
     change: (object: Stored<T>) => unknown,
     options: ChangeOptions = {},
   ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('change', options);
     const { signal } = options;
     const target = this.#target(ref, options);
     // The scale subresource reads and writes a Scale. The others take the whole object.
@@ -116,12 +104,10 @@ export class ObjectClient implements LocalClient {
     object: T,
     options: ApplyOptions & SubresourceOptions = {},
   ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('apply', options);
     return this.#apply(this.#target(object, options), object, options);
   }
 
   async delete<T>(ref: ObjectRef, options: DeleteOptions = {}): Promise<Stored<T> | undefined> {
-    warnAboutUnknownOptions('delete', options);
     const { signal, onWarning, ...deletion } = options;
     const call = toCall('delete', this.#target(ref), { signal, onWarning }, deletionBody(deletion));
     return this.#backend.delete(call);
@@ -131,11 +117,10 @@ export class ObjectClient implements LocalClient {
     kind: KindRef,
     options: DeleteOptions & Selectors = {},
   ): Promise<ObjectList<T>> {
-    const target = collectionTarget(kind, this.#backend.defaultNamespace);
-    // Ignoring a misspelled selector or a name would delete more than the caller means.
-    const given = { ...options, name: nameOf(kind).name };
-    if (this.#backend.isStrictOnDeletion) rejectUnknownOptions('deleteCollection', given);
-    else warnAboutUnknownOptions('deleteCollection', given);
+    const target = {
+      ...collectionTarget(kind, this.#backend.defaultNamespace),
+      mustBeNamespaced: kind.namespace !== undefined,
+    };
     const { signal, onWarning, labelSelector, fieldSelector, ...deletion } = withSelectorsOf(
       kind,
       options,
@@ -146,19 +131,13 @@ export class ObjectClient implements LocalClient {
   }
 
   subresource(ref: ObjectRef, subresource: string): Subresource {
-    const target = (method: ClientMethod, options: CallOptions): Target => {
-      warnAboutUnknownOptions(method, options);
-      return this.#target(ref, { subresource });
-    };
+    const target = (): Target => this.#target(ref, { subresource });
     return {
-      get: async (options = {}) =>
-        this.#backend.requestObject(toCall('get', target('get', options), options)),
-      create: async (body, options = {}) =>
-        this.#write('create', target('create', options), body, options),
-      update: async (object, options = {}) =>
-        this.#write('update', target('update', options), object, options),
-      patch: async (patch, options = {}) => this.#patch(target('patch', options), patch, options),
-      apply: async (object, options = {}) => this.#apply(target('apply', options), object, options),
+      get: async (options = {}) => this.#backend.requestObject(toCall('get', target(), options)),
+      create: async (body, options = {}) => this.#write('create', target(), body, options),
+      update: async (object, options = {}) => this.#write('update', target(), object, options),
+      patch: async (patch, options = {}) => this.#patch(target(), patch, options),
+      apply: async (object, options = {}) => this.#apply(target(), object, options),
     };
   }
 

@@ -11,6 +11,16 @@ export interface Target {
   readonly namespace: string | undefined;
   readonly name: string | undefined;
   readonly subresource: string | undefined;
+  /** Set if ignoring the namespace would delete the objects of the whole cluster. */
+  readonly mustBeNamespaced?: boolean;
+}
+
+/** A backend calls this when it knows the scope of the kind. */
+export function checkScope({ kind, mustBeNamespaced }: Target, isNamespaced: boolean): void {
+  if (mustBeNamespaced === true && !isNamespaced)
+    throw badRequest(
+      `${kind} is cluster-scoped, so a namespace cannot limit the deletion; leave the namespace out`,
+    );
 }
 
 /** Addresses a single object, which may not have a name yet. */

@@ -25,7 +25,7 @@ import {
 import type { LockHandle } from '../storage/index.js';
 import type { Call, ChangeSteps, ClientBackend } from '../object-client/backend.js';
 import { ObjectClient } from '../object-client/object-client.js';
-import { unknownKindError, type Target } from '../object-client/target.js';
+import { checkScope, unknownKindError, type Target } from '../object-client/target.js';
 import { iterateWatch, parseStoredObject } from './local-watch.js';
 import type { ReplyEntry, RestRequest, RestReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
@@ -59,7 +59,6 @@ type WriteHints = Pick<RestRequest, 'valueBytes' | 'skipLock'>;
 
 class LocalBackend implements ClientBackend {
   readonly defaultNamespace = 'default';
-  readonly isStrictOnDeletion = false;
   readonly fieldManager: string;
   readonly #deps: RestDeps;
   readonly #resources: ResourceRegistry;
@@ -203,7 +202,9 @@ class LocalBackend implements ClientBackend {
     const { group, version } = parseApiVersion(target.apiVersion);
     const resource = this.#resources.findKind(group, version, target.kind);
     if (resource === undefined) throw unknownKindError(target);
-    return { resource, namespace: resource.scope === 'Namespaced' ? target.namespace : undefined };
+    const isNamespaced = resource.scope === 'Namespaced';
+    checkScope(target, isNamespaced);
+    return { resource, namespace: isNamespaced ? target.namespace : undefined };
   }
 }
 

@@ -2,7 +2,12 @@
 import { formatTime } from '../../apiserver/apimachinery/time.js';
 import { systemClock } from '../../runtime/clock.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
+import {
+  aString,
+  checkOptionTypes,
+  formatOptionValue,
+  oneOfTypes,
+} from '../../runtime/option-validation.js';
 import type { MetaV1 } from '../../schemas/built-in-types.js';
 
 /** The fields of a condition that {@link setCondition} takes. */
@@ -24,6 +29,16 @@ interface HasConditions {
 
 const statuses: readonly unknown[] = ['True', 'False', 'Unknown'];
 
+/** A condition that was read from an object has a `lastTransitionTime`, and may be passed on. */
+const fieldTypes = {
+  type: aString,
+  status: aString,
+  reason: aString,
+  message: aString,
+  observedGeneration: oneOfTypes('a number', 'number'),
+  lastTransitionTime: aString,
+};
+
 /**
  * Adds or updates a condition in the object's `status.conditions`, and sends no request.
  * `lastTransitionTime` changes only with the condition's status.
@@ -39,6 +54,7 @@ export function setCondition(object: HasConditions, update: ConditionUpdate): bo
     throw new UsageError(
       `a condition's status is 'True', 'False' or 'Unknown', not ${formatOptionValue(status)}`,
     );
+  checkOptionTypes(update, fieldTypes);
   const conditions = ((object.status ??= {}).conditions ??= []);
   const old = conditions.find((condition) => condition.type === type);
   const keptTime = old?.status === status ? old.lastTransitionTime : undefined;

@@ -1,9 +1,14 @@
 // The `cache` of one controller: its indexes, and the reads across the informers of a kind.
 import type { ObjectRef, Selectors } from '../../apiserver/apimachinery/local-client-types.js';
 import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { assertKindRef, nameOf } from '../../apiserver/object-client/target.js';
+import {
+  checkKind,
+  checkNoMoreArguments,
+  checkRef,
+} from '../../apiserver/object-client/check-arguments.js';
+import { nameOf } from '../../apiserver/object-client/target.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { formatOptionValue, strings } from '../../runtime/option-validation.js';
+import { aFunction, aString, formatOptionValue, strings } from '../../runtime/option-validation.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { inContext } from '../list-watch/errors.js';
 import { createMatcher, hasSameSelectors, isNarrower } from './cache-selectors.js';
@@ -21,6 +26,14 @@ interface ReadPlan {
   readonly informers: readonly SharedInformer[];
   readonly matches?: (object: CachedObject) => boolean;
 }
+
+/** A read may reuse the value of `for`, `owns` or `watches`. */
+const watchedKindFields = {
+  labelSelector: aString,
+  fieldSelector: aString,
+  filter: aFunction,
+  map: aFunction,
+};
 
 export class ControllerCache {
   /** The informer of `for`. */
@@ -55,10 +68,11 @@ export class ControllerCache {
     return informer;
   }
 
-  readonly get = (ref: ObjectRef & Selectors): CachedObject | undefined => {
+  readonly get = (ref: ObjectRef & Selectors, ...extra: unknown[]): CachedObject | undefined => {
     const { name, namespace } = nameOf(ref);
-    assertKindRef(ref);
     if (!name) throw new UsageError('cache.get needs a name');
+    checkRef('cache.get()', ref, watchedKindFields);
+    checkNoMoreArguments('cache.get()', extra);
     const { informers, matches } = this.#plan({ ...ref, namespace });
     const states = informers.flatMap((informer) => {
       this.checkNamespace(informer, name, namespace);
@@ -68,8 +82,9 @@ export class ControllerCache {
     return latest && matches?.(latest) !== false ? latest : undefined;
   };
 
-  readonly list = (collection: Collection): CachedObject[] => {
-    assertKindRef(collection);
+  readonly list = (collection: Collection, ...extra: unknown[]): CachedObject[] => {
+    checkKind('cache.list()', collection, watchedKindFields);
+    checkNoMoreArguments('cache.list()', extra);
     const { informers, matches } = this.#plan(collection);
     const lists = informers.map((informer) => informer.list(collection.namespace));
     const states = lists.length > 1 ? latestOf(lists.flat()) : (lists[0] ?? []);

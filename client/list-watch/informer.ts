@@ -6,6 +6,7 @@ import type {
   UntypedObject,
 } from '../../apiserver/apimachinery/local-client-types.js';
 import { keyOf } from '../../apiserver/apimachinery/object-key.js';
+import { checkNoMoreArguments } from '../../apiserver/object-client/check-arguments.js';
 import { assertKindRef } from '../../apiserver/object-client/target.js';
 import { forwardAbort } from '../../runtime/any-signal.js';
 import { UsageError } from '../../runtime/flag-parser.js';
@@ -154,7 +155,10 @@ class CachingInformer<T> implements Informer<T> {
     namespace = this.#kind.namespace || 'default',
   ): Stored<T> | undefined => this.#objects.get(`${namespace}/${name}`) ?? this.#objects.get(name);
 
-  readonly list = (): Stored<T>[] => [...this.#objects.values()];
+  readonly list = (...extra: unknown[]): Stored<T>[] => {
+    checkNoMoreArguments('informer.list()', extra);
+    return [...this.#objects.values()];
+  };
 
   readonly stop = (): void => {
     this.#stopping.abort();

@@ -25,8 +25,7 @@ export function readDurations<K extends string>(
     if (value === undefined) continue;
     if (!Object.hasOwn(defaults, name)) {
       const advice = didYouMean(`${name}Ms`, Object.keys(defaults));
-      console.warn(`frontdesk: ${method}() ignores the unknown option "${name}"${advice}`);
-      continue;
+      throw new ClusterError(`${method}() does not take the option "${name}"${advice}`);
     }
     const ms = toMs(value);
     if (ms === undefined)

@@ -7,6 +7,8 @@ import type {
   ObjectRef,
   Stored,
 } from '../../apiserver/apimachinery/local-client-types.js';
+import { checkRef } from '../../apiserver/object-client/check-arguments.js';
+import { nameOf } from '../../apiserver/object-client/target.js';
 import type { WatchedCollection } from '../../client/list-watch/list-and-watch.js';
 import { watchStates } from '../../client/list-watch/watch-states.js';
 import { toMs } from './durations.js';
@@ -75,11 +77,24 @@ const fromPredicate =
     return result ? true : result === undefined ? undefinedHint : '';
   };
 
-/** `false` fails too, so that a predicate that is passed by mistake cannot pass at once. */
+/**
+ * Any falsy result other than `undefined` fails, so that a predicate cannot pass at once. An
+ * assertion returns `undefined`, but so does a predicate that reads a missing field.
+ */
 const fromAssertion =
   <T>(assertion: (object: T) => unknown) =>
-  async (object: T): Promise<true | string> =>
-    (await assertion(object)) !== false || ': the function returned false';
+  async (object: T): Promise<true | string> => {
+    const result = await assertion(object);
+    const passes = result === undefined ? !returnsField(assertion) : Boolean(result);
+    return passes || `: the function returned ${inspect(result)}`;
+  };
+
+/** Matches the end of `(o) => o.status?.ready` and of `(o) => { return o.items[0]; }`. */
+const fieldAtEnd = /(?:\.[\w$]+|\])$|\{\s*return\b[^;{}]*(?:\.[\w$]+|\]);?\s*\}$/;
+
+/** Whether the function's result is a field. That of an assertion is a call's, or it has none. */
+const returnsField = (assertion: (object: never) => unknown): boolean =>
+  fieldAtEnd.test(String(assertion));
 
 /** Errors of test frameworks can come from another realm, so `instanceof` would miss them. */
 const errorToReason = (error: unknown): string =>
@@ -175,8 +190,10 @@ interface ObjectKey {
 }
 
 function toObjectKey(ref: ObjectRef): ObjectKey {
-  const { apiVersion = '', kind = '' } = ref;
-  const { name = '', namespace = 'default' } = 'name' in ref ? ref : (ref.metadata ?? {});
+  // No object matches a mistaken ref, so `untilGone` would pass at once.
+  checkRef('a wait', ref);
+  const { apiVersion, kind } = ref;
+  const { name = '', namespace = 'default' } = nameOf(ref);
   return { apiVersion, kind, namespace, name };
 }
 

@@ -22,7 +22,8 @@ export interface Waits {
     timeoutMs?: Duration,
   ): Promise<Stored<T>>;
   /**
-   * Waits until the object exists and `assertion` neither throws nor returns false, and returns it.
+   * Waits until the object exists and `assertion` passes, and returns it. The function fails if it
+   * throws, or returns a falsy value or a missing field. One that returns nothing passes.
    * @param timeoutMs The time to wait. Default: 4 seconds.
    * @throws Error on timeout, with the assertion's last message and the report of `until`.
    * @example
@@ -34,7 +35,7 @@ export interface Waits {
     timeoutMs?: Duration,
   ): Promise<Stored<T>>;
   /**
-   * Repeats `assertion` until it neither throws nor returns false.
+   * Repeats `assertion` until it passes.
    * @example
    *   await cluster.eventually(() => assert.equal(cluster.requests({ verb: 'watch' }).length, 2));
    */

@@ -34,8 +34,13 @@ async function connectToMock(replies, options = {}) {
   return { client: await connect({ kubeconfig, ...options }), paths };
 }
 
-it("does not retry by default, and gives flow control's 429 a reason and a delay", async () => {
-  const { client } = await connectToMock([throttle(2)]);
+it('retries ten times by default, as for the first list of a custom resource', async () => {
+  const { client } = await connectToMock(Array(10).fill(throttle(0)));
+  expect((await client.list(pods)).items).toEqual([]);
+});
+
+it("gives flow control's 429 a reason and a delay", async () => {
+  const { client } = await connectToMock([throttle(2)], { maxRetries: 0 });
   await expect(client.create(pod)).rejects.toMatchObject({
     code: 429,
     reason: 'TooManyRequests',
@@ -73,7 +78,7 @@ it('ends the wait for a retry when the signal aborts', async () => {
 });
 
 it('makes an informer wait for Retry-After', async () => {
-  const { client } = await connectToMock([throttle(2)]);
+  const { client } = await connectToMock([throttle(2)], { maxRetries: 0 });
   const clock = new ManualClock();
   const starting = startInformer(client, pods, { clock, onError() {} });
   expect(await clock.skipBackoff()).toBe(2000);

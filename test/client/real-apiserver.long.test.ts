@@ -99,7 +99,7 @@ describeWithRealCluster('against kube-apiserver', () => {
         ),
       ).then((results) => results.flatMap(({ reason }) => reason ?? []));
 
-    const impatient = await connect({ kubeconfigPath });
+    const impatient = await connect({ kubeconfigPath, maxRetries: 0 });
     const provoke = () => createMany(impatient, 40, { dryRun: true });
     let rejection;
     await until(async () => (rejection = (await provoke()).find(({ code }) => code === 429)));

@@ -43,7 +43,7 @@ export async function startRealCluster() {
   return {
     kubeconfig,
     kubeconfigPath,
-    client: await connect({ kubeconfig, maxRetries: 10 }),
+    client: await connect({ kubeconfig }),
     /** Resolves to the path of a kubeconfig for a user without any group. */
     addUser: (name) => certificates.user(url, name),
     restart,

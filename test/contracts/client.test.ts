@@ -4,6 +4,7 @@ import { ApiError, connect } from '../../client/index.js';
 import { startCluster } from '../../cluster/index.js';
 import { map } from '../apiserver/rest/config-maps.js';
 import { websiteCrd, websites } from '../client/websites.js';
+import { onTestFinished } from '../support/cleanup.js';
 
 const configMaps = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' };
 const pod = {
@@ -251,14 +252,28 @@ describe.each(Object.entries(clients))('%s', (title, clientFor) => {
       await expect(client.create(circular)).rejects.toMatchObject({ code: 400 });
     });
 
-    it('for an unknown field occur only with Strict validation; the default is a warning', async () => {
-      const warnings: string[] = [];
+    it('for an unknown field in a whole object occur unless fieldValidation allows it', async () => {
       const odd = { ...map('a'), dat: 1 };
-      await client.create(odd, { onWarning: (text) => warnings.push(text) });
+      const refusal = { code: 400, message: expect.stringContaining('unknown field "dat"') };
+      await expect(client.create(odd)).rejects.toMatchObject(refusal);
+      const warnings: string[] = [];
+      await client.create(odd, { fieldValidation: 'Warn', onWarning: (it) => warnings.push(it) });
       expect(warnings).toEqual(['unknown field "dat"']);
-      await expect(client.update(odd, { fieldValidation: 'Strict' })).rejects.toThrow(
-        'strict decoding',
-      );
+      await expect(client.update(odd)).rejects.toMatchObject(refusal);
+      await expect(client.change(odd, (it) => (it.dat = 1))).rejects.toMatchObject(refusal);
+      await expect(client.apply(odd)).rejects.toThrow('.dat');
+      await client.create(pod);
+      const status = client.subresource(pod, 'status');
+      await expect(status.update({ ...pod, dat: 1 })).rejects.toMatchObject(refusal);
+    });
+
+    it('for an unknown field in a patch are a warning, which is printed once', async () => {
+      const warn = jest.spyOn(console, 'warn').mockReturnValue();
+      onTestFinished(() => warn.mockRestore());
+      const object = await client.create(map('a'));
+      await client.patch(object, { [title]: 1 });
+      await client.patch(object, { [title]: 1 });
+      expect(warn.mock.calls).toEqual([[`frontdesk: client.patch(): unknown field "${title}"`]]);
     });
   });
 
@@ -281,7 +296,10 @@ describe.each(Object.entries(clients))('%s', (title, clientFor) => {
         apiVersion: 'apps/v1',
         kind: 'Deployment',
         metadata: { name: 'web' },
-        spec: { selector: { matchLabels: labels }, template: { ...pod, metadata: { labels } } },
+        spec: {
+          selector: { matchLabels: labels },
+          template: { metadata: { labels }, spec: pod.spec },
+        },
       });
       const scale = { subresource: 'scale' };
       await client.change(deployment, (object) => (object.spec.replicas = 3), scale);
@@ -299,18 +317,73 @@ describe.each(Object.entries(clients))('%s', (title, clientFor) => {
     });
   });
 
-  describe('an unknown option', () => {
-    it('reaches onWarning on every call and the process once', async () => {
-      const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-      const warnings: string[] = [];
-      const options = { [title]: 'a=b', onWarning: (text: string) => warnings.push(text) };
-      await client.list(configMaps, options);
-      await client.list(configMaps, options);
-      const message = `client.list() ignores the unknown option "${title}"`;
-      expect(warnings).toEqual([message, message]);
-      expect(emitWarning.mock.calls.map(([text]) => text)).toEqual([message]);
-      emitWarning.mockRestore();
+  describe('a call with a mistaken argument', () => {
+    const ref = { ...configMaps, name: 'a' };
+    const changed = map('a', { x: '2' });
+    const patch = { data: changed.data };
+    const priorityClasses = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass' };
+
+    it.each([
+      ['get', [ref, { namespace: 'other' }], 'does not take "namespace" in its options'],
+      ['get', [ref, new AbortController().signal], 'expects an object of options'],
+      ['list', [configMaps, { selector: 'a=b' }], 'which may have signal, onWarning'],
+      ['list', [configMaps, { labelSelector: { a: 'b' } }], 'expected a string'],
+      ['list', [configMaps, { timeoutSeconds: 1 }], '"timeoutSeconds"'],
+      ['list', [ref], 'does not take "name" in its kind'],
+      ['watch', [configMaps, { limit: 1 }], '"limit"'],
+      ['create', [map('b'), { dryrun: true }], 'did you mean dryRun?'],
+      ['create', [map('b'), { subresource: 'status' }], '"subresource"'],
+      ['update', [changed, { dryRun: 'true' }], 'expected true or false'],
+      ['update', [changed, { subresource: '' }], 'for subresource'],
+      ['apply', [changed, { force: 'false' }], 'expected true or false'],
+      ['patch', [ref, patch, { force: true }], '"force"'],
+      ['patch', [ref, patch, { type: 'Merge' }], 'expected json, merge or strategic'],
+      ['change', [ref, () => changed, { dryRun: 1 }], 'expected true or false'],
+      ['delete', [ref, { dryrun: true }], 'did you mean dryRun?'],
+      ['delete', [ref, { dryRun: 'false' }], 'expected true or false'],
+      ['delete', [ref, { resourceVersion: '1' }], '"resourceVersion"'],
+      ['delete', [ref, { preconditions: { UID: 'a' } }], 'for preconditions'],
+      ['delete', [ref, { preconditions: { uid: undefined } }], 'for preconditions'],
+      ['delete', [ref, 'other'], 'expects an object of options'],
+      ['delete', [ref, {}, { dryRun: true }], 'more arguments'],
+      ['delete', [{ ...ref, dryRun: true }], 'does not take "dryRun" in its ref'],
+      ['delete', [{ ...ref, namespce: 'other' }], 'did you mean namespace?'],
+      ['delete', [{ ...changed, name: 'b' }], 'put it in metadata'],
+      ['delete', [{ ...changed, namespace: 'other' }], 'put it in metadata'],
+      ['delete', [{ ...changed, dryRun: true }], 'put it in the options'],
+      ['deleteCollection', [configMaps, { selector: 'a=b' }], '"selector"'],
+      ['deleteCollection', [configMaps, 'a=b'], 'expects an object of options'],
+      ['deleteCollection', [configMaps, { labelSelector: undefined }], 'got undefined for label'],
+      ['deleteCollection', [configMaps, { fieldSelector: ' ' }], "got ' ' for fieldSelector"],
+      ['deleteCollection', [{ ...configMaps, labelSelector: '' }], "got '' for labelSelector"],
+      ['deleteCollection', [{ ...configMaps, selector: 'a=b' }], '"selector" in its kind'],
+      ['deleteCollection', [{ ...configMaps, namespace: undefined }], 'undefined for namespace'],
+      ['deleteCollection', [{ ...configMaps, namespace: '' }], "got '' for namespace"],
+      ['deleteCollection', [{ ...configMaps, name: undefined }], '"name" in its kind'],
+      ['deleteCollection', [map('b')], '"metadata" in its kind'],
+      ['deleteCollection', [{ ...priorityClasses, namespace: 'default' }], 'is cluster-scoped'],
+    ])('%s %j rejects, and changes nothing', async (method, args, message) => {
+      const object = await client.create(map('a', { x: '1' }));
+      const result = client[method](...args);
+      await expect(method === 'watch' ? result.next() : result).rejects.toMatchObject({
+        code: 400,
+        message: expect.stringContaining(message),
+      });
+      expect((await client.list(configMaps)).items).toEqual([object]);
     });
+
+    it('for a subresource rejects too', async () => {
+      await client.create(pod);
+      expect(() => client.subresource(pod, undefined)).toThrow('expects a name');
+      const eviction = client.subresource(pod, 'eviction');
+      await expect(eviction.create({}, { dryrun: true })).rejects.toThrow('did you mean dryRun?');
+    });
+  });
+
+  it('takes an owner reference as a ref', async () => {
+    const object = await client.create(map('a'));
+    const owner = { ...configMaps, name: 'a', uid: object.metadata.uid, controller: true };
+    expect(await client.get(owner)).toEqual(object);
   });
 
   it.each([true, 'All', ['All']].map((value) => [value]))(

@@ -123,7 +123,7 @@ async function deploy(
 async function main(): Promise<void> {
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => stop.abort());
-  const client = await connect({ fieldManager: 'webapp-controller', maxRetries: 10 });
+  const client = await connect({ fieldManager: 'webapp-controller' });
   const { HEALTH_PORT } = process.env;
 
   const webApps = defineController({

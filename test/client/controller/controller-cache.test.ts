@@ -41,6 +41,13 @@ describe('ControllerCache', () => {
     expect(cache.list(secrets({ labelSelector: 'app' }))).toEqual([secret('a', 'shop', first)]);
   });
 
+  it('rejects a selector that is misspelled or in a second argument', async () => {
+    const cache = await startCache([[secrets(), [a, b]]]);
+    expect(() => cache.list(secrets({ selector: 'app=a' }))).toThrow('does not take "selector"');
+    expect(() => cache.list(secrets(), { labelSelector: 'app=a' })).toThrow('more arguments');
+    expect(() => cache.get(secrets({ name: 'a', ns: 'shop' }))).toThrow('does not take "ns"');
+  });
+
   it('applies the selector of a get', async () => {
     const cache = await startCache([[secrets(), [a]]]);
     const get = (name, labelSelector) =>

@@ -64,13 +64,10 @@ describe('settled() without simulated nodes', () => {
     );
   });
 
-  it('warns of an unknown option', async () => {
-    const warn = jest.spyOn(console, 'warn').mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
-    await cluster.settled({ quiet: 3000 } as never);
-    expect(warn.mock.calls).toEqual([
-      ['frontdesk: settled() ignores the unknown option "quiet"; did you mean quietMs?'],
-    ]);
+  it('rejects an unknown option', async () => {
+    await expect(cluster.settled({ quiet: 3000 } as never)).rejects.toThrow(
+      'settled() does not take the option "quiet"; did you mean quietMs?',
+    );
   });
 
   it('ignores Lease renewals', async () => {

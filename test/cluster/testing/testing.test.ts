@@ -132,7 +132,7 @@ describe('testCluster warnings', () => {
   it('are printed once for each API warning', async () => {
     const kind = { apiVersion: 'v1', kind: 'ConfigMap', colour: 'red' };
     for (const name of ['one', 'other'])
-      await cluster.client().create({ ...kind, metadata: { name } });
+      await cluster.client().create({ ...kind, metadata: { name } }, { fieldValidation: 'Warn' });
     expect(warn.mock.calls).toEqual([[expect.stringContaining('unknown field "colour"')]]);
   });
 });
@@ -172,6 +172,34 @@ describe('the waits of testCluster', () => {
     await expect(cluster.until(object, (c) => void c.data.step, 30)).rejects.toThrow(
       'use eventually',
     );
+  });
+
+  it.each([
+    ['0', ({ data }) => Number(data.count)],
+    ['null', ({ data }) => data.count.match(/1/)],
+    ["''", ({ data }) => data.count.slice(1)],
+    ['undefined', (object) => object.status?.readyReplicas],
+    ['undefined', async ({ data }) => data['ready']],
+    [
+      'undefined',
+      function ({ data }) {
+        return data.ready;
+      },
+    ],
+  ])('eventually() does not pass for a condition that returns %s', async (result, condition) => {
+    const object = await cluster.client().create(configMap('a', { count: '0' }));
+    await expect(cluster.eventually(object, condition, 1)).rejects.toThrow(`returned ${result}`);
+  });
+
+  it('untilGone() rejects a ref that no object could match', async () => {
+    const kind = { apiVersion: 'v1', kind: 'ConfigMap' };
+    await expect(cluster.untilGone({ ...kind, name: undefined })).rejects.toThrow('not be empty');
+    await expect(cluster.untilGone({ ...kind, name: 'a', ns: 'b' })).rejects.toThrow('"ns"');
+  });
+
+  it('addUser() and client() reject a user that they would misread', async () => {
+    await expect(cluster.addUser({ name: 'a', group: ['dev'] })).rejects.toThrow('no "group"');
+    expect(() => cluster.client(undefined, ['dev'])).toThrow('a user needs a name');
   });
 
   it('reject an options object in place of a timeout', async () => {
