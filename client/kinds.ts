@@ -1,5 +1,6 @@
 // The typed kinds of `frontdesk/client`.
 import { assertKindRef } from '../apiserver/object-client/target.js';
+import { aString, checkOptionTypes } from '../runtime/option-validation.js';
 import type {
   AdmissionregistrationV1,
   ApiextensionsV1,
@@ -39,6 +40,7 @@ export function defineKind<T>(ref: {
   readonly kind: string;
 }): Kind<T> {
   assertKindRef(ref);
+  checkOptionTypes(ref, { apiVersion: aString, kind: aString });
   // Safe because the other properties of a Kind exist only for the compiler.
   return { apiVersion: ref.apiVersion, kind: ref.kind } as Kind<T>;
 }

@@ -5,7 +5,6 @@ import { badRequest } from '../apiserver/apimachinery/api-error.js';
 import type { LocalClient, ObjectRef } from '../apiserver/apimachinery/local-client-types.js';
 import { formatTime } from '../apiserver/apimachinery/time.js';
 import { isPodFinished, type Node, type Pod } from '../apiserver/kinds/objects.js';
-import { checkRef } from '../apiserver/object-client/check-arguments.js';
 import { parseBehavior, parseFailure } from './behaviors/parse.js';
 import { overrideAnnotation, planPod } from './behaviors/plan.js';
 import type { PodBehavior, PodFailure } from './behaviors/types.js';
@@ -66,7 +65,6 @@ export class Controls {
     const { client, idle } = this.#deps;
     const ref =
       typeof target === 'string' ? { apiVersion: 'v1', kind: 'Pod', name: target } : target;
-    checkRef('a control of a Pod', ref);
     // A Pod that was created a moment ago is first scheduled and started.
     await idle();
     const changeUnfinished = (pod: Pod): void => {

@@ -128,6 +128,8 @@ export async function startInformer<T>(
     throw new UsageError('the first argument must be a client, such as that of await connect()');
   assertKindRef(kind);
   checkOptionTypes(kind, kindTypes);
+  if (typeof options !== 'object')
+    throw new UsageError('the third argument must be an object of options, such as { onEvent }');
   if ('namespace' in options)
     throw new UsageError('the namespace belongs to the kind: { apiVersion, kind, namespace }');
   checkOptionTypes(options, optionTypes);
@@ -153,7 +155,12 @@ class CachingInformer<T> implements Informer<T> {
   readonly get = (
     name: string,
     namespace = this.#kind.namespace || 'default',
-  ): Stored<T> | undefined => this.#objects.get(`${namespace}/${name}`) ?? this.#objects.get(name);
+  ): Stored<T> | undefined => {
+    // A ref in place of either string would look like an object that does not exist.
+    if (typeof name !== 'string' || typeof namespace !== 'string')
+      throw new UsageError('expected informer.get(name, namespace), with strings');
+    return this.#objects.get(`${namespace}/${name}`) ?? this.#objects.get(name);
+  };
 
   readonly list = (...extra: unknown[]): Stored<T>[] => {
     checkNoMoreArguments('informer.list()', extra);

@@ -9,6 +9,7 @@ import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
+import { checkRef } from '../../apiserver/object-client/check-arguments.js';
 import { ClusterError, WaitTimeoutError } from '../cluster-error.js';
 import type { RestoreResetPoint } from './reset.js';
 import { settle, waitUntilIdle } from './settle.js';
@@ -349,10 +350,12 @@ export class TestControls {
   }
 
   async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
+    if (typeof pod !== 'string') checkRef('setPodBehavior()', pod);
     await this.#simulationControls('setPodBehavior').setPodBehavior(pod, behavior);
   }
 
   async failPod(pod: ObjectRef | string, failure: PodFailure = {}): Promise<void> {
+    if (typeof pod !== 'string') checkRef('failPod()', pod);
     await this.#simulationControls('failPod').failPod(pod, failure);
   }
 

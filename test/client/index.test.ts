@@ -83,7 +83,7 @@ it('an informer reports each connection that breaks during its handshake, and go
   const script = `import { connect, startInformer } from 'frontdesk/client';
     const after = (ms, task) => clearTimeout.bind(null, setTimeout(task, ms < 60_000 ? 0 : ms).unref());
     const clock = { now: Date.now, monotonic: Date.now, after };
-    const client = await connect({ kubeconfig: ${JSON.stringify(relay.kubeconfig)} });
+    const client = await connect({ kubeconfig: ${JSON.stringify(relay.kubeconfig)}, maxRetries: 0 });
     const onError = ({ message }) => console.log(message);
     (await startInformer(client, { apiVersion: 'v1', kind: 'Pod' }, { clock, onError })).stop();`;
   const { stdout } = await run('module', script);

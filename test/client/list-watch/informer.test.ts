@@ -14,7 +14,8 @@ let cluster, admin, client, clock, events, errors;
 beforeAll(async () => {
   cluster = await startCluster();
   admin = cluster.client();
-  client = await connect({ kubeconfig: cluster.kubeconfig });
+  // Without the client's own retries, each failure reaches the informer and its clock.
+  client = await connect({ kubeconfig: cluster.kubeconfig, maxRetries: 0 });
 });
 afterAll(() => cluster.stop());
 beforeEach(async () => {
@@ -283,9 +284,16 @@ describe('startInformer', () => {
     await expect(starting).rejects.toThrow('enough');
   });
 
+  it('rejects arguments that get and list would ignore', async () => {
+    const informer = await start();
+    expect(() => informer.get({ name: 'a' })).toThrow('expected informer.get(name, namespace)');
+    expect(() => informer.list({ labelSelector: 'app' })).toThrow('more arguments');
+  });
+
   it.each([
     [secrets, { onEvents: () => undefined }, 'unknown option: onEvents; did you mean'],
     [secrets, { namespace: 'a' }, 'the namespace belongs to the kind'],
+    [secrets, () => undefined, 'must be an object of options'],
     ['Secret', {}, 'expected an object with apiVersion and kind'],
   ])('rejects the arguments %j and %o', async (kind, options, message) => {
     await expect(startInformer(client, kind, options)).rejects.toThrow(message);

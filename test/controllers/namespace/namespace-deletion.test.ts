@@ -255,7 +255,11 @@ describe('an object whose deletion a webhook denies', () => {
       await admin.create({ ...object, metadata: { name: 'kept', namespace: 'team' } });
       const secrets = { apiVersion: 'v1', kind: 'Secret', namespace: 'team' };
       for (let index = 0; index < 100; index++) {
-        await admin.create({ ...secrets, metadata: { name: `s${index}`, namespace: 'team' } });
+        await admin.create({
+          apiVersion: 'v1',
+          kind: 'Secret',
+          metadata: { name: `s${index}`, namespace: 'team' },
+        });
       }
       await admin.delete({ ...namespaces, name: 'team' });
       const signal = AbortSignal.timeout(10_000);
@@ -292,7 +296,8 @@ describe('an object whose deletion a webhook denies', () => {
       const ownerReferences = [{ ...secret, name: 'o', uid: owner.metadata.uid }];
       const maps = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'team' };
       await admin.create({
-        ...maps,
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
         metadata: { name: 'owned', namespace: 'team', ownerReferences },
       });
       await admin.delete(owner);

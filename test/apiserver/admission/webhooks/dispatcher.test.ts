@@ -141,7 +141,10 @@ describe('webhooks for subresources', () => {
       apiVersion: 'apps/v1',
       kind: 'Deployment',
       metadata: { name: 'a' },
-      spec: { selector: { matchLabels: labels }, template: { ...pod, metadata: { labels } } },
+      spec: {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: pod.spec },
+      },
     });
     await admin.create(configuration('deployments/scale', 'apps'));
     hook.respond = () => patch({ op: 'replace', path: '/spec/replicas', value: 3 });

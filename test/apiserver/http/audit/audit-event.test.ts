@@ -155,14 +155,16 @@ describe('object history', () => {
   });
 
   it('a rejected in-process request is logged with its status code', () => {
-    expect(events.findLast(({ requestURI }) => requestURI === pods)).toMatchObject({
+    expect(
+      events.findLast(({ requestURI }) => requestURI === `${pods}?fieldValidation=Strict`),
+    ).toMatchObject({
       objectRef: { name: 'bound' },
       responseStatus: { code: 409, reason: 'AlreadyExists' },
     });
   });
 
   it('a Binding is logged with the name of its Pod', () => {
-    const binding = events.find(({ requestURI }) => requestURI.endsWith('/bindings'));
+    const binding = events.find(({ requestURI }) => requestURI.includes('/bindings?'));
     expect(binding).toMatchObject({ objectRef: { resource: 'bindings', name: 'bound' } });
   });
 });

@@ -78,7 +78,9 @@ describe('a quota', () => {
           ),
         });
     expect(await used()).toEqual({ pods: '10' });
-    expect((await client.list({ ...pod(''), namespace: 'default' })).items).toHaveLength(10);
+    expect(
+      (await client.list({ apiVersion: 'v1', kind: 'Pod', namespace: 'default' })).items,
+    ).toHaveLength(10);
   });
 
   it('calculates correct usage during concurrent creates and deletes', async () => {
