@@ -46,12 +46,16 @@ it('after random faults, the cache equals a list and the replay of its events', 
   onTestFinished(() => cluster.stop());
 
   const [clock, events, errorCodes] = [new ManualClock(), [], new Set()];
-  const informer = await startInformer(await connect({ kubeconfig: cluster.kubeconfig }), secrets, {
-    labelSelector,
-    clock,
-    onEvent: (event) => events.push(event),
-    onError: ({ code = 'connection' }) => errorCodes.add(code),
-  });
+  const informer = await startInformer(
+    await connect({ kubeconfig: cluster.kubeconfig, maxRetries: 0 }),
+    secrets,
+    {
+      labelSelector,
+      clock,
+      onEvent: (event) => events.push(event),
+      onError: ({ code = 'connection' }) => errorCodes.add(code),
+    },
+  );
   onTestFinished(informer.stop);
 
   let writes = 0;
