@@ -3,7 +3,12 @@ import { JsonSyntaxError, parseJson } from './json/json.js';
 import { endOfString } from './json/util.js';
 import type { Json } from './kube-object.js';
 import type { AliasExpansion } from './yaml/alias-limit.js';
-import { columnAt, LineCounter, YamlSyntaxError } from './yaml/syntax-error.js';
+import {
+  columnAt,
+  DocumentTooLargeError,
+  LineCounter,
+  YamlSyntaxError,
+} from './yaml/syntax-error.js';
 import { parseYamlDocument } from './yaml/yaml.js';
 
 export interface DocumentText {
@@ -26,8 +31,6 @@ export interface ParsedDocument extends DocumentText {
 }
 
 type Parser = (source: DocumentText) => ParsedDocument;
-
-export class DocumentTooLargeError extends YamlSyntaxError {}
 
 /** Returns the first line that is neither empty nor a comment. */
 export const contentLineOf = ({ text, firstLine }: DocumentText): number =>

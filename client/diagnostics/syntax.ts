@@ -2,12 +2,14 @@
 // this tries the edits of syntax-repairs.ts, and reports the one with which it gets furthest. The
 // repaired document can then be checked for other mistakes.
 import {
-  DocumentTooLargeError,
   parseDocument,
   type ParsedDocument,
 } from '../../apiserver/apimachinery/document-stream.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import type { YamlSyntaxError } from '../../apiserver/apimachinery/yaml/syntax-error.js';
+import {
+  DocumentTooLargeError,
+  type YamlSyntaxError,
+} from '../../apiserver/apimachinery/yaml/syntax-error.js';
 import type { Diagnostic, DiagnosticRange } from './diagnostic.js';
 import { addsNoText, replaceLines } from './fixes.js';
 import type { Locator } from './locator.js';
@@ -91,7 +93,7 @@ function findObstacle(
   const { text, firstLine } = parsed;
   if (error instanceof DocumentTooLargeError)
     return locator.atRange(
-      { line: firstLine, column: 1, endColumn: 2 },
+      { line: error.line, column: 1, endColumn: 2 },
       { code: 'too-large', message: error.reason },
     );
   const failed = error.line - firstLine;

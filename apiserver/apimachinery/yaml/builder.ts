@@ -5,7 +5,7 @@ import type { Event } from 'js-yaml';
 import { cloneJson, setKey } from '../json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../kube-object.js';
 import { isExcessive, type AliasExpansion } from './alias-limit.js';
-import { LineCounter, YamlSyntaxError } from './syntax-error.js';
+import { DocumentTooLargeError, LineCounter, YamlSyntaxError } from './syntax-error.js';
 import { resolveKey, resolveScalar } from './scalar.js';
 
 export interface YamlOptions {
@@ -186,8 +186,9 @@ export class YamlBuilder {
 
   #countNodes(count: number): void {
     this.#nodes += count;
-    if (this.#aliased.values > 0 && isExcessive(this.#nodes, this.#aliased))
-      throw this.#error('document contains excessive aliasing');
+    if (this.#aliased.values === 0 || !isExcessive(this.#nodes, this.#aliased)) return;
+    const line = this.#lineOfEvent(this.#eventIndex - 1);
+    throw new DocumentTooLargeError(line, 'document contains excessive aliasing');
   }
 
   #isPlain(event: ScalarEvent): boolean {

@@ -17,6 +17,9 @@ export class YamlSyntaxError extends Error {
   }
 }
 
+/** The document or its aliases exceed a limit, so no edit of its syntax would help. */
+export class DocumentTooLargeError extends YamlSyntaxError {}
+
 /** Returns the column of an offset, from 1. */
 export const columnAt = (text: string, offset: number): number =>
   offset === 0 ? 1 : offset - text.lastIndexOf('\n', offset - 1);

@@ -117,6 +117,12 @@ it('apply warns of a repeated key, and uses its last value', async () => {
   expect(result.stderr).toMatch(/^Warning: .*line 3: repeated key "name"/);
 });
 
+it('excessive aliasing is not blamed on missing quotes', async () => {
+  const levels = [1, 2, 3, 4].map((it) => `a${it}: &a${it} [${`*a${it - 1},`.repeat(9)}]\n`);
+  const file = await cli.write('a.yaml', `${valid}a0: &a0 [${'x,'.repeat(9)}]\n${levels.join('')}`);
+  expect((await cli.run('apply', '-f', file)).stderr).toMatch(/contains excessive aliasing\n$/);
+});
+
 it.each(['apply', 'create', 'delete'])('%s refuses a file that lacks a ---', async (command) => {
   const file = await cli.write('a.yaml', valid.replace('---\n', ''));
   expect(await cli.run(command, '-f', file)).toMatchObject({

@@ -91,6 +91,22 @@ describe('parseYamlDocument', () => {
     expect(() => parse(long + '- *a\n'.repeat(17))).toThrow('document contains excessive aliasing');
   });
 
+  const repeat = (count, text) => Array.from({ length: count }, () => text).join(', ');
+  const keys = Array.from({ length: 300 }, (_, index) => `k${index}: 1`).join(', ');
+
+  // Each count is the highest that kubectl 1.34 reads.
+  it.each([
+    ['a list', `a: &a [${repeat(200, 'x')}]`, '*a', 207],
+    ['nested lists', `a: &a [${repeat(20, '{}')}]\nb: &b [${repeat(20, '*a')}]`, '*b', 14],
+    ['a merged map', `a: &a {${keys}}`, '{<<: *a}', 150],
+    ['a large document', `p: [${repeat(20_000, 'x')}]\na: &a [${repeat(500, 'x')}]`, '*a', 1005],
+  ])('allows as many aliases as kubectl does for %s', (_case, anchors, alias, count) => {
+    const withAliases = (times) =>
+      `apiVersion: a.b/v1\nkind: T\nmetadata: {name: a}\n${anchors}\nc: [${repeat(times, alias)}]\n`;
+    expect(parse(withAliases(count)).c).toHaveLength(count);
+    expect(() => parse(withAliases(count + 1))).toThrow('document contains excessive aliasing');
+  });
+
   it('limits nesting', () => {
     expect(() => parse('['.repeat(5000) + ']'.repeat(5000))).toThrow(YamlSyntaxError);
   });
