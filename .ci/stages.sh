@@ -122,18 +122,19 @@ stage_browser-sample() {
   node scripts/test.mjs gate "/$browser_tests"
 }
 
-# The oldest and the newest supported Node.js run `npm test`, and the end-to-end tests that depend
-# on the runtime: startup, HTTP/1, HTTP/2, TLS, gRPC, streams and the native LMDB module.
+# The oldest and the newest supported Node.js, and the one in the executable, run `npm test` and the
+# tests that depend on the runtime: startup, V8's flags, HTTP/1, HTTP/2, TLS, gRPC, streams and the
+# native LMDB module.
 stage_node-versions() {
   local version
-  for version in 20.19.0 26; do
+  for version in 20.19.0 24 26; do
     with_node $version npm test
     with_node $version run_tests \
       test/e2e/{readme,broken-requests,kubectl-apply,kubectl-http2,client-node,etcd3}. \
       test/apiserver/http/{watch,filters/authenticate,transport/http2}. \
       test/apiserver/{apimachinery/json/json,encryption/encryption,pki/pki}. \
       test/client/transport/http-transport. \
-      test/runtime/{collector-tuner,v8-thread-priority}. \
+      test/runtime/{memory/,v8-code-cache.} test/cli/envtest/start-node. \
       test/runtime/net/{http1-pipelining,http2-aborted-streams,listen,tls-options}. \
       test/checkers/try/try. \
       test/store/etcd-server/{pipelining,server,unary-call}. \

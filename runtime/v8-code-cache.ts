@@ -87,6 +87,7 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   const source = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const cache = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
   const script = new Script(source, { filename: file, cachedData: cache?.data });
+  const flagsAtStart = fingerprintV8Flags();
   // Safe because `source` evaluates to the wrapper function.
   const run = script.runInThisContext() as (...args: readonly unknown[]) => void;
   const module = { exports: {} };
@@ -98,6 +99,8 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   const savedWorkMs = isValid ? (cache?.workMs ?? 0) : 0;
   const workToExtendMs = Math.max(minWorkMs, 2 * savedWorkMs);
   const save = (workMs = 0): void => {
+    // The next start would reject such data, and an earlier, valid cache would be lost.
+    if (!fingerprintV8Flags().equals(flagsAtStart)) return;
     const current = script.createCachedData();
     // V8 discards the code of functions that have not run for a while, such as those of startup.
     // Smaller data has lost such code, and must not replace the cache. The threshold still doubles,
@@ -118,6 +121,12 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   if (isValid) return { exports: module.exports, extendCache };
   return { exports: module.exports, extendCache, saveCache: save };
 }
+
+/**
+ * The first 16 bytes of any cached data hold the hash of V8's current flags. Loading node:v8 for
+ * `cachedDataVersionTag` would delay the start.
+ */
+const fingerprintV8Flags = (): Buffer => new Script('').createCachedData().subarray(0, 16);
 
 /** Returns the CPU time of this process since `start`, or since it began. */
 export function cpuMsSince(start?: NodeJS.CpuUsage): number {

@@ -70,12 +70,11 @@ const nodeOnlyFiles = [
   'console/report/',
   // The process: its metrics, memory, descriptors, threads and children.
   'cluster/server/serving/connection-limits',
-  'runtime/container-memory',
+  'runtime/memory/container-memory',
   'runtime/event-loop-monitor',
   'runtime/file-descriptors',
   'runtime/programs',
   'runtime/prometheus',
-  'runtime/v8-thread-priority',
   'apiserver/http/metrics/',
   'apiserver/auth/authorization/webhook/webhook-metrics',
   'apiserver/rest/yaml-worker-client',

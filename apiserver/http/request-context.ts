@@ -15,6 +15,7 @@ import type { ListLayout } from './response/list-body.js';
 import { auditIdOf, declaredBytes, originForm } from './request-headers.js';
 import type { RequestInfo } from './filters/request-info.js';
 import type { ApiError } from '../apimachinery/api-error.js';
+import type { Memory } from '../../runtime/memory/memory.js';
 
 export type Headers = Readonly<Record<string, string>>;
 
@@ -100,6 +101,7 @@ export class RequestContext {
   readonly request: HttpRequest;
   readonly response: HttpResponse;
   readonly clock: Clock;
+  readonly memory: Memory;
   readonly rawPath: string;
   /** The query string without the leading '?'. */
   readonly search: string;
@@ -154,12 +156,13 @@ export class RequestContext {
   #onSettled: (() => void)[] | undefined;
   #isWorking = false;
 
-  constructor(request: HttpRequest, response: HttpResponse, clock: Clock) {
+  constructor(request: HttpRequest, response: HttpResponse, clock: Clock, memory: Memory) {
     const url = originForm(request.url ?? '/');
     const queryStart = url.indexOf('?');
     this.request = request;
     this.response = response;
     this.clock = clock;
+    this.memory = memory;
     this.rawPath = queryStart < 0 ? url : url.slice(0, queryStart);
     this.search = queryStart < 0 ? '' : url.slice(queryStart + 1);
     this.startedAtMs = clock.monotonic();

@@ -9,6 +9,7 @@ import { StoreError } from '../../store/index.js';
 import type { Change } from './cache/event-history.js';
 import { ExpiringMap } from './cache/expiring-map.js';
 import type { Replay } from './store-replay.js';
+import type { Memory } from '../../runtime/memory/memory.js';
 
 /** In `Change.sizeBytes`, which is twice what etcd sends. */
 const maxPageBytes = 16 * 2 ** 20;
@@ -31,6 +32,7 @@ interface RecentPage {
 
 interface SharedReplayDeps {
   readonly clock: Clock;
+  readonly memory: Memory;
   /** The cache's revision, at which a page ends at the latest. */
   readonly revision: number;
 }
@@ -52,7 +54,7 @@ export class SharedReplay {
   constructor(replayAlone: Replay, cache: SharedReplayDeps) {
     this.#replayAlone = replayAlone;
     this.#cache = cache;
-    this.#recentPages = new ExpiringMap(cache.clock, recentPageTtlMs);
+    this.#recentPages = new ExpiringMap(cache.clock, cache.memory, recentPageTtlMs);
   }
 
   /** Forgets the pages, because etcd may have been restored to another history. */

@@ -61,7 +61,7 @@ export interface LoadResult extends LoadProblems {
 type SchemaLoader = (unknown: readonly KindName[]) => Promise<LoadResult>;
 
 export interface RunObserver extends Pick<Run, 'onProgress'> {
-  readonly onInputsFound?: (count: number) => Promise<void>;
+  readonly onInputsFound?: (count: number) => void;
 }
 
 /**
@@ -180,7 +180,7 @@ async function checkPaths(
   const { paths, kustomize } = run.settings;
   const { signal } = run.options;
   const inputs = await collectInputs({ paths, kustomize, run, signal, searches });
-  await onInputsFound?.(inputs.all.length);
+  onInputsFound?.(inputs.all.length);
   const loadSchemas: SchemaLoader = async (unknown) => {
     const groups = unknown.map(({ apiVersion }) => parseApiVersion(apiVersion).group);
     const crdPaths = new Set([...listUnsearchedCrdDirectories(inputs, run), ...extraCrdPaths]);

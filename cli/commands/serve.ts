@@ -29,9 +29,9 @@ import { connectToParent } from '../process/ipc.js';
 import { logLine, logClusterEvent } from '../output/stderr-log.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
-import { heap } from '../../runtime/heap.js';
-import { monitorHeap } from '../../runtime/heap-monitor.js';
-import { baseMemoryBytes, readMemoryLimitBytes } from '../../runtime/container-memory.js';
+import { monitorMemory } from '../../runtime/memory/memory-monitor.js';
+import { readMemoryLimitBytes } from '../../runtime/memory/container-memory.js';
+import { thresholds } from '../../runtime/memory/thresholds.js';
 
 const removedMessage = 'this member was removed from its cluster';
 const spanFlushTimeoutMs = 1000;
@@ -57,9 +57,8 @@ export async function run(
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
   const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
   warnIfQuotaCannotFit(config);
-  void monitorHeap(systemClock, logLine);
   const starting = startServer(config, shutdown.signal, {
-    heap,
+    memory: monitorMemory(systemClock, logLine),
     join: await loadJoinTarget(config, shutdown.signal),
     log: logLine,
     onClusterEvent: logClusterEvent,
@@ -142,7 +141,7 @@ function logShutdownCause(cause: Awaited<ReturnType<typeof waitForShutdownSignal
 function warnIfQuotaCannotFit({ etcd, store }: Config): void {
   const quotaBytes = resolveQuotaBytes(store.quotaBytes) || Infinity;
   const limitBytes = readMemoryLimitBytes();
-  const fitsBytes = Math.max(0, limitBytes - baseMemoryBytes);
+  const fitsBytes = Math.max(0, limitBytes - thresholds.baseBytes);
   if (etcd !== undefined || quotaBytes <= fitsBytes) return;
   logLine("the store's quota does not fit the memory limit", {
     quotaMiB: (quotaBytes / 2 ** 20).toFixed(),

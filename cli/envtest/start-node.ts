@@ -8,28 +8,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import { isStandalone } from '../process/own-command.js';
+import { testServerFlags } from '../../runtime/memory/v8-flags.js';
 
 const systemCertDir = '/etc/ssl/certs';
-
-/** V8's defaults suit a long-running, busy process. A suite runs most code a few thousand times. */
-const v8Flags = [
-  // Most startup allocations survive. With the default young generation, they cause a dozen garbage
-  // collections that take 100 ms.
-  '--min-semi-space-size=16',
-  // A major collection of a small heap frees little, and discards compiled code.
-  '--initial-old-space-size=128',
-  '--no-memory-reducer',
-  // Helper threads shorten the pauses, but add CPU time that parallel suites could use.
-  '--single-threaded-gc',
-  // Inlining only small functions halves the optimizing compiler's work, which is a fifth of the total.
-  '--max-inlined-bytecode-size=60',
-  '--max-inlined-bytecode-size-cumulative=150',
-];
 
 /** The script's own arguments are appended to `args`. `certDir` is the system's CA directory. */
 export function startNodeScript(args: readonly string[], certDir = systemCertDir): string {
   // The standalone executable takes no Node.js flags, and NODE_OPTIONS does not accept these.
-  const node = [shellQuote(process.execPath), ...(isStandalone() ? [] : v8Flags)].join(' ');
+  const node = [shellQuote(process.execPath), ...(isStandalone() ? [] : testServerFlags)].join(' ');
   const nodeArgs = `${args.map(shellQuote).join(' ')} "$@"`;
   const bundle = join(certDir, 'ca-certificates.crt');
   if (!isBundleFullyHashed(certDir, bundle)) return `exec ${node} ${nodeArgs}`;

@@ -22,8 +22,8 @@ import { EtcdLog, type LogFields } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
 import { createRepeatLimiter } from '../../runtime/repeat-limiter.js';
-import { heap } from '../../runtime/heap.js';
-import { monitorHeap } from '../../runtime/heap-monitor.js';
+import { monitorMemory } from '../../runtime/memory/memory-monitor.js';
+import type { Memory } from '../../runtime/memory/memory.js';
 
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
@@ -76,16 +76,19 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
       shutdown.abort();
     },
   );
+  const memory = monitorMemory(systemClock, (message, fields) => {
+    log.write(logMessages[message], message, fields);
+  });
   let node: Member;
   try {
-    node = await openEtcdMember(settings, log, shutdown.signal);
+    node = await openEtcdMember(settings, memory, log, shutdown.signal);
   } catch (error) {
     if (shutdown.signal.aborted) return 0;
     throw error;
   }
   let api: { close(): Promise<void> };
   try {
-    api = await serveClients(settings, node, log, shutdown.signal);
+    api = await serveClients(settings, node, memory, log, shutdown.signal);
   } catch (error) {
     await node.close();
     throw error;
@@ -109,6 +112,7 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
 
 async function openEtcdMember(
   { member, dataDir, store }: EtcdSettings,
+  memory: Memory,
   log: EtcdLog,
   signal: AbortSignal,
 ): Promise<Member> {
@@ -119,9 +123,6 @@ async function openEtcdMember(
     tlsReloadDeps(log, signal),
     rejectionLogger(log, 'rejected connection on peer endpoint'),
   );
-  void monitorHeap(systemClock, (message, fields) => {
-    log.write(logMessages[message], message, fields);
-  });
   const isNew = createRepeatLimiter(systemClock);
   return openMember({
     ...memberOptions(member, dataDir),
@@ -129,7 +130,7 @@ async function openEtcdMember(
     ...store,
     // As in etcd, the NOSPACE alarm stays until an operator defragments and disarms it.
     autoDisarmNoSpace: false,
-    heap,
+    memory,
     signal,
     onClusterEvent: (event, self) => {
       const { level, msg, fields } = clusterLogLine(event, self);
@@ -152,6 +153,7 @@ async function openEtcdMember(
 async function serveClients(
   settings: EtcdSettings,
   node: Member,
+  memory: Memory,
   log: EtcdLog,
   signal: AbortSignal,
 ): Promise<{ close(): Promise<void> }> {
@@ -174,6 +176,7 @@ async function serveClients(
     electionMs: member.electionMs,
     maxRequestBytes: member.maxRequestBytes,
     ...api,
+    memory,
     random: Math.random,
     report: (error) => {
       log.write('error', 'request failed unexpectedly', { error: formatError(error) });

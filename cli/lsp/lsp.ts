@@ -1,8 +1,8 @@
 // `frontdesk lsp` runs the language server on standard input and output.
 import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
-import { disableInlining } from '../validate/tune-compiler.js';
 import { lspFlags } from './flags.js';
 import { LanguageServer } from './language-server.js';
+import { tuneV8 } from '../../runtime/memory/v8-flags.js';
 
 const processIdFlag = '--clientProcessId';
 
@@ -19,7 +19,7 @@ export async function lsp(argv: readonly string[]): Promise<number> {
       'frontdesk: waiting for an editor on standard input; see frontdesk help lsp\n',
     );
   // With inlining, V8's compiler takes about a third of the CPU time of a save in a large repository.
-  await disableInlining();
+  tuneV8('short check');
   const server = new LanguageServer(process.stdin, process.stdout, {
     isTrusted: flags.untrusted !== true,
   });

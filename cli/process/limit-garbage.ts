@@ -1,8 +1,8 @@
 // Keeps a command that streams a large file small. By itself, V8 lets more than 100 MB of dead
 // buffers and young objects accumulate.
-import * as v8 from 'node:v8';
+import { getHeapStatistics } from 'node:v8';
 import type { Clock } from '../../runtime/clock.js';
-import { exposeCollector } from '../../runtime/container-monitor.js';
+import { exposeCollector, tuneV8 } from '../../runtime/memory/v8-flags.js';
 
 const maxGarbageBytes = 8 << 20;
 /** A measurement takes longer than reading a page. */
@@ -10,9 +10,9 @@ const intervalMs = 2;
 
 /** Returns a function to call often, which collects the garbage if there is too much. */
 export function limitGarbage(clock: Clock): () => void {
-  v8.setFlagsFromString('--semi-space-growth-factor=1');
-  const collect = exposeCollector(v8);
-  const measure = (): number => v8.getHeapStatistics().external_memory;
+  tuneV8('streaming');
+  const collect = exposeCollector();
+  const measure = (): number => getHeapStatistics().external_memory;
   let liveBytes = measure();
   let measuredMs = 0;
   return () => {

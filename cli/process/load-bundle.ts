@@ -36,7 +36,7 @@ const maxIdleUtilization = 0.2;
 const idleIntervalMs = 500;
 
 /**
- * A pause in the middle of a check would look like an idle controller, and tune-compiler.ts
+ * A pause in the middle of a check would look like an idle controller, and `tuneV8`
  * restores V8's flags only on exit.
  */
 const savedOnlyOnExit = ['try', 'test-controller', 'validate', 'lsp'];

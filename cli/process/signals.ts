@@ -2,7 +2,7 @@
 import { Socket } from 'node:net';
 import { UsageError, type ExitWith } from '../../cluster/flags/config.js';
 import { areAllRunning, findAncestorPids } from './parent-pids.js';
-import { isHeapMonitorWarning } from '../../runtime/process-memory.js';
+import { isMemoryMonitorWarning } from '../../runtime/memory/process-memory.js';
 
 /**
  * npm forwards the Ctrl-C that the terminal also sends directly. Signals this close count as one.
@@ -107,7 +107,7 @@ export function exitOnUncaughtError(
   // Node.js prints warnings as plain text, which would corrupt the JSON log on stderr.
   process.removeAllListeners('warning');
   process.on('warning', (warning) => {
-    if (!isHeapMonitorWarning(warning)) warn(warning);
+    if (!isMemoryMonitorWarning(warning)) warn(warning);
   });
   process.stdout.on('error', () => undefined);
   process.stderr.on('error', () => undefined);

@@ -15,12 +15,11 @@ import type { Encryption } from './storage-backend/encryption.js';
 import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
 import type { OpenStore } from './storage-backend/types.js';
 import type { MutableCredentials } from './certs/credential-files.js';
-import type { HeapState } from '../../runtime/heap.js';
+import type { Memory } from '../../runtime/memory/memory.js';
 
 /** The dependencies that the caller injects into a server. */
 export interface ServerDeps {
-  /** Set if the process's heap is monitored. */
-  readonly heap?: Readonly<HeapState>;
+  readonly memory: Memory;
   readonly host: ServerHost;
   readonly clock: Clock;
   /** Returns a uniform number in [0, 1). */

@@ -50,10 +50,11 @@ import type { ApiDeps } from '../../apiserver/api-deps.js';
 import { CollectorHandle } from '../../controllers/framework/collector-handle.js';
 import { garbageCollectorName } from '../../controllers/garbage-collector/garbage-collector.js';
 import { logControllerFailure, logTaskFailure } from './failure-logging.js';
+import { Memory } from '../../runtime/memory/memory.js';
 
 export type { RunningServer };
 
-const defaultDeps: ServerDeps = {
+const defaultDeps: Omit<ServerDeps, 'memory'> = {
   host: nodeHost,
   clock: systemClock,
   random: Math.random,
@@ -76,7 +77,7 @@ export async function startServer(
   signal?: AbortSignal,
   overrides: Partial<ServerDeps> = {},
 ): Promise<RunningServer> {
-  const serverDeps = { ...defaultDeps, ...overrides };
+  const serverDeps = { ...defaultDeps, memory: new Memory(), ...overrides };
   const trace = new Trace(serverDeps.clock);
   if (config.ignoredSettings.length > 0)
     serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });

@@ -57,13 +57,14 @@ function rejectMetrics(context: RequestContext): Promise<Reply> {
 export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps): ServerHost => ({
   storage,
   openTransport: () => Promise.resolve(transport),
-  listen({ port, requestTimeoutMs }, handler, clock, logFailure) {
+  listen({ port, memory, requestTimeoutMs }, handler, clock, logFailure) {
     const limits = { maxWatchQueueBytes: Infinity, maxUnreadMs: requestTimeoutMs };
     onListening((sink, request) => {
       const response = new SinkResponse(sink);
       // Safe because the filter chain calls only the methods that SinkResponse has.
       const httpResponse = response as unknown as HttpResponse;
-      const context = new RequestContext(toHttpRequest(request, response), httpResponse, clock);
+      const httpRequest = toHttpRequest(request, response);
+      const context = new RequestContext(httpRequest, httpResponse, clock, memory);
       (isMetricsPath(request.path) ? rejectMetrics(context) : handler(context))
         .then((reply) => writeReply(context, reply, limits))
         .catch((error: unknown) => {

@@ -21,6 +21,7 @@ import { maintenanceService } from './services/maintenance-service.js';
 import { watchService } from './services/watch-service.js';
 import { createPlainHttp2Server, type HttpHandler } from './grpc-http-mux.js';
 import { defaultStallTimeoutMs } from '../../runtime/net/stalled-client.js';
+import { Memory } from '../../runtime/memory/memory.js';
 
 export interface EtcdServerOptions extends Pick<
   ListenerOptions,
@@ -54,6 +55,8 @@ export interface EtcdServerOptions extends Pick<
   readonly report?: (error: unknown) => void;
   /** The counters to update. By default, the server creates its own. */
   readonly metrics?: EtcdMetrics;
+  /** Its budget limits the watches. By default, they have no limit. */
+  readonly memory?: Memory;
 }
 
 export interface EtcdServer {
@@ -80,6 +83,7 @@ export function etcdServices(
     clock: options.clock ?? systemClock,
     random: options.random,
     metrics,
+    budget: (options.memory ?? new Memory()).watches,
     progressIntervalMs: Math.max(
       minProgressIntervalMs,
       options.watchProgressIntervalMs ?? 10 * 60_000,

@@ -22,7 +22,7 @@ interface HeapAlarmDeps {
 
 const pollIntervalMs = 250;
 
-/** 'exhausted' is raised in addition to 'full', and also stops updates. See HeapState. */
+/** 'exhausted' is raised in addition to 'full', and also stops updates. See MemoryLevel. */
 const levels = ['full', 'exhausted'] as const;
 type Level = (typeof levels)[number];
 
@@ -59,12 +59,12 @@ export async function syncHeapAlarm(
   signal: AbortSignal,
 ): Promise<void> {
   const { memberId } = replica.identity;
-  const { heap } = options;
+  const { memory } = options;
   const hasAlarm = (level: Level): boolean => isActive(replica, alarmIdOf(memberId, level));
   // Without a monitored heap, only an alarm from an earlier process is left to disarm.
-  while (!signal.aborted && (heap !== undefined || levels.some(hasAlarm))) {
+  while (!signal.aborted && (memory?.isMonitored === true || levels.some(hasAlarm))) {
     for (const level of levels) {
-      const isDue = heap?.isFull === true && (level === 'full' || heap.isExhausted === true);
+      const isDue = memory?.isAtLeast(level) === true;
       if (isDue !== hasAlarm(level))
         await proposer
           .setNoSpaceAlarm(isDue ? 'activate' : 'deactivate', alarmIdOf(memberId, level))

@@ -2,7 +2,7 @@
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
 import type { HashCheck } from './leader/hash-check.js';
 import type { BaseMemberDeps } from './member-deps.js';
-import { heapMetrics } from '../../runtime/heap.js';
+import { heapMetrics } from '../../runtime/memory/memory.js';
 
 export function memberMetrics(deps: BaseMemberDeps): readonly MetricFamily[] {
   return [
@@ -125,7 +125,7 @@ export function peerMetrics(
 }
 
 /** etcd's metrics show neither its alarms, nor the size that `frontdesk serve` checks. */
-function spaceMetrics({ machine, proposer }: BaseMemberDeps): readonly MetricFamily[] {
+function spaceMetrics({ machine, proposer, options }: BaseMemberDeps): readonly MetricFamily[] {
   const alarms = (['nospace', 'corrupt'] as const).map((alarm) => ({
     labels: { alarm: alarm.toUpperCase() },
     value: Number(machine.hasAlarm(alarm)),
@@ -138,6 +138,6 @@ function spaceMetrics({ machine, proposer }: BaseMemberDeps): readonly MetricFam
       'Bytes that count against the quota.',
       Math.max(0, proposer.usedBytes),
     ),
-    ...heapMetrics(),
+    ...heapMetrics(options.memory),
   ];
 }

@@ -2,7 +2,6 @@
 import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
 import type { SnapshotSchedule } from '../backup/schedule.js';
 import type { Clock } from '../../runtime/clock.js';
-import type { HeapState } from '../../runtime/heap.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
 import type { JoinTarget, SharedSettings } from '../cluster-operations.js';
 import { defaultElectionMs } from '../consensus/limits.js';
@@ -12,6 +11,7 @@ import { resolveQuotaBytes } from '../state/quota.js';
 import type { Tracer } from '../trace.js';
 import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 import type { MemberStorage } from './member-storage.js';
+import type { Memory } from '../../runtime/memory/memory.js';
 
 type MemberNotice =
   | 'store quota is near'
@@ -112,8 +112,8 @@ export interface MemberOptions {
    * etcd: the quota counts the file size, and recovery needs a defragmentation and a disarm.
    */
   readonly autoDisarmNoSpace?: boolean;
-  /** The process's heap, if it is monitored. While it is full, so is the store. */
-  readonly heap?: Readonly<HeapState> | undefined;
+  /** While the memory is full, so is the store. */
+  readonly memory?: Memory | undefined;
   /** etcd's --max-request-bytes. */
   readonly maxRequestBytes?: number;
   /** etcd's --max-txn-ops. */

@@ -86,9 +86,12 @@ export class Proposer {
   async isExempt(txn: Txn): Promise<boolean> {
     const replica = this.#replica;
     const { machine, otherMembers } = replica;
-    const { heap } = this.#options;
+    const { memory } = this.#options;
     const { quotaBytes } = quotaOf(this.#options);
-    if (heap?.isExhausted === true || findMemberWithFullHeap(replica, this.#transport, 'exhausted'))
+    if (
+      memory?.level === 'exhausted' ||
+      findMemberWithFullHeap(replica, this.#transport, 'exhausted')
+    )
       return false;
     const heapAlarms = listHeapAlarms(replica);
     const isQuotaExhausted =
@@ -101,12 +104,12 @@ export class Proposer {
 
   /** Returns a promise only if an alarm must be raised or cleared. */
   #checkQuota(cost: number): Promise<void> | undefined {
-    const { heap, name } = this.#options;
+    const { memory, name } = this.#options;
     const { quotaBytes, autoDisarmNoSpace } = quotaOf(this.#options);
     const { machine } = this.#replica;
     // Commits stall during a defragmentation, and a slow disk may never catch up.
     if (machine.pendingBytes + cost > maxPendingBytes) throw new StoreError('too-many-requests');
-    if (heap?.isFull === true) throw heapFullError(`member ${name}`);
+    if (memory?.isAtLeast('full') === true) throw heapFullError(`member ${name}`);
     const { usedBytes } = this;
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;
     if (!machine.hasAlarm('nospace'))

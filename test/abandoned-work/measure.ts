@@ -7,7 +7,7 @@ import { allDbs } from 'lmdb';
 import { RequestMetrics } from '../../apiserver/http/filters/request-metrics.js';
 import { FlowController } from '../../apiserver/http/flow-control/controller.js';
 import { WatchCache } from '../../apiserver/storage/cache/watch-cache.js';
-import { watchBudget } from '../../runtime/watch-budget.js';
+import { WatchBudget } from '../../runtime/memory/watch-budget.js';
 import { EtcdMetrics } from '../../store/etcd-server/metrics.js';
 import { schema } from '../../store/etcd-server/schema.js';
 import { ActiveReads } from '../../store/state/mvcc/active-reads.js';
@@ -80,20 +80,21 @@ const countGrpcCalls = (metrics) =>
  * leaked cursors. /metrics has only some of these values, and is too slow to poll.
  */
 export async function createUsageReader() {
-  const [[flowControl], [requests], caches, hubs, reads, etcd] = await findInstances(
+  const [[flowControl], [requests], caches, hubs, reads, etcd, budgets] = await findInstances(
     FlowController,
     RequestMetrics,
     WatchCache,
     WatchHub,
     ActiveReads,
     EtcdMetrics,
+    WatchBudget,
   );
   return () => ({
     requests: requests.inFlight.readOnly + requests.inFlight.mutating,
     seats: sum(flowControl.levels, ({ seatsUsed }) => seatsUsed),
     queued: sum(flowControl.levels, ({ waiting }) => waiting),
     watches: sum(requests.longRunning.values(), Number),
-    watchBytes: watchBudget.usedBytes,
+    watchBytes: sum(budgets, ({ usedBytes }) => usedBytes),
     cacheWatchers: sum(caches, ({ watcherCount }) => watcherCount),
     storeWatchers: sum(hubs, ({ watcherCount }) => watcherCount),
     pinnedRevisions: reads.filter(({ oldestRevision }) => oldestRevision < Infinity).length,

@@ -14,6 +14,7 @@ import { parse, WatchLog } from '../support/servers/rest-fixture.js';
 import { until } from '../support/until.js';
 import type { OpenStore } from './key-value-store.js';
 import { get, put, putOp, text } from './operations.js';
+import { Memory } from '../../runtime/memory/memory.js';
 
 const resources = new ResourceRegistry(builtInResources(kindsOver('10.0.0.0/24')));
 const fresh = { type: 'fresh' };
@@ -49,7 +50,7 @@ export function resourceStorageContract(name: string, open: OpenStore, isExterna
       root = `/case-${++caseCount}`;
       stop = new AbortController();
       const layout = new KeyLayout('kubernetes', root);
-      const context = { store, clock: systemClock, isExternal };
+      const context = { store, clock: systemClock, isExternal, memory: new Memory() };
       const { storage, caches } = createStorage(context, resources, layout);
       await caches.start(stop.signal);
       provider = storage;

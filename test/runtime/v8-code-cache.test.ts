@@ -42,6 +42,22 @@ it('uses the cache on the second run', () => {
   expect(runSum()).toEqual([5, false]);
 });
 
+it('keeps the cache of an earlier run if a V8 flag has changed since the start', () => {
+  const module = new URL('../../runtime/v8-code-cache.js', import.meta.url).href;
+  const runWith = (statement: string): string => {
+    const run = `const { runScript } = await import(process.argv[1]);
+      const { saveCache, extendCache } = runScript(...process.argv.slice(2));
+      ${statement};
+      extendCache(1000 * ${++runCount} ** 2);
+      console.log(saveCache ? 'compiled' : 'cached');`;
+    const args = ['--input-type=module', '-e', run, module, script, cachePath];
+    return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim();
+  };
+  let runCount = 0;
+  const changeFlag = "(await import('node:v8')).setFlagsFromString('--no-turbo-inlining')";
+  expect(['', changeFlag, ''].map(runWith)).toEqual(['compiled', 'cached', 'cached']);
+});
+
 it('adds the code of a later run only if that run did twice as much work', async () => {
   const names = ['a', 'b', 'c'];
   await writeFile(
@@ -70,7 +86,8 @@ it('keeps the cache and records the work of a run whose code V8 has discarded', 
       const { Script } = await import('node:vm');
       const { createCachedData } = Script.prototype;
       Script.prototype.createCachedData = function () {
-        console.log('created');
+        // Only a script that was given a cache counts, not the one that reads V8's flags.
+        if (this.cachedDataRejected === false) console.log('created');
         return createCachedData.call(this);
       };
       const { exports, extendCache } = runScript(...process.argv.slice(2));

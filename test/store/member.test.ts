@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { openMember, type Member, type MemberOptions } from '../../store/index.js';
 import { SteppedClock } from '../support/clocks/stepped-clock.js';
 import { until } from '../support/until.js';
+import { Memory } from '../../runtime/memory/memory.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
@@ -162,11 +163,12 @@ describe('a durable member', () => {
   });
 
   it('rejects puts and raises NOSPACE for as long as the heap is full', async () => {
-    const heap = { isFull: true, usedBytes: 0, limitBytes: 0 };
-    const member = await start({ heap, autoDisarmNoSpace: false });
+    const memory = new Memory({ isMonitored: true });
+    memory.level = 'full';
+    const member = await start({ memory, autoDisarmNoSpace: false });
     await expect(put(member, 'a')).rejects.toThrow(/space exceeded: .*--max-old-space-size/);
     await until(async () => (await member.store.status()).alarms.includes('nospace'));
-    heap.isFull = false;
+    memory.level = 'normal';
     await until(async () => (await member.store.status()).alarms.length === 0);
     expect((await put(member, 'a')).revision).toBe(2);
   });

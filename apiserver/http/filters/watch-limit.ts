@@ -1,6 +1,5 @@
 // Refuses a watch while the server is short of connections or memory. Other requests end soon, so
 // they are still served.
-import { watchBudget } from '../../../runtime/watch-budget.js';
 import { tooManyRequests, type ApiError } from '../../apimachinery/api-error.js';
 import type { RequestContext } from '../request-context.js';
 
@@ -13,7 +12,7 @@ export const tooManyWatches = (shortage: 'connections' | 'memory'): ApiError =>
   );
 
 /** @throws ApiError 429. */
-export function checkWatchLimit({ isOverConnectionLimit }: RequestContext): void {
-  if (watchBudget.isExhausted) throw tooManyWatches('memory');
+export function checkWatchLimit({ memory, isOverConnectionLimit }: RequestContext): void {
+  if (memory.watches.isExhausted) throw tooManyWatches('memory');
   if (isOverConnectionLimit) throw tooManyWatches('connections');
 }

@@ -12,7 +12,7 @@ import {
   type MetricSource,
 } from '../../../runtime/prometheus.js';
 import type { KeyValueStore, MemberApi, StoreStatus } from '../../../store/index.js';
-import type { Reply } from '../request-context.js';
+import type { Handler } from '../request-context.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { flowControlMetrics } from '../flow-control/metrics.js';
 import { startRuntimeMetrics } from './runtime-metrics.js';
@@ -22,7 +22,7 @@ import {
   type RequestMetrics,
   type RequestSeries,
 } from '../filters/request-metrics.js';
-import { heapMetrics } from '../../../runtime/heap.js';
+import { heapMetrics } from '../../../runtime/memory/memory.js';
 
 export interface MetricsDeps {
   readonly flowControl: FlowController;
@@ -42,9 +42,9 @@ export interface MetricsDeps {
   readonly lifetime: AbortSignal;
 }
 
-export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
+export function createMetricsHandler(deps: MetricsDeps): Handler {
   const runtimeMetrics = startRuntimeMetrics(deps.lifetime);
-  return async () => {
+  return async ({ memory }) => {
     deps.requests.dropUnserved();
     const text = await formatMetrics([
       ...runtimeMetrics(),
@@ -53,7 +53,7 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
       ...requestFamilies(deps),
       ...flowControlMetrics(deps.flowControl),
       ...(await storeFamilies(deps.store)),
-      ...(deps.node ? memberFamilies(deps.node) : heapMetrics()),
+      ...(deps.node ? memberFamilies(deps.node) : heapMetrics(memory)),
       await objectsFamily(deps),
       ...deps.authMetrics(),
     ]);

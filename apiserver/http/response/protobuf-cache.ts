@@ -11,8 +11,7 @@ import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/y
 import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
 import { transcodeAs, transcodeObject } from '../../schema/protobuf/transcode.js';
 import { partialMetadata } from './partial-metadata.js';
-import { heap, isMemoryShort } from '../../../runtime/heap.js';
-import { Reclaimable } from '../../../runtime/reclaimable.js';
+import { Reclaimable, type Memory } from '../../../runtime/memory/memory.js';
 
 const maxOverflowBytes = 8 * 1024 * 1024;
 
@@ -27,6 +26,7 @@ export interface EntryEncoder {
 /** A cache keyed by the identity of an entry's serialized JSON, which is immutable. */
 export class ProtobufCache {
   readonly #encoder: EntryEncoder;
+  readonly #memory: Memory;
   readonly #encodings = new Reclaimable(() => new WeakMap<Uint8Array, Encoded>());
   /** The latest large encodings while memory is short, because each is slow to repeat. */
   #overflow = new WeakMap<Uint8Array, Encoded>();
@@ -34,7 +34,8 @@ export class ProtobufCache {
   /** Large encodings in progress. Hundreds of watches may request the same one at once. */
   readonly #pending = new Map<Uint8Array, Promise<Encoded>>();
 
-  constructor(encoder: EntryEncoder) {
+  constructor(encoder: EntryEncoder, memory: Memory) {
+    this.#memory = memory;
     this.#encoder = encoder;
   }
 
@@ -78,12 +79,13 @@ export class ProtobufCache {
   }
 
   #find(json: Uint8Array): Encoded | undefined {
-    return this.#encodings.peek()?.get(json) ?? this.#overflow.get(json);
+    return this.#encodings.peek(this.#memory)?.get(json) ?? this.#overflow.get(json);
   }
 
   #store(json: Uint8Array, encoded: Encoded): Encoded {
-    heap.onCopy?.(json.length);
-    if (!isMemoryShort()) this.#encodings.getOrCreate().set(json, encoded);
+    const memory = this.#memory;
+    memory.onCopy?.(json.length);
+    if (!memory.isAtLeast('short')) this.#encodings.getOrCreate(memory).set(json, encoded);
     else if (json.length > largeObjectBytes) {
       if (this.#overflowBytes + encoded.message.length > maxOverflowBytes) {
         this.#overflow = new WeakMap();

@@ -24,6 +24,7 @@ import {
 import { protobufListReply } from './protobuf-list.js';
 import { unpooled } from '../../../runtime/unpooled.js';
 import type { WatchEncoder } from './watch-frames.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /** The resource being returned and the negotiated media type. */
 interface RenderTarget {
@@ -32,12 +33,17 @@ interface RenderTarget {
 }
 
 export class ProtobufRenderer {
-  readonly #objects = new ProtobufCache(fullObjectEncoder);
-  readonly #metadata = {
-    v1: new ProtobufCache(metadataEncoder('v1')),
-    v1beta1: new ProtobufCache(metadataEncoder('v1beta1')),
-  };
+  readonly #objects: ProtobufCache;
+  readonly #metadata: Readonly<Record<'v1' | 'v1beta1', ProtobufCache>>;
   readonly #watchEncoders = new Map<string, WatchEncoder>();
+
+  constructor(memory: Memory) {
+    this.#objects = new ProtobufCache(fullObjectEncoder, memory);
+    this.#metadata = {
+      v1: new ProtobufCache(metadataEncoder('v1'), memory),
+      v1beta1: new ProtobufCache(metadataEncoder('v1beta1'), memory),
+    };
+  }
 
   render(
     context: RequestContext,

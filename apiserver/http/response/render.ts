@@ -288,12 +288,13 @@ function jsonWatchEncoder(context: RequestContext, target: RenderTarget): WatchE
     case undefined:
       return (event) => sharedFrame(event, 'json', (bytes) => bytes);
     case 'Table': {
-      const { version, includeObject, subresource } = tableOptions(context, target);
+      const { version, includeObject, subresource, memory } = tableOptions(context, target);
       return (event: WatchFrameEvent, isFirst) => {
         const options = {
           version,
           includeObject,
           subresource,
+          memory,
           nowMs: (target.objectClock ?? context.clock).now(),
         };
         return tableOfEvent(resource, event, options, isFirst);
@@ -315,6 +316,7 @@ const tableOptions = (
   version: media.version,
   includeObject: parseIncludeObject(context.query.get('includeObject')),
   nowMs: objectClock.now(),
+  memory: context.memory,
   subresource,
 });
 

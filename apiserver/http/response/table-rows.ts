@@ -1,8 +1,6 @@
 // Reads the row of a Table from an object's serialized JSON. Reading it takes several times as long
 // as sending it, so the rows of lists are kept while their entries are alive.
 import { copyString } from '../../apimachinery/json/util.js';
-import { isMemoryShort } from '../../../runtime/heap.js';
-import { Reclaimable } from '../../../runtime/reclaimable.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import {
@@ -12,6 +10,7 @@ import {
 } from '../../apimachinery/json/metadata-offsets.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Cell, Column, Resource } from '../../kinds/resource.js';
+import { Reclaimable, type Memory } from '../../../runtime/memory/memory.js';
 
 export interface Row {
   /** An update of a CRD can change the columns without changing an entry. */
@@ -29,12 +28,17 @@ const maxKeptCharacters = 2048;
 const keptRows = new Reclaimable(() => new WeakMap<Uint8Array, Row>());
 
 /** Like `readRow`, for an entry that is likely to be listed again. */
-export function getRow(resource: Resource, columns: readonly Column[], json: Uint8Array): Row {
-  const kept = keptRows.peek()?.get(json);
+export function getRow(
+  resource: Resource,
+  columns: readonly Column[],
+  json: Uint8Array,
+  memory: Memory,
+): Row {
+  const kept = keptRows.peek(memory)?.get(json);
   if (kept?.columns === columns) return kept;
   const row = readRow(resource, columns, json);
-  if (!isMemoryShort() && countCharacters(row) <= maxKeptCharacters)
-    keptRows.getOrCreate().set(json, { ...row, cells: row.cells.map(copyCell) });
+  if (!memory.isAtLeast('short') && countCharacters(row) <= maxKeptCharacters)
+    keptRows.getOrCreate(memory).set(json, { ...row, cells: row.cells.map(copyCell) });
   return row;
 }
 

@@ -18,6 +18,7 @@ import { ChunkBuilder } from './chunk-builder.js';
 import { listMetadata, throwReadError, writeItems, type ListParts } from './list-body.js';
 import { writePartialMetadata } from './partial-metadata.js';
 import { getRow, parseForCells, readRow, type Row } from './table-rows.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
 
@@ -26,6 +27,7 @@ export interface TableOptions {
   readonly includeObject: IncludeObject;
   /** The current time, for the Age column. */
   readonly nowMs: number;
+  readonly memory: Memory;
   /** The `scale` subresource has its own columns. */
   readonly subresource?: string | undefined;
 }
@@ -117,7 +119,7 @@ function writeRow(builder: ChunkBuilder, rowContext: RowContext, entry: ListedEn
   const { bytes } = entry;
   let row: Row;
   try {
-    row = getRow(resource, columns, bytes);
+    row = getRow(resource, columns, bytes, options.memory);
   } catch (error) {
     throwReadError(entry, error);
   }

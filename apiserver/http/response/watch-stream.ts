@@ -6,7 +6,7 @@
 import type { WatchReply } from '../../rest/rest-request.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { watchBudget, type OpenWatch } from '../../../runtime/watch-budget.js';
+import type { OpenWatch, WatchBudget } from '../../../runtime/memory/watch-budget.js';
 import { createErrorEvent } from '../../storage/cache/cache-watcher.js';
 import { tooManyWatches } from '../filters/watch-limit.js';
 import type { RequestContext, Output } from '../request-context.js';
@@ -48,8 +48,10 @@ function findPendingFrame(
 class ResponseSink implements WatchSink, OpenWatch {
   /** The heap that a watch holds with its request and its HTTP/2 stream. */
   readonly sizeBytes = 9 * 1024;
+  readonly hasHttp2Stream: boolean;
   readonly id: string;
   readonly connection: object;
+  readonly #budget: WatchBudget;
   readonly #output: Output;
   readonly #options: WatchStreamOptions;
   readonly #cancelTimeout: Stop;
@@ -63,13 +65,16 @@ class ResponseSink implements WatchSink, OpenWatch {
     this.id = context.auditId;
     // Node.js builds a UUID from 20 strings, which V8 keeps apart until a character is read.
     this.id.charCodeAt(0);
-    this.connection = context.request.socket;
+    const { socket } = context.request;
+    this.connection = socket;
+    this.hasHttp2Stream = 'alpnProtocol' in socket && socket.alpnProtocol === 'h2';
+    this.#budget = context.memory.watches;
     this.#output = output;
     this.#options = options;
     this.#cancelTimeout = context.clock.after(options.watch.timeoutMs, () => {
       this.end();
     });
-    watchBudget.add(this);
+    this.#budget.add(this);
     output.onClose(() => {
       this.#finish();
     });
@@ -133,7 +138,7 @@ class ResponseSink implements WatchSink, OpenWatch {
   #finish(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    watchBudget.delete(this);
+    this.#budget.delete(this);
     this.#cancelTimeout();
     this.#stopWatch?.();
   }

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../../../runtime/clock.js';
 import { descriptorUsageOf, isNearReserve } from '../../../runtime/file-descriptors.js';
-import { clientConnections } from '../../../runtime/heap.js';
 import { isNearLimit } from '../../../runtime/near-limit.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 export type LimitName = 'connections' | 'HTTP/2 streams' | 'open files' | 'memory';
 
@@ -41,7 +41,7 @@ export class ConnectionLimit {
   readonly #unused = new Set<Socket>();
   #openCount = 0;
 
-  constructor(server: Server, limits: ConnectionLimits, clock: Clock) {
+  constructor(server: Server, limits: ConnectionLimits, clock: Clock, memory: Memory) {
     this.#limits = limits;
     this.#clock = clock;
     const { maxConnections, onReached } = limits;
@@ -50,13 +50,13 @@ export class ConnectionLimit {
     server.on('drop', () => onReached?.('connections'));
     const onClose = (): void => {
       this.#openCount--;
-      clientConnections.count--;
+      memory.connectionCount--;
     };
     server.prependListener('secureConnection', (socket) => {
       // 'close' is emitted only once, and once() would keep a wrapper for each connection.
       socket.on('close', onClose);
       this.#openCount++;
-      clientConnections.count++;
+      memory.connectionCount++;
       const exceeded = this.#findExceededLimit(socket);
       if (exceeded === undefined) this.#warnIfNear(socket);
       else this.#addSpare(socket, exceeded);

@@ -28,6 +28,7 @@ import { isLongRunning } from '../filters/request-info.js';
 import { SlotArray } from '../filters/slot-array.js';
 import { handleUpgrades } from './upgrade.js';
 import { closeIfReserved } from '../../../runtime/file-descriptors.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /**
  * Skips the stream events of a request without a body. Node.js 20 ignores this option, and its
@@ -42,6 +43,7 @@ export interface ListenerConfig {
   readonly serving: KeyPair;
   /** The client CA certificates, in PEM. */
   readonly clientCas: readonly string[];
+  readonly memory: Memory;
   readonly connectionLimits: ConnectionLimits;
   readonly requestTimeoutMs: number;
   /** 0 disables HTTP/2. */
@@ -110,7 +112,7 @@ export class Listener {
       requestGate.enter(request.socket, requestHeaderBytes(request), () => {
         // The client may have disconnected while queued, and its certificate is then unavailable.
         if (response.destroyed || request.socket.destroyed) return;
-        const context = new RequestContext(request, response, clock);
+        const context = new RequestContext(request, response, clock, config.memory);
         context.isOverConnectionLimit = isOverStreamLimit || connections.isSpare(request.socket);
         void listener.#serve(context, handler, failures);
       });
@@ -137,7 +139,7 @@ export class Listener {
       listener.#http2.attach(server);
     }
     // This must follow `attach`, which passes only HTTP/1.1 connections to earlier listeners.
-    const connections = new ConnectionLimit(server, connectionLimits, clock);
+    const connections = new ConnectionLimit(server, connectionLimits, clock, config.memory);
     discardStaleTlsErrors(server);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('connection', closeIfReserved);

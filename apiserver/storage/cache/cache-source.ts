@@ -3,11 +3,13 @@ import type { EntryReader } from './entry.js';
 import type { Codec } from '../codec.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer } from '../../../store/index.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /** The store watch that feeds all caches. */
 export interface CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
+  readonly memory: Memory;
   readonly trace: Tracer;
   /** Every event up to this revision has been applied to every loaded cache. */
   readonly revision: number;

@@ -2,7 +2,6 @@
 // request first needs it, so a kind that is never selected has none.
 import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
 import type { Clock } from '../../../runtime/clock.js';
-import { isMemoryShort } from '../../../runtime/heap.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import type { Attribute } from './attribute.js';
 import type { WatchFilter } from './cache-watcher.js';
@@ -10,6 +9,7 @@ import { createEntryTree, type EntryTree } from './entry-range.js';
 import type { EntryTable } from './entry-table.js';
 import type { StoredEntry } from './entry.js';
 import { ExpiringMap } from './expiring-map.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /** An index in use is never evicted, because building one costs more than a scan. */
 const maxIndexes = 8;
@@ -65,9 +65,11 @@ class EntryIndex {
 
 export class EntryIndexes {
   readonly #indexes: ExpiringMap<string, EntryIndex>;
+  readonly #memory: Memory;
 
-  constructor(clock: Clock) {
-    this.#indexes = new ExpiringMap(clock, maxUnusedMs);
+  constructor(clock: Clock, memory: Memory) {
+    this.#memory = memory;
+    this.#indexes = new ExpiringMap(clock, memory, maxUnusedMs);
   }
 
   /** Builds or renews the indexes for a request. Returns a promise if it should wait for them. */
@@ -106,7 +108,7 @@ export class EntryIndexes {
   }
 
   #tryCreate(table: EntryTable, attribute: Attribute): EntryIndex | undefined {
-    if (this.#indexes.size >= maxIndexes || isMemoryShort()) return undefined;
+    if (this.#indexes.size >= maxIndexes || this.#memory.isAtLeast('short')) return undefined;
     const index = new EntryIndex(attribute);
     this.#indexes.set(attribute.id, index);
     index.built = this.#build(table, index);

@@ -2,7 +2,6 @@
 // lazily, except where that would fragment the memory. The served bytes then replace the stored
 // bytes. On a full heap, labels and fields are not kept, because one list with a selector would add
 // them for every object.
-import { heap } from '../../../runtime/heap.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import {
@@ -17,10 +16,12 @@ import { getStringMap } from '../../apimachinery/field-accessors.js';
 import type { CacheEntry } from './watch-cache-types.js';
 import { copyString } from '../../apimachinery/json/util.js';
 import { openBrace } from '../../apimachinery/json/char-codes.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /** How the entries of one served kind are read. */
 export interface EntryReader {
   readonly codec: Codec;
+  readonly memory: Memory;
   /** Length of the store prefix, `/registry/pods/`. */
   readonly prefixLength: number;
   readonly isNamespaced: boolean;
@@ -116,7 +117,7 @@ export class StoredEntry implements CacheEntry {
   get labels(): Readonly<Record<string, string>> {
     if (this.#cachedLabels !== undefined) return this.#cachedLabels;
     const labels = getStringMap(this.#readPart(readLabels), 'metadata', 'labels');
-    if (!heap.isFull) this.#cachedLabels = labels;
+    if (!this.#reader.memory.isAtLeast('full')) this.#cachedLabels = labels;
     return labels;
   }
 
@@ -133,7 +134,8 @@ export class StoredEntry implements CacheEntry {
     const cached = this.#cachedFields?.[path];
     if (cached !== undefined) return cached;
     const fields = this.#readFields(path);
-    if (!heap.isFull) this.#cachedFields = Object.assign(fields, this.#cachedFields);
+    if (!this.#reader.memory.isAtLeast('full'))
+      this.#cachedFields = Object.assign(fields, this.#cachedFields);
     return fields[path] ?? '';
   }
 
@@ -182,8 +184,8 @@ export class StoredEntry implements CacheEntry {
    * all entries at once therefore adds about 30% to their memory, whereas the next write reuses the
    * gap of an entry that is converted at its own write.
    */
-  convertIfMemoryIsShort(): void {
-    if (heap.avoidsFragmentation === true) this.#tryConvert();
+  convertIfMemoryIsTight(): void {
+    if (this.#reader.memory.isAtLeast('tight')) this.#tryConvert();
   }
 
   /**
@@ -208,7 +210,7 @@ export class StoredEntry implements CacheEntry {
     const value = this.#value ?? new Uint8Array();
     this.#served = this.#decode((codec) => codec.toSparseBytes(value, this.revision));
     this.#value = undefined;
-    heap.onCopy?.(value.length);
+    this.#reader.memory.onCopy?.(value.length);
     return this.#served;
   }
 

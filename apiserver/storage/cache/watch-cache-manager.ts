@@ -25,7 +25,7 @@ import {
   type WatchEvent,
 } from '../../../store/index.js';
 import { scheduler } from '../../../runtime/scheduler/scheduler.js';
-import { heap } from '../../../runtime/heap.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 export { WatchCache } from './watch-cache.js';
 
@@ -57,9 +57,16 @@ interface Waiter {
   readonly resolve: () => void;
 }
 
+interface WatchCacheOptions {
+  readonly trace?: Tracer | undefined;
+  readonly memory?: Memory;
+  readonly limits?: CacheLimits;
+}
+
 export class WatchCacheManager implements CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
+  readonly memory: Memory;
   readonly layout: KeyLayout;
   readonly revisionFetcher: RevisionFetcher;
   readonly trace: Tracer;
@@ -88,13 +95,13 @@ export class WatchCacheManager implements CacheSource {
     store: KeyValueStore,
     layout: KeyLayout,
     clock: Clock,
-    trace: Tracer = {},
-    limits: CacheLimits = defaultLimits,
+    { trace = {}, memory = new Memory(), limits = defaultLimits }: WatchCacheOptions = {},
   ) {
     this.trace = trace;
     this.store = store;
     this.layout = layout;
     this.clock = clock;
+    this.memory = memory;
     this.#limits = limits;
     this.#rootPrefix = `${layout.root}/`;
     this.revisionFetcher = new RevisionFetcher(store, layout.root);
@@ -293,7 +300,8 @@ export class WatchCacheManager implements CacheSource {
   #trimHistoryIfDue(): void {
     const atMs = this.clock.monotonic();
     // The history retains deleted objects, whose memory a full heap needs at once.
-    if (!heap.isFull && atMs - this.#lastTrim.atMs < historyTrimIntervalMs) return;
+    if (!this.memory.isAtLeast('full') && atMs - this.#lastTrim.atMs < historyTrimIntervalMs)
+      return;
     for (const { cache } of this.#byResource.values()) cache.trimHistory(this.#lastTrim.revision);
     this.#lastTrim = { atMs, revision: this.#revision };
   }

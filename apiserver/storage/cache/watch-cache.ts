@@ -20,10 +20,10 @@ import { CacheSnapshot } from './cache-snapshot.js';
 import { EntryIndexes } from './entry-indexes.js';
 import { ExpiringMap } from './expiring-map.js';
 import type { FinishedWrite } from './fan-out.js';
-import { isMemoryShort } from '../../../runtime/heap.js';
 import { unpooled } from '../../../runtime/unpooled.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /**
  * While a page is converted to its served form, it is in memory twice. A page above this size is
@@ -81,18 +81,23 @@ export class WatchCache {
     this.kind = kind;
     this.#reader = {
       codec: kind.codec,
+      memory: source.memory,
       prefixLength: kind.prefix.length,
       isNamespaced: kind.isNamespaced,
       selectableFields: kind.selectableFields,
       fieldReaders: kind.fieldReaders,
     };
     this.#watchers = new WatcherSet(this, this.#reader, limits);
-    this.#indexes = new EntryIndexes(source.clock);
-    this.#snapshots = new ExpiringMap(source.clock, snapshotTtlMs);
+    this.#indexes = new EntryIndexes(source.clock, source.memory);
+    this.#snapshots = new ExpiringMap(source.clock, source.memory, snapshotTtlMs);
   }
 
   get clock(): Clock {
     return this.#source.clock;
+  }
+
+  get memory(): Memory {
+    return this.#source.memory;
   }
 
   get revision(): number {
@@ -263,7 +268,7 @@ export class WatchCache {
       // ObjectWrite has registered the object if this server is writing it.
       const written = codec.committing.get(kv.value);
       after.decoded = written && codec.toServedObject(written, kv.modRevision);
-      after.convertIfMemoryIsShort();
+      after.convertIfMemoryIsTight();
       this.#entries.set(path, after);
     } else {
       if (before === undefined) return;
@@ -347,7 +352,7 @@ export class WatchCache {
   /** Keeps a snapshot for the next page of a list, if the limits allow it. */
   retainSnapshot(snapshot: CacheSnapshot): void {
     // After a reset, the store may have been restored, and may use the revision for another state.
-    if (snapshot.resetCount !== this.#resetCount || isMemoryShort()) return;
+    if (snapshot.resetCount !== this.#resetCount || this.memory.isAtLeast('short')) return;
     this.#snapshots.set(snapshot.revision, snapshot);
     if (this.#snapshots.size > maxSnapshots) this.#snapshots.deleteOldest();
   }

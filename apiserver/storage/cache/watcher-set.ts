@@ -18,6 +18,7 @@ import {
 import { WatcherIndex } from './watcher-index.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /** The maximum number of watcher IDs in a trace event. */
 const maxTracedWatchers = 20;
@@ -25,6 +26,7 @@ const maxTracedWatchers = 20;
 /** The cache whose kind is watched. */
 export interface WatchedCache {
   readonly clock: Clock;
+  readonly memory: Memory;
   readonly store: KeyValueStore;
   readonly trace: Tracer;
   readonly kind: CachedKind;

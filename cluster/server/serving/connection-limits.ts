@@ -2,47 +2,47 @@
 // its process takes as many connections and watches as its memory and its open files allow.
 import { totalmem } from 'node:os';
 import type { ConnectionLimits } from '../../../apiserver/http/transport/connection-limit.js';
-import { baseMemoryBytes, readMemoryLimitBytes } from '../../../runtime/container-memory.js';
-import { clientConnections } from '../../../runtime/heap.js';
-import { watchBudget } from '../../../runtime/watch-budget.js';
+import { readMemoryLimitBytes } from '../../../runtime/memory/container-memory.js';
 import type { Config } from '../../flags/config.js';
 import type { ServerContext } from '../server-context.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
+import { thresholds } from '../../../runtime/memory/thresholds.js';
 
 const defaultLimit = 10_000;
 
 export function chooseConnectionLimits(
   { maxConnections }: Pick<Config, 'maxConnections'>,
-  { heap, log }: Pick<ServerContext, 'heap' | 'log'>,
+  { memory, log }: Pick<ServerContext, 'memory' | 'log'>,
 ): ConnectionLimits {
   const fixedLimit = maxConnections ?? defaultLimit;
   const limits: ConnectionLimits = {
     maxConnections: fixedLimit,
     maxStreams: fixedLimit,
     // Inside another program, the memory is not monitored, so only the counts protect it.
-    ...(maxConnections === undefined && heap !== undefined && limitsByMemory(heap)),
+    ...(maxConnections === undefined && memory.isMonitored && limitsByMemory(memory)),
     onReached(limit) {
       log('connection limit reached', { limit, 'max-connections': String(limits.maxConnections) });
     },
     onNear(limit, max) {
-      if (heap !== undefined) log('connection limit is near', { limit, max: String(max) });
+      if (memory.isMonitored) log('connection limit is near', { limit, max: String(max) });
     },
   };
   return limits;
 }
 
-function limitsByMemory(heap: NonNullable<ServerContext['heap']>): Partial<ConnectionLimits> {
+function limitsByMemory(memory: Memory): Partial<ConnectionLimits> {
   return {
     maxConnections: maxConnectionsFor(Math.min(totalmem(), readMemoryLimitBytes())),
-    // The heap monitor bounds only accepted watches. Other streams, which need no credentials, keep
-    // their limit.
-    countExemptStreams: () => watchBudget.count,
-    isOutOfMemory: () => heap.isFull || watchBudget.isExhausted,
+    // The watch budget limits the streams of accepted watches, so only the others count toward
+    // `maxStreams`. A client can open those without credentials.
+    countExemptStreams: () => memory.watches.http2StreamCount,
+    isOutOfMemory: () => memory.isAtLeast('full') || memory.watches.isExhausted,
   };
 }
 
 /** Connections may take a quarter of the memory, or more if they need it to reach the default limit. */
 export function maxConnectionsFor(memoryBytes: number): number {
-  const countIn = (bytes: number): number => Math.floor(bytes / clientConnections.bytesEach);
-  const fitting = countIn(memoryBytes - baseMemoryBytes);
+  const countIn = (bytes: number): number => Math.floor(bytes / thresholds.connectionBytes);
+  const fitting = countIn(memoryBytes - thresholds.baseBytes);
   return Math.max(countIn(memoryBytes / 4), Math.min(defaultLimit, fitting));
 }

@@ -21,7 +21,7 @@ export async function serveEtcdClients(
   pki: Pki,
   caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
 ): Promise<void> {
-  const { node, clock, random, log, lifetime } = context;
+  const { node, clock, memory, random, log, lifetime } = context;
   const { listenUrls, metricsUrls } = clients;
   const urls = [...listenUrls, ...metricsUrls];
   if (node === undefined || urls.length === 0) return;
@@ -39,6 +39,7 @@ export async function serveEtcdClients(
       electionMs,
       maxRequestBytes,
       clock,
+      memory,
       random,
       report: (error) => {
         log('etcd client request failed', {}, error);

@@ -91,7 +91,7 @@ export async function serveApi(
     certificateMetrics: () => [certificateExpirationMetric(config, credentials, pki)],
     discloseCa: (request) => discloseCa(request, config, access.authenticator, pki),
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
-    protobuf: new ProtobufRenderer(),
+    protobuf: new ProtobufRenderer(context.memory),
     proxy: proxyDeps(config, context, pki),
     health: withFailureLog(checks, context.log),
     failures: logFailure,
@@ -101,6 +101,7 @@ export async function serveApi(
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
   const listenOptions = {
     ...config,
+    memory: context.memory,
     connectionLimits: chooseConnectionLimits(config, context),
     isAggregated: context.aggregator?.serves,
     serving: credentials.serving ?? pki.serving,

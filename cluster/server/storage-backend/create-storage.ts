@@ -23,7 +23,7 @@ import type { ServerContext } from '../server-context.js';
 import { createKeyToResource } from '../serving/key-to-resource.js';
 import { HeapGuardStore } from './heap-guard-store.js';
 
-type StorageContext = Pick<ServerContext, 'store' | 'clock'> &
+type StorageContext = Pick<ServerContext, 'store' | 'clock' | 'memory'> &
   Partial<
     Pick<ServerContext, 'encryption' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'>
   >;
@@ -36,11 +36,13 @@ export interface StorageLayers {
 }
 
 export function createStorage(
-  { store: backend, encryption, clock, trace, timeline, faultInjector, isExternal }: StorageContext,
+  context: StorageContext,
   resources: ResourceRegistry,
   layout: KeyLayout,
 ): StorageLayers {
-  const guarded = isExternal ? new HeapGuardStore(backend) : backend;
+  const { store: backend, clock, memory } = context;
+  const { encryption, trace, timeline, faultInjector, isExternal } = context;
+  const guarded = isExternal ? new HeapGuardStore(backend, memory) : backend;
   const reloadUnreadable = (): void => {
     caches.reloadUnreadable();
   };
@@ -48,7 +50,7 @@ export function createStorage(
   const onKeysReloaded = backend.isHistorical ? undefined : reloadUnreadable;
   const store =
     encryption?.wrap(guarded, createKeyToResource(resources, layout), onKeysReloaded) ?? guarded;
-  const caches = new WatchCacheManager(store, layout, clock, trace);
+  const caches = new WatchCacheManager(store, layout, clock, { trace, memory });
 
   const writeRulesOf = (resource: Resource): WriteRules => ({
     hooks: [

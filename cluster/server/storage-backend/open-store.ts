@@ -33,7 +33,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     trace,
     updatesPeerUrls: true,
     waitsForPromotion: true,
-    heap: deps.heap,
+    memory: deps.memory,
     join: deps.join,
     sharedSettings: deps.sharedSettings,
     stopsForForeignCallers: true,

@@ -13,8 +13,8 @@ import type {
   SharedSettings,
   Tracer,
 } from '../../../store/index.js';
-import type { HeapState } from '../../../runtime/heap.js';
 import type { NoLeaderTimeout } from './no-leader-timeout.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
 /** A condition in which the store's changes do not reach this server. */
 export interface Outage {
@@ -72,7 +72,7 @@ export interface OpenStoreDeps {
   readonly log: Log;
   readonly trace: Tracer;
   readonly faultInjector?: FaultInjector | undefined;
-  readonly heap?: Readonly<HeapState>;
+  readonly memory?: Memory;
   readonly join?: JoinTarget | undefined;
   readonly sharedSettings?: SharedSettings | undefined;
   readonly initialRevision?: number | undefined;

@@ -25,6 +25,7 @@ import { openAuthorizers } from '../auth/authorizers.js';
 import { readCredentials } from '../certs/credential-files.js';
 import { createAuthenticators } from '../auth/authenticators.js';
 import { FixedRevisionStore } from './fixed-revision-store.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 export interface BackupServerOptions {
   /** 0 selects a free port. */
@@ -136,6 +137,7 @@ async function createContext(
     failed: never,
     removed: never,
     clock,
+    memory: new Memory(),
     random: Math.random,
     log,
     onClusterEvent: () => undefined,

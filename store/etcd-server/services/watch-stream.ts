@@ -18,13 +18,14 @@ import { isCaughtUp, takePending, type WatchState } from './watch-state.js';
 import { eventsPerStep, type WatchMessages } from './watch-messages.js';
 import { toWatchQuery, validateWatchRequest } from './watch-requests.js';
 import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import { watchBudget } from '../../../runtime/watch-budget.js';
+import type { WatchBudget } from '../../../runtime/memory/watch-budget.js';
 
 export interface WatchOptions {
   readonly clock: Clock;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
   readonly metrics: EtcdMetrics;
+  readonly budget: WatchBudget;
   /** The interval of progress notifications to idle watches that requested them. */
   readonly progressIntervalMs: number;
   /** The maximum response size for a watch that allows fragments. */
@@ -104,7 +105,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
     try {
       const caller = await this.#call.caller();
       if (this.#isClosed) return;
-      if (watchBudget.isExhausted) throw new StoreError('too-many-requests');
+      if (this.#context.budget.isExhausted) throw new StoreError('too-many-requests');
       watch = this.#context.node.storeFor(caller).watch(toWatchQuery(request), stop.signal);
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
@@ -129,13 +130,14 @@ export class WatchStream implements StreamListener<WatchRequest> {
     this.#context.metrics.watches++;
     const budgeted = {
       sizeBytes: watchBytes,
+      hasHttp2Stream: false,
       shed: () => {
         this.#finish(state, new StoreError('too-many-requests'));
       },
     };
-    watchBudget.add(budgeted);
+    this.#context.budget.add(budgeted);
     state.stop.signal.addEventListener('abort', () => {
-      watchBudget.delete(budgeted);
+      this.#context.budget.delete(budgeted);
     });
     this.#send({ header: responseHeader(this.#context.node), watch_id: state.id, created: true });
     state.watch.onReady(() => {

@@ -6,6 +6,7 @@ import { decryptValue, encryptValue } from '../../../apiserver/encryption/value-
 import { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
 import { Codec } from '../../../apiserver/storage/codec.js';
 import { isStaleEncryption, unreadable } from '../../../apiserver/storage/decryption-state.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 const secret = 'a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -169,6 +170,7 @@ describe('a missing encryption key', () => {
 const form = { apiVersion: 'v1', kind: 'Secret', storedApiVersion: 'v1', storedKind: 'Secret' };
 const reader = {
   codec: new Codec(form),
+  memory: new Memory(),
   prefixLength: '/registry/secrets/'.length,
   isNamespaced: true,
   selectableFields: {},

@@ -11,6 +11,7 @@ import { get, put, text } from '../../contracts/operations.js';
 import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
 import { kinds } from '../../support/objects/kinds.js';
 import { configMap } from '../../support/objects/objects.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 const resources = new ResourceRegistry(builtInResources(kinds));
 const key = '/registry/configmaps/default/a';
@@ -42,7 +43,7 @@ beforeEach(async () => {
   store = openInMemoryStore();
   seen = [];
   await storeCount(1);
-  const context = { store, clock: systemClock, isExternal: true };
+  const context = { store, clock: systemClock, isExternal: true, memory: new Memory() };
   storage = createStorage(context, resources, new KeyLayout()).storage.for(
     resources.find('', 'v1', 'configmaps'),
   );

@@ -4,7 +4,6 @@ import { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-
 import { KeyLayout } from '../../../apiserver/storage/keys.js';
 import { StorageProvider } from '../../../apiserver/storage/storage-provider.js';
 import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
-import { heap } from '../../../runtime/heap.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
 import { SteppedClock } from '../../support/clocks/stepped-clock.js';
@@ -56,11 +55,6 @@ export function createLatch() {
   return Object.assign(new Promise((resolve) => (open = resolve)), { open });
 }
 
-export function setHeap(field) {
-  heap[field] = true;
-  onTestFinished(() => (heap[field] = false));
-}
-
 /** A test may replace its methods. */
 class TestStore extends StoreDecorator {
   /** Watch events wait for this promise. The watch fails if it resolves to an error. */
@@ -107,7 +101,7 @@ export async function openWidgets({
 
   const revision = await write(initial);
   if (isHistorical) Object.assign(backend, { isHistorical, currentRevision: revision });
-  const caches = new WatchCacheManager(store, layout, clock, deps.trace, limits);
+  const caches = new WatchCacheManager(store, layout, clock, { trace: deps.trace, limits });
   const failures = [];
   caches.onFailure = (task, error) => failures.push(`${task}: ${error.message}`);
   await caches.start(term.signal);

@@ -10,6 +10,7 @@ import { program } from '../../support/program.js';
 import { until } from '../../support/until.js';
 import { put, retryOn, TestNodes } from './test-nodes.js';
 import { itNeeding } from '../../support/needing.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 const release = '31766d5b';
 const base64 = (text: string) => Buffer.from(text).toString('base64');
@@ -55,25 +56,25 @@ async function startCluster() {
     await c.stop('SIGKILL');
     await nodes.close();
   });
-  const heap = { isFull: false, usedBytes: 0, limitBytes: 0 };
+  const memory = new Memory({ isMonitored: true });
   const [a] = await Promise.all([
-    nodes.start('a', { initialCluster, heap }),
+    nodes.start('a', { initialCluster, memory }),
     nodes.start('b', { initialCluster }),
   ]);
-  return { a, c, heap, earlier };
+  return { a, c, memory, earlier };
 }
 
 itNeeding('a clone with all commits', hasHistory(release))(
   'a heap alarm allows updates only while no member last ran 0.5.0, even if one is down',
   async () => {
-    const { a, c, heap, earlier } = await startCluster();
+    const { a, c, memory, earlier } = await startCluster();
     const untilCHas = (value: string) => until(() => c.hasValue('lease', value), 60_000);
     const expectRejection = () =>
       expect(put(a, 'lease', 'rejected')).rejects.toMatchObject({ code: 'no-space' });
     c.start(earlier);
     await put(a, 'lease', 'first');
     await untilCHas('first');
-    heap.isFull = true;
+    memory.level = 'full';
     await until(async () => (await a.maintenance.alarms()).length > 0);
     await expectRejection();
 

@@ -5,6 +5,7 @@ import { onTestFinished } from '../../support/cleanup.js';
 import { SteppedClock } from '../../support/clocks/stepped-clock.js';
 import { until } from '../../support/until.js';
 import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 it.each(['down', 'removed'])(
   "a member's heap alarm rejects puts on the others until it is %s",
@@ -13,18 +14,20 @@ it.each(['down', 'removed'])(
     onTestFinished(() => nodes.close());
     const names = ['a', 'b', 'c'];
     await nodes.allocateUrls(...names);
-    const heaps = names.map(() => ({ isFull: false, usedBytes: 0, limitBytes: 0 }));
+    const memories = names.map(() => new Memory({ isMonitored: true }));
     const options = {
       initialCluster: nodes.cluster(...names),
       autoDisarmNoSpace: false,
       strictReconfigCheck: false,
     };
-    await Promise.all(names.map((name, i) => nodes.start(name, { ...options, heap: heaps[i] })));
+    await Promise.all(
+      names.map((name, i) => nodes.start(name, { ...options, memory: memories[i] })),
+    );
     const [leader, full] = [await nodes.leader(), await nodes.follower()];
     const { memberId } = full.header();
     await put(leader, 'lease');
-    const heap = heaps[names.indexOf(full.name)]!;
-    heap.isFull = true;
+    const memory = memories[names.indexOf(full.name)]!;
+    memory.level = 'full';
     // Some of these puts are in flight when the alarm is raised.
     let count = 0;
     const putUntilRejected = async () => {
@@ -47,7 +50,7 @@ it.each(['down', 'removed'])(
     await expect(put(leader, 'lease', 'x'.repeat(2_000))).rejects.toMatchObject({
       code: 'no-space',
     });
-    heap.isExhausted = true;
+    memory.level = 'exhausted';
     await until(async () => (await leader.maintenance.alarms()).length === 2);
     await expect(put(leader, 'lease')).rejects.toThrow(`heap of member ${full.name}`);
 
@@ -68,8 +71,8 @@ it("the quota's alarm rejects an update that adds no data, as in etcd", async ()
 });
 
 it('an update that a heap alarm exempts still needs permission', async () => {
-  const heap = { isFull: false, usedBytes: 0, limitBytes: 0 };
-  const member = await openMember({ heap, bcryptCost: 4, onFatal: () => undefined });
+  const memory = new Memory({ isMonitored: true });
+  const member = await openMember({ memory, bcryptCost: 4, onFatal: () => undefined });
   onTestFinished(() => member.close());
   await put(member, 'key');
   const { auth } = member;
@@ -80,7 +83,7 @@ it('an update that a heap alarm exempts still needs permission', async () => {
     await auth.grantRole(name, name);
   }
   await auth.enable();
-  heap.isFull = true;
+  memory.level = 'full';
   await until(async () => (await member.store.status()).alarms.includes('nospace'));
 
   const updateAs = (user) =>
@@ -93,13 +96,13 @@ it('an update that a heap alarm exempts still needs permission', async () => {
 describe('an update on a member whose heap is full', () => {
   /** The clock stands still, so the member has not raised an alarm yet. */
   async function openFullMember(value: string, options = {}) {
-    const heap = { isFull: false, isExhausted: false, usedBytes: 0, limitBytes: 0 };
+    const memory = new Memory({ isMonitored: true });
     const clock = new SteppedClock();
-    const member = await openMember({ heap, clock, onFatal: () => undefined, ...options });
+    const member = await openMember({ memory, clock, onFatal: () => undefined, ...options });
     onTestFinished(() => member.close());
     await put(member, 'key', value);
-    heap.isFull = true;
-    return { member, heap };
+    memory.level = 'full';
+    return { member, memory };
   }
 
   it('is still fenced by the term of its leader', async () => {
@@ -113,8 +116,8 @@ describe('an update on a member whose heap is full', () => {
   });
 
   it('is rejected as soon as the heap is exhausted', async () => {
-    const { member, heap } = await openFullMember('old');
-    heap.isExhausted = true;
+    const { member, memory } = await openFullMember('old');
+    memory.level = 'exhausted';
     await expect(put(member, 'key')).rejects.toMatchObject({ code: 'no-space' });
   });
 

@@ -28,6 +28,7 @@ import { openInMemoryStore } from '../stores/in-memory-store.js';
 import { SteppedClock } from '../clocks/stepped-clock.js';
 import { kindsOver } from '../objects/kinds.js';
 import { defaultRelease } from '../../../apiserver/releases/release.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 /** A request in a test. Omitted fields get defaults. */
 export interface TestRequest {
@@ -68,7 +69,7 @@ export class RestFixture {
     const layout = new KeyLayout();
     const types = loadBuiltInTypes();
     const resources = new ResourceRegistry(builtInResources(served));
-    const context = { store: this.store, clock: this.clock };
+    const context = { store: this.store, clock: this.clock, memory: new Memory() };
     const { storage, caches } = createStorage(context, resources, layout);
     const authorizer = new UnionAuthorizer([
       { type: 'AlwaysAllow', name: 'all', mode: alwaysAllow },

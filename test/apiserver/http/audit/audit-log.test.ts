@@ -9,6 +9,7 @@ import { compileAuditPolicy, defaultPolicy } from '../../../../apiserver/http/au
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { audit } from '../../../../apiserver/http/filters/audit.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 interface Event {
   readonly responseObject?: { readonly data: string };
@@ -31,7 +32,12 @@ it('truncates large objects under backpressure instead of dropping events', asyn
   const read = (data: string): void => {
     const request = new IncomingMessage(new TLSSocket(new Socket()));
     request.url = '/version';
-    const context = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
+    const context = new RequestContext(
+      request,
+      new ServerResponse(request),
+      new SteppedClock(0),
+      new Memory(),
+    );
     void audit(log)(context);
     context.record?.recordResponse(Buffer.from(JSON.stringify({ data })));
     context.response.emit('close');

@@ -6,10 +6,16 @@ import { parseRequestInfo } from '../../../../apiserver/http/filters/request-inf
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { openMemoryLog } from '../audit/memory-log.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 function newRequest(url) {
   const request = Object.assign(new IncomingMessage(new Socket()), { url });
-  const context = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
+  const context = new RequestContext(
+    request,
+    new ServerResponse(request),
+    new SteppedClock(0),
+    new Memory(),
+  );
   context.info = parseRequestInfo('GET', context.rawPath, context.search);
   return context;
 }

@@ -6,10 +6,11 @@ import { setDeadline } from '../../../../apiserver/http/filters/deadline.js';
 import { statusReply } from '../../../../apiserver/http/filters/error-to-status.js';
 import { unauthorized } from '../../../../apiserver/apimachinery/api-error.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 function limitedCall(clock: SteppedClock): RequestContext {
   const request = new IncomingMessage(new Socket());
-  const context = new RequestContext(request, new ServerResponse(request), clock);
+  const context = new RequestContext(request, new ServerResponse(request), clock, new Memory());
   void setDeadline(1000)(context);
   return context;
 }

@@ -4,10 +4,16 @@ import { expect, it } from '@jest/globals';
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { failureReply } from '../../../../apiserver/http/filters/error-to-status.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 it('an abort caused by a client disconnect maps to 504 and is not logged', () => {
   const request = new IncomingMessage(new Socket());
-  const context = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
+  const context = new RequestContext(
+    request,
+    new ServerResponse(request),
+    new SteppedClock(0),
+    new Memory(),
+  );
   const logged: unknown[] = [];
   const codeOf = (error: unknown): number =>
     failureReply(context, error, (_message, failure) => logged.push(failure)).code;

@@ -10,6 +10,7 @@ import { parseRequestInfo } from '../../../../apiserver/http/filters/request-inf
 import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
 import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 let fairness: FlowController;
 let metrics: RequestMetrics;
@@ -28,7 +29,7 @@ beforeEach(() => {
 const newRequest = (clock = new SteppedClock(0), name = 'anna'): RequestContext => {
   const request = new IncomingMessage(new Socket());
   request.url = '/version';
-  const context = new RequestContext(request, new ServerResponse(request), clock);
+  const context = new RequestContext(request, new ServerResponse(request), clock, new Memory());
   context.user = { name, uid: '', groups: ['system:authenticated'], extra: {} };
   return context;
 };

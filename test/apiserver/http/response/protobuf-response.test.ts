@@ -9,15 +9,13 @@ import {
 import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.js';
 import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.js';
-import { heap } from '../../../../runtime/heap.js';
-import { reclaimMemory } from '../../../../runtime/reclaimable.js';
-import { onTestFinished } from '../../../support/cleanup.js';
 import { configMap } from '../../../support/objects/objects.js';
 import {
   configmaps,
   TestServer,
   type HttpResponse,
 } from '../../../support/servers/running-server.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const metadataOnly = `${protobuf};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
@@ -74,7 +72,7 @@ describe('a protobuf response', () => {
     const metadata = { name: 'large-write', annotations: { text: 'ü'.repeat(40_000) } };
     const created = await server.post(path, { metadata, ...body }, { Accept: protobuf });
     const stored = await server.request(`${path}/large-write`);
-    const expected = bodyOf(new ProtobufCache(fullObjectEncoder).get(stored.body));
+    const expected = bodyOf(new ProtobufCache(fullObjectEncoder, new Memory()).get(stored.body));
     expect([created.code, created.body.equals(expected)]).toEqual([201, true]);
   });
 
@@ -165,7 +163,7 @@ describe('a protobuf response', () => {
       timesRead++;
       return fullObjectEncoder.read(json);
     };
-    const entries = new ProtobufCache({ ...fullObjectEncoder, read });
+    const entries = new ProtobufCache({ ...fullObjectEncoder, read }, new Memory());
     const large = Buffer.from(JSON.stringify(configMap('large', { text: 'x'.repeat(100_000) })));
     const result = await Promise.all([1, 2, 3].map(() => entries.getIncrementally(large)));
     expect(new Set(result).size).toBe(1);
@@ -173,17 +171,15 @@ describe('a protobuf response', () => {
   });
 
   it('stays cached while memory is short, until it is reclaimed, but no other is added', () => {
-    const entries = new ProtobufCache(fullObjectEncoder);
+    const memory = new Memory();
+    const entries = new ProtobufCache(fullObjectEncoder, memory);
     const early = Buffer.from(JSON.stringify(configMap('early')));
     const late = Buffer.from(JSON.stringify(configMap('late')));
     const encoded = entries.get(early);
-    heap.isShort = true;
-    onTestFinished(() => {
-      heap.isShort = false;
-    });
+    memory.level = 'short';
     expect(entries.get(late)).not.toBe(entries.get(late));
     expect(entries.get(early)).toBe(encoded);
-    reclaimMemory();
+    memory.reclaim();
     expect(entries.get(early)).not.toBe(encoded);
   });
 

@@ -12,6 +12,7 @@ import { builtInResources } from '../../../../apiserver/kinds/built-in-resources
 import { kinds } from '../../../support/objects/kinds.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { countLoopIterationsUntil } from '../../rest/loop-iterations.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 it('each Table of large objects takes its own event-loop iteration', async () => {
   const [resource] = builtInResources(kinds).filter(({ plural }) => plural === 'configmaps');
@@ -19,6 +20,7 @@ it('each Table of large objects takes its own event-loop iteration', async () =>
   const page = { revision: 1, entries: [{ bytes: Buffer.from(JSON.stringify(object)) }] };
   const call = {
     clock: new SteppedClock(0),
+    memory: new Memory(),
     query: new URLSearchParams(),
     search: '',
     userAgent: '',
@@ -45,7 +47,7 @@ describe('a list of Pods that were loaded from the store', () => {
   function entryOf(status) {
     const value = `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"a"},"status":${status}}`;
     return new StoredEntry(
-      { codec: codecFor(resource), prefixLength: 0 },
+      { codec: codecFor(resource), memory: new Memory(), prefixLength: 0 },
       '/pods/a',
       7,
       Buffer.from(value),
@@ -55,13 +57,14 @@ describe('a list of Pods that were loaded from the store', () => {
   async function list(entries, media, search = '') {
     const context = {
       clock: new SteppedClock(0),
+      memory: new Memory(),
       query: new URLSearchParams(search),
       search,
       userAgent: '',
     };
     const target = { resource, media: { format: 'json', version: 'v1', ...media } };
     const reply = { type: 'list', page: { revision: 7, entries } };
-    return await render(context, reply, target, { protobuf: new ProtobufRenderer() });
+    return await render(context, reply, target, { protobuf: new ProtobufRenderer(context.memory) });
   }
 
   it.each([

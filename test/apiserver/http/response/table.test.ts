@@ -1,5 +1,4 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import { reclaimMemory } from '../../../../runtime/reclaimable.js';
 import {
   parseIncludeObject,
   tableChunks,
@@ -13,6 +12,7 @@ import { jsonToYaml, yamlList } from '../../../../apiserver/http/response/yaml-b
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import type { Resource } from '../../../../apiserver/kinds/resource.js';
 import { kinds } from '../../../support/objects/kinds.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const tableOfList = (...args: Parameters<typeof tableChunks>): Uint8Array =>
   Buffer.concat([...tableChunks(...args)]);
@@ -25,7 +25,12 @@ interface Table {
 }
 
 const nowMs = Date.parse('2026-01-01T00:10:00Z');
-const options: TableOptions = { version: 'v1', includeObject: 'Metadata', nowMs };
+const options: TableOptions = {
+  version: 'v1',
+  includeObject: 'Metadata',
+  nowMs,
+  memory: new Memory(),
+};
 const pods = builtInResources(kinds).find(({ plural }) => plural === 'pods')!;
 const resourceNamed = (plural: string): Resource =>
   builtInResources(kinds).find((resource) => resource.plural === plural)!;
@@ -236,7 +241,7 @@ describe('a repeated Table', () => {
       const [resource, entry] = [withCell(cell), bytes(pod('a'))];
       expect(cellsOf(resource, entry)).toEqual(cellsOf(resource, entry));
       expect(cell).toHaveBeenCalledTimes(reads);
-      reclaimMemory();
+      options.memory.reclaim();
       cellsOf(resource, entry);
       expect(cell).toHaveBeenCalledTimes(reads + 1);
     },

@@ -10,6 +10,7 @@ import { ApiClient } from '../../../support/clients/api-client.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { until } from '../../../support/until.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const maxConnections = 20;
 const watchPath = '/api/v1/configmaps?watch=1';
@@ -76,7 +77,7 @@ it('at the limit of connections, a spare one serves a request but no watch, and 
 describe('ConnectionLimit', () => {
   function create(limits) {
     const [server, clock] = [new EventEmitter(), new SteppedClock()];
-    const limit = new ConnectionLimit(server, limits, clock);
+    const limit = new ConnectionLimit(server, limits, clock, new Memory());
     const accept = (count) =>
       Array.from({ length: count }, () => {
         const socket = new Socket();

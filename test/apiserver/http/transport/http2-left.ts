@@ -7,6 +7,7 @@ import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import type { RequestContext, Reply } from '../../../../apiserver/http/request-context.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../runtime/clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const nowMs = systemClock.now();
 const day = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 };
@@ -15,6 +16,7 @@ const config = {
   port: 0,
   serving: createCa('test', day),
   clientCas: [],
+  memory: new Memory(),
   connectionLimits: { maxConnections: 10, maxStreams: 10 },
   requestTimeoutMs: 60_000,
   maxHttp2Streams: 10,

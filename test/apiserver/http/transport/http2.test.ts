@@ -13,6 +13,7 @@ import { configmaps, TestServer } from '../../../support/servers/running-server.
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
 import { until } from '../../../support/until.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
   const hook = await startWebhook(() => ({ allowed: false, status: { code: 700, message: 'no' } }));
@@ -54,6 +55,7 @@ describe('idle sessions', () => {
     port: 0,
     serving,
     clientCas: [],
+    memory: new Memory(),
     connectionLimits: { maxConnections: 10, maxStreams: 10 },
     requestTimeoutMs: 60_000,
     maxHttp2Streams: 10,

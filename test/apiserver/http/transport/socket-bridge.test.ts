@@ -10,6 +10,7 @@ import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import { bridgeSocket } from '../../../../apiserver/http/transport/socket-bridge.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../runtime/clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const nowMs = systemClock.now();
 const config = {
@@ -17,6 +18,7 @@ const config = {
   port: 0,
   serving: createCa('test', { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 }),
   clientCas: [],
+  memory: new Memory(),
   connectionLimits: { maxConnections: 10, maxStreams: 10 },
   requestTimeoutMs: 600_000,
   maxHttp2Streams: 10,

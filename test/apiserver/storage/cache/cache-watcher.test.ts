@@ -78,7 +78,7 @@ describe('a watch', () => {
     const clock = new SteppedClock(0);
     store = openInMemoryStore(clock);
     const limits = { maxHistoryCount: 5, maxHistoryBytes: 1 << 20 };
-    caches = new WatchCacheManager(store, new KeyLayout(), clock, {}, limits);
+    caches = new WatchCacheManager(store, new KeyLayout(), clock, { limits });
     stop = new AbortController();
     await caches.start(stop.signal);
   });

@@ -122,7 +122,7 @@ export async function openCachedPods(
   });
   const startMember = async (): Promise<WatchCacheManager> => {
     const limits = { maxHistoryCount, maxHistoryBytes: 2 ** 24 };
-    const caches = new WatchCacheManager(store, new KeyLayout(), clock, {}, limits);
+    const caches = new WatchCacheManager(store, new KeyLayout(), clock, { limits });
     await caches.start(stop.signal);
     return caches;
   };

@@ -2,10 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { StoredEntry, type EntryReader } from '../../../../apiserver/storage/cache/entry.js';
 import { EntryTable } from '../../../../apiserver/storage/cache/entry-table.js';
 import { Codec } from '../../../../apiserver/storage/codec.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const form = { kind: 'Pod', apiVersion: 'v1', storedKind: 'Pod', storedApiVersion: 'v1' };
 const reader: EntryReader = {
   codec: new Codec(form),
+  memory: new Memory(),
   prefixLength: 0,
   isNamespaced: true,
   selectableFields: {},

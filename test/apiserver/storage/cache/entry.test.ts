@@ -1,15 +1,19 @@
-import { expect, it, jest } from '@jest/globals';
+import { beforeEach, expect, it, jest } from '@jest/globals';
 import { createMemberReader } from '../../../../apiserver/apimachinery/json/member-reader.js';
 import { fieldAttribute, labelAttribute } from '../../../../apiserver/storage/cache/attribute.js';
 import { StoredEntry, namespaceOf } from '../../../../apiserver/storage/cache/entry.js';
 import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
-import { opFor, prefix, setHeap, widget, widgetResource } from '../widget-storage.js';
+import { opFor, prefix, widget, widgetResource } from '../widget-storage.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
+
+let memory: Memory;
+beforeEach(() => void (memory = new Memory()));
 
 function entryOf(fields, reader = {}, path = 'a/w') {
   const codec = codecFor(widgetResource());
   const selectableFields = { size: (object) => object.size ?? '' };
   return new StoredEntry(
-    { codec, prefixLength: prefix.length, isNamespaced: true, selectableFields, ...reader },
+    { codec, memory, prefixLength: prefix.length, isNamespaced: true, selectableFields, ...reader },
     prefix + path,
     7,
     opFor(path, fields).value,
@@ -39,7 +43,7 @@ it('an entry shares what it reads, and copies what it parses', () => {
 it.each([false, true])(
   'an entry keeps its labels and fields unless the heap is full (%s)',
   (isFull) => {
-    if (isFull) setHeap('isFull');
+    if (isFull) memory.level = 'full';
     const size = jest.fn(() => 'L');
     const entry = entryOf({ metadata: { labels: { a: 'b' } } }, { selectableFields: { size } });
     const { labels } = entry;
@@ -91,9 +95,9 @@ it('an entry copies only a small value to read its metadata, and never searches 
 it.each([false, true])(
   'an entry is converted early only to avoid fragmentation (%s)',
   (isShort) => {
-    if (isShort) setHeap('avoidsFragmentation');
+    if (isShort) memory.level = 'tight';
     const entries = [entryOf({}), entryOf('damaged')];
-    for (const entry of entries) entry.convertIfMemoryIsShort();
+    for (const entry of entries) entry.convertIfMemoryIsTight();
     expect(entries.map(({ computedBytes }) => computedBytes !== undefined)).toEqual([
       isShort,
       false,

@@ -5,7 +5,6 @@ import { expect, it } from '@jest/globals';
 import type { WatchFilter } from '../../../../apiserver/storage/cache/cache-watcher.js';
 import type { WatchCache } from '../../../../apiserver/storage/cache/watch-cache.js';
 import { decodeKey, encodeKey } from '../../../../apiserver/storage/keys.js';
-import { reclaimMemory } from '../../../../runtime/reclaimable.js';
 import { prefixEnd, type Op } from '../../../../store/index.js';
 import { until } from '../../../support/until.js';
 import {
@@ -76,7 +75,7 @@ class Scenario {
       [2, () => this.#compact()],
       [1, () => this.#reset()],
       [1, () => this.#pods.clock.advance(this.#pick([31_000, 601_000]))],
-      [1, reclaimMemory],
+      [1, () => this.#pods.cache.memory.reclaim()],
     ];
     const steps = weighted.flatMap(([weight, step]) => Array.from({ length: weight }, () => step));
     for (let count = 0; count < 5; count++) await this.#write(100);

@@ -3,10 +3,17 @@ import { Codec } from '../../../../apiserver/storage/codec.js';
 import { StoredEntry } from '../../../../apiserver/storage/cache/entry.js';
 import { Change, EventHistory } from '../../../../apiserver/storage/cache/event-history.js';
 import { collectGarbage } from '../../../support/garbage.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const form = { kind: 'ConfigMap', apiVersion: 'v1' };
 const codec = new Codec({ ...form, storedKind: form.kind, storedApiVersion: form.apiVersion });
-const reader = { codec, prefixLength: 0, isNamespaced: false, selectableFields: {} };
+const reader = {
+  codec,
+  memory: new Memory(),
+  prefixLength: 0,
+  isNamespaced: false,
+  selectableFields: {},
+};
 
 /** Returns the deletion of an object that was `bytes` bytes long. */
 function deletion(revision: number, bytes: number): Change {

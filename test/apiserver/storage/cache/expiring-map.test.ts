@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
 import { ExpiringMap } from '../../../../apiserver/storage/cache/expiring-map.js';
-import { reclaimMemory } from '../../../../runtime/reclaimable.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 it('ExpiringMap drops each key a fixed time after it was last set, with one timer', () => {
   const clock = new SteppedClock(1000);
-  const map = new ExpiringMap(clock, 10);
+  const map = new ExpiringMap(clock, new Memory(), 10);
   for (const key of 'abca') {
     map.set(key, key);
     clock.advance(2);
@@ -25,12 +25,13 @@ it('ExpiringMap drops each key a fixed time after it was last set, with one time
 
 it.each([
   ['cleared', (map) => map.clear(), 0],
-  ['reclaimed', reclaimMemory, 1],
+  ['reclaimed', (_, memory) => memory.reclaim(), 1],
 ])('ExpiringMap is empty and usable after it was %s', (_, empty, timerCount) => {
   const clock = new SteppedClock();
-  const map = new ExpiringMap(clock, 10);
+  const memory = new Memory();
+  const map = new ExpiringMap(clock, memory, 10);
   map.set('a', 1);
-  empty(map);
+  empty(map, memory);
   map.deleteOldest();
   expect([map.get('a'), map.size, [...map.values()], clock.timerCount]).toEqual([
     undefined,

@@ -8,9 +8,6 @@ import type {
 import type { WatchCache } from '../../../../apiserver/storage/cache/watch-cache.js';
 import { markUndecryptable } from '../../../../apiserver/storage/decryption-state.js';
 import { encodeKey } from '../../../../apiserver/storage/keys.js';
-import { heap } from '../../../../runtime/heap.js';
-import { reclaimMemory } from '../../../../runtime/reclaimable.js';
-import { onTestFinished } from '../../../support/cleanup.js';
 import {
   deletePod,
   describeEntry,
@@ -33,13 +30,6 @@ async function openWithPods(count = 200): Promise<CachedPods> {
   );
   while (ops.length > 0) await pods.write(ops.splice(0, 100));
   return pods;
-}
-
-function makeMemoryShort(): void {
-  heap.isShort = true;
-  onTestFinished(() => {
-    heap.isShort = false;
-  });
 }
 
 /** Returns the number of objects that a list passes to its selector. */
@@ -68,16 +58,16 @@ describe('a list with a selector', () => {
   it('scans after its index was reclaimed, while memory is short', async () => {
     const { cache } = await openWithPods();
     await countVisited(cache, 'app=v7');
-    makeMemoryShort();
+    cache.memory.level = 'short';
     expect(await countVisited(cache, 'app=v7')).toBe(2);
-    reclaimMemory();
+    cache.memory.reclaim();
     expect(await countVisited(cache, 'app=v7')).toBe(200);
   });
 
   it.each([
     ['nothing else happens', () => undefined],
     ['the cache is reset', (cache: WatchCache) => cache.reset()],
-    ['memory is reclaimed', reclaimMemory],
+    ['memory is reclaimed', (cache: WatchCache) => cache.memory.reclaim()],
   ])('has the changes made while its index is built, if %s', async (_, interrupt) => {
     const { cache, write } = await openWithPods(3000);
     const filter = filterOf('app=v99');
@@ -109,7 +99,7 @@ describe('a later page', () => {
   it.each<[string, string, (pods: CachedPods) => void]>([
     ['snapshot', '29 seconds', ({ clock }) => clock.advance(29_000)],
     ['store', '30 seconds', ({ clock }) => clock.advance(30_000)],
-    ['store', 'memory was reclaimed', reclaimMemory],
+    ['store', 'memory was reclaimed', ({ cache }) => cache.memory.reclaim()],
   ])('comes from the %s after %s', async (source, _, act) => {
     const pods = await openWithPods(3);
     const first = await startListAndWrite(pods);
@@ -119,7 +109,7 @@ describe('a later page', () => {
 
   it('comes from the store if the list began while memory was short', async () => {
     const pods = await openWithPods(3);
-    makeMemoryShort();
+    pods.cache.memory.level = 'short';
     expect(await sourceOf(pods, await startListAndWrite(pods))).toBe('store');
   });
 

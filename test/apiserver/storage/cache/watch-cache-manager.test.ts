@@ -236,16 +236,12 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
     });
 
     it('replays events from the store that its own history has evicted', async () => {
-      const small = new WatchCacheManager(
-        connection.store,
-        caches.layout,
-        clock,
-        {},
-        {
+      const small = new WatchCacheManager(connection.store, caches.layout, clock, {
+        limits: {
           maxHistoryCount: 2,
           maxHistoryBytes: 1 << 20,
         },
-      );
+      });
       await small.start(stop.signal);
       const cache = small.for(services);
       await cache.ready({ type: 'fresh' });

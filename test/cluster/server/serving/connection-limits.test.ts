@@ -3,23 +3,30 @@ import {
   chooseConnectionLimits,
   maxConnectionsFor,
 } from '../../../../cluster/server/serving/connection-limits.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
-const fullHeap = { isFull: true, usedBytes: 0, limitBytes: 0 };
-const choose = (maxConnections, heap) =>
-  chooseConnectionLimits({ maxConnections }, { heap, log: () => undefined });
+const choose = (maxConnections, memory) =>
+  chooseConnectionLimits({ maxConnections }, { memory, log: () => undefined });
 
 it.each([
-  ['a server inside another program keeps the limit of 10,000', undefined, undefined, 10_000],
-  ['an explicit --max-connections applies whatever the memory', 50_000, fullHeap, 50_000],
-])('%s', (_, flag, heap, count) => {
-  const limits = choose(flag, heap);
+  ['a server inside another program keeps the limit of 10,000', undefined, false, 10_000],
+  ['an explicit --max-connections applies whatever the memory', 50_000, true, 50_000],
+])('%s', (_, flag, isMonitored, count) => {
+  const limits = choose(flag, new Memory({ isMonitored }));
   expect(limits).toMatchObject({ maxConnections: count, maxStreams: count });
   expect([limits.countExemptStreams, limits.isOutOfMemory]).toEqual([undefined, undefined]);
 });
 
-it('a server that owns its process sheds connections while its heap is full', () => {
-  expect(choose(undefined, fullHeap).isOutOfMemory()).toBe(true);
-  expect(choose(undefined, { ...fullHeap, isFull: false }).isOutOfMemory()).toBe(false);
+it.each([
+  ['its memory is full', (memory) => (memory.level = 'full'), true],
+  ['its watch budget is exhausted', (memory) => memory.watches.shedTo(0), true],
+  ['its memory is only short', (memory) => (memory.level = 'short'), false],
+])('whether a server that owns its process sheds connections while %s', (_, change, isShed) => {
+  const memory = new Memory({ isMonitored: true });
+  const { isOutOfMemory } = choose(undefined, memory);
+  expect(isOutOfMemory()).toBe(false);
+  change(memory);
+  expect(isOutOfMemory()).toBe(isShed);
 });
 
 it.each([

@@ -1,19 +1,18 @@
 import { expect, it } from '@jest/globals';
 import { HeapGuardStore } from '../../../../cluster/server/storage-backend/heap-guard-store.js';
-import { heap } from '../../../../runtime/heap.js';
 import { deleteOp, put, putOp, write } from '../../../contracts/operations.js';
-import { onTestFinished } from '../../../support/cleanup.js';
 import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 it.each([
   ['full', { create: 'no-space', update: 'ok', delete: 'ok' }],
   ['exhausted', { create: 'no-space', update: 'no-space', delete: 'ok' }],
 ])('HeapGuardStore with a heap that is %s responds with %j', async (level, expected) => {
-  const store = new HeapGuardStore(openInMemoryStore(new SteppedClock()));
+  const memory = new Memory();
+  const store = new HeapGuardStore(openInMemoryStore(new SteppedClock()), memory);
   await put(store, 'old');
-  onTestFinished(() => void Object.assign(heap, { isFull: false, isExhausted: false }));
-  Object.assign(heap, { isFull: true, isExhausted: level === 'exhausted' });
+  memory.level = level;
   const outcomeOf = (op) =>
     write(store, op).then(
       () => 'ok',

@@ -11,6 +11,7 @@ import {
 import type { KeyValueStore } from '../../../../store/index.js';
 import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 const reply: Reply = { type: 'bytes', code: 200, contentType: '', body: new Uint8Array() };
 
@@ -35,7 +36,12 @@ const begin = (
   // Safe because no other fields are read.
   const request = { url: '/', headers: {} } as unknown as IncomingMessage;
   // Safe because no other members are used.
-  const context = new RequestContext(request, response as unknown as ServerResponse, clock);
+  const context = new RequestContext(
+    request,
+    response as unknown as ServerResponse,
+    clock,
+    new Memory(),
+  );
   context.user = { ...context.user, groups };
   return { replied: cache.handle(context, revision), end: () => response.emit('close') };
 };

@@ -5,20 +5,21 @@ import type {
   WatchRequest,
   WatchResponse,
 } from '../../../../store/etcd-server/messages.js';
-import { watchBudget } from '../../../../runtime/watch-budget.js';
-import { onTestFinished } from '../../../support/cleanup.js';
 import { all, bytes, put, text } from '../../../contracts/operations.js';
 import { RawClient, type RawStream } from '../raw-client.js';
 import { runEtcd, type RunningEtcd } from '../running-etcd.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 let etcd: RunningEtcd;
 let client: RawClient;
 let stream: RawStream<WatchRequest, WatchResponse>;
+let memory: Memory;
 const clock = new SteppedClock();
 
 beforeEach(async () => {
-  etcd = await runEtcd({ clock, watchProgressIntervalMs: 1000, maxRequestBytes: 1000 });
+  memory = new Memory();
+  etcd = await runEtcd({ clock, memory, watchProgressIntervalMs: 1000, maxRequestBytes: 1000 });
   client = new RawClient(etcd.url);
   stream = client.stream('etcdserverpb.Watch/Watch');
 });
@@ -62,12 +63,12 @@ describe('a watch', () => {
   });
 
   it('is canceled, newest first, and refused while memory is short', async () => {
-    onTestFinished(() => watchBudget.raiseLimit(Infinity));
     await create({ key: bytes('a') });
-    const bytesWithOne = watchBudget.usedBytes;
+    const bytesWithOne = memory.watches.usedBytes;
+    expect(memory.watches.http2StreamCount).toBe(0);
     await create({ key: bytes('a') });
     const canceled = { canceled: true, cancel_reason: expect.stringMatching(/too many requests/) };
-    expect(watchBudget.lowerLimit(bytesWithOne)).toBe(1);
+    expect(memory.watches.shedTo(bytesWithOne)).toBe(1);
     expect(await next()).toMatchObject({ ...canceled, watch_id: 1n });
     expect(await create({ key: bytes('a') })).toMatchObject(canceled);
     await putKey('a');

@@ -1,12 +1,11 @@
 // The memory limit of this process's cgroup, and the memory that counts against it.
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { thresholds } from './thresholds.js';
 
-/** The memory that a busy server needs besides its objects, as in docs/guides/run-a-server.md. */
-export const baseMemoryBytes = 200 * 2 ** 20;
-
-/** The memory of Node.js itself, which V8's statistics omit. */
-const nativeBytes = 32 * 2 ** 20;
+/** In a smaller container, the caches alone could keep an empty store from accepting writes. */
+export const isMonitoredLimit = (limitBytes: number): boolean =>
+  limitBytes > thresholds.baseBytes && limitBytes < Infinity;
 
 /** Returns the usage at which the kernel kills this process, or Infinity if it has no limit. */
 export function readMemoryLimitBytes(): number {
@@ -52,7 +51,7 @@ export function readAnonymousBytes(): number {
  * @param allocatedBytes the size of the JavaScript heap, and of all buffers and connections.
  */
 export function estimateUsedBytes(anonymousBytes: number, allocatedBytes: number): number {
-  const freedBytes = Math.max(0, anonymousBytes - allocatedBytes - nativeBytes);
+  const freedBytes = Math.max(0, anonymousBytes - allocatedBytes - thresholds.nativeBytes);
   return anonymousBytes - freedBytes / 2;
 }
 

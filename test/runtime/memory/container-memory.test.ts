@@ -1,5 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { estimateUsedBytes, readCgroupLimitBytes } from '../../runtime/container-memory.js';
+import {
+  estimateUsedBytes,
+  readCgroupLimitBytes,
+} from '../../../runtime/memory/container-memory.js';
 
 const v1 = '4:memory:/docker/a\n0::/\n';
 const v2 = '0::/pod/a\n';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { WatchBudget } from '../../runtime/watch-budget.js';
+import { WatchBudget } from '../../../runtime/memory/watch-budget.js';
 
 it('WatchBudget sheds the newest watches, and is exhausted until its limit is raised', () => {
   const budget = new WatchBudget();
@@ -8,10 +8,10 @@ it('WatchBudget sheds the newest watches, and is exhausted until its limit is ra
     budget.add({ sizeBytes: 10, shed: () => shed.push(name) });
   expect(budget.isExhausted).toBe(false);
 
-  expect(budget.lowerLimit(20)).toBe(2);
+  expect(budget.shedTo(20)).toBe(2);
   expect(shed).toEqual(['d', 'c']);
-  budget.raiseLimit(-5);
+  budget.fitLimit(15, 25);
   expect(budget.isExhausted).toBe(true);
-  budget.raiseLimit(10);
+  budget.fitLimit(30, 40);
   expect(budget.isExhausted).toBe(false);
 });

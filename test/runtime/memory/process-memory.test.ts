@@ -1,7 +1,7 @@
-import * as v8 from 'node:v8';
 import { expect, it } from '@jest/globals';
-import { ContainerMonitor } from '../../runtime/container-monitor.js';
-import { SteppedClock } from '../support/clocks/stepped-clock.js';
+import { ProcessMemory } from '../../../runtime/memory/process-memory.js';
+import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../runtime/memory/memory.js';
 
 const gib = 2 ** 30;
 
@@ -13,13 +13,9 @@ it.each([
 ])('a memory limit that is %s takes effect within 2 s', async (_, before, after, expected) => {
   const clock = new SteppedClock();
   let limitBytes = before;
-  let resizes = 0;
-  const monitor = new ContainerMonitor(v8, () => limitBytes);
-  monitor.onResize = () => resizes++;
-  void monitor.run(clock);
+  const process = new ProcessMemory(new Memory(), () => limitBytes);
+  void process.followContainer(clock);
   limitBytes = after;
   await clock.settle(2_000);
-  expect(monitor.measure()?.limitBytes).toBe(expected);
-  await clock.settle(2_000);
-  expect(resizes).toBe(1);
+  expect(process.measureContainer()?.limitBytes).toBe(expected);
 });

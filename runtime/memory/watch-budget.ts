@@ -1,10 +1,12 @@
-// Accounts for the memory of clients' watches. heap-monitor.ts limits them, and ends the newest ones
+// Accounts for the memory of clients' watches. The monitor limits them, and ends the newest ones
 // when memory is short, so that readers of one server do not stop a cluster's writes.
-import { isNearLimit } from './near-limit.js';
+import { isNearLimit } from '../near-limit.js';
 
 export interface OpenWatch {
   /** The estimated memory that the watch holds. */
   readonly sizeBytes: number;
+  /** True if the watch occupies an HTTP/2 stream of the Kubernetes API's listener. */
+  readonly hasHttp2Stream: boolean;
   /** Ends the watch with an error that tells its client to retry later. */
   shed(): void;
 }
@@ -12,10 +14,13 @@ export interface OpenWatch {
 export class WatchBudget {
   readonly #watches = new Set<OpenWatch>();
   #usedBytes = 0;
+  #http2StreamCount = 0;
   #limitBytes = Infinity;
+  /** Garbage lowers the limit for a while, which is no reason for a warning. */
+  #highestLimitBytes = 0;
 
-  get count(): number {
-    return this.#watches.size;
+  get http2StreamCount(): number {
+    return this.#http2StreamCount;
   }
 
   get usedBytes(): number {
@@ -28,20 +33,23 @@ export class WatchBudget {
   }
 
   get isNearLimit(): boolean {
-    return isNearLimit(this.#usedBytes, this.#limitBytes);
+    return this.isExhausted || isNearLimit(this.#usedBytes, this.#highestLimitBytes);
   }
 
   add(watch: OpenWatch): void {
     this.#watches.add(watch);
     this.#usedBytes += watch.sizeBytes;
+    if (watch.hasHttp2Stream) this.#http2StreamCount++;
   }
 
   delete(watch: OpenWatch): void {
-    if (this.#watches.delete(watch)) this.#usedBytes -= watch.sizeBytes;
+    if (!this.#watches.delete(watch)) return;
+    this.#usedBytes -= watch.sizeBytes;
+    if (watch.hasHttp2Stream) this.#http2StreamCount--;
   }
 
   /** Sets the limit, and sheds the newest watches until the rest fit. Returns how many it shed. */
-  lowerLimit(limitBytes: number): number {
+  shedTo(limitBytes: number): number {
     this.#limitBytes = limitBytes;
     const before = this.#watches.size;
     for (const watch of [...this.#watches].reverse()) {
@@ -52,11 +60,9 @@ export class WatchBudget {
     return before - this.#watches.size;
   }
 
-  /** Makes room for at least `freeBytes` of further watches. */
-  raiseLimit(freeBytes: number): void {
-    this.#limitBytes = Math.max(this.#limitBytes, this.#usedBytes + freeBytes);
+  /** Moves the limit as little as possible into this range. It sheds no watch. */
+  fitLimit(minBytes: number, maxBytes: number): void {
+    this.#limitBytes = Math.min(Math.max(this.#limitBytes, minBytes), maxBytes);
+    this.#highestLimitBytes = Math.max(this.#highestLimitBytes, this.#limitBytes);
   }
 }
-
-/** The budget of this process. It has no limit unless the heap is monitored. */
-export const watchBudget = new WatchBudget();

@@ -1,0 +1,145 @@
+// Measures this process against its two limits, V8's old generation and the container, and runs
+// garbage collections. V8 schedules its own without regard to the container, so the garbage of lists
+// and deletions could pass that limit.
+import { measureMemory } from 'node:vm';
+import { sleep, type Clock } from '../clock.js';
+import { estimateUsedBytes, isMonitoredLimit, readAnonymousBytes } from './container-memory.js';
+import { readHeapLimitBytes } from './heap-limit.js';
+import type { Memory } from './memory.js';
+import { containerRangeBytes, thresholds } from './thresholds.js';
+import { exposeCollector, loadV8, tuneV8 } from './v8-flags.js';
+import { lowerV8ThreadPriority } from './v8-thread-priority.js';
+
+const copiedBytesPerCheck = 2 * 2 ** 20;
+const garbagePollIntervalMs = 100;
+const limitPollIntervalMs = 2_000;
+
+/** A measurement against one of the two limits. It includes garbage. */
+export interface Usage {
+  readonly setting: '--max-old-space-size' | "the container's memory limit";
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+  /** The size of the range below the limit to which the thresholds apply. */
+  readonly rangeBytes: number;
+}
+
+export const fractionOf = ({ usedBytes, limitBytes, rangeBytes }: Usage): number =>
+  1 - (limitBytes - usedBytes) / rangeBytes;
+
+export class ProcessMemory {
+  readonly #memory: Memory;
+  readonly #readContainerLimitBytes: () => number;
+  #containerLimitBytes: number;
+  /** The allocated bytes after the last collection. */
+  #liveBytes = 0;
+  #copiedBytes = 0;
+  #onResize: (() => void) | undefined;
+  #collector: (() => void) | undefined;
+  #undoLargeHeapTuning: (() => void) | undefined;
+  #isTunedForLimit = false;
+
+  constructor(memory: Memory, readContainerLimitBytes: () => number) {
+    this.#memory = memory;
+    this.#readContainerLimitBytes = readContainerLimitBytes;
+    this.#containerLimitBytes = readContainerLimitBytes();
+    memory.heapLimitBytes = readHeapLimitBytes();
+    memory.onCopy = (bytes) => {
+      this.#copiedBytes += bytes;
+      if (this.#copiedBytes >= copiedBytesPerCheck) this.#collectIfContainerIsFull();
+    };
+  }
+
+  measureHeap(): Usage {
+    const usedBytes = loadV8()
+      .getHeapSpaceStatistics()
+      .filter((space) => !space.space_name.startsWith('new_'))
+      .reduce((sum, space) => sum + space.space_used_size, 0);
+    this.#memory.heapUsedBytes = usedBytes;
+    this.#tuneFor(usedBytes);
+    const limitBytes = this.#memory.heapLimitBytes;
+    return { setting: '--max-old-space-size', usedBytes, limitBytes, rangeBytes: limitBytes };
+  }
+
+  /** Returns undefined while the process has no limit that is monitored. */
+  measureContainer(): Usage | undefined {
+    const limitBytes = this.#containerLimitBytes;
+    if (!isMonitoredLimit(limitBytes)) return undefined;
+    const connectionBytes = this.#memory.connectionCount * thresholds.connectionBytes;
+    return {
+      setting: "the container's memory limit",
+      usedBytes: estimateUsedBytes(readAnonymousBytes(), measureAllocatedBytes() + connectionBytes),
+      limitBytes,
+      rangeBytes: containerRangeBytes(limitBytes),
+    };
+  }
+
+  /** Runs a major collection, which blocks the event loop. */
+  collectNow(): Promise<unknown> {
+    return this.#collect('eager');
+  }
+
+  /** Waits for an incremental collection. That can take half a minute, so a resize ends the wait. */
+  collectIncrementally(): Promise<'collected' | 'resized'> {
+    const resized = new Promise<void>((resolve) => (this.#onResize = resolve));
+    return Promise.race([
+      this.#collect('default').then(() => 'collected' as const),
+      resized.then(() => 'resized' as const),
+    ]);
+  }
+
+  /** Follows the container's limit, which an in-place resize can change, until the process exits. */
+  async followContainer(clock: Clock): Promise<never> {
+    let readAtMs = clock.monotonic();
+    for (;;) {
+      const limitBytes = this.#containerLimitBytes;
+      const isMonitored = isMonitoredLimit(limitBytes);
+      await sleep(clock, isMonitored ? garbagePollIntervalMs : limitPollIntervalMs);
+      if (!isMonitored || clock.monotonic() - readAtMs >= limitPollIntervalMs) {
+        readAtMs = clock.monotonic();
+        this.#containerLimitBytes = this.#readContainerLimitBytes();
+        if (this.#containerLimitBytes !== limitBytes) this.#onResize?.();
+      }
+      if (this.#memory.isAtLeast('full')) this.#collectIfContainerIsFull();
+    }
+  }
+
+  #collect(execution: 'eager' | 'default'): Promise<unknown> {
+    if (!this.#isTunedForLimit) tuneV8('heap near its limit');
+    this.#isTunedForLimit = true;
+    return measureMemory({ execution });
+  }
+
+  #collectIfContainerIsFull(): void {
+    this.#copiedBytes = 0;
+    if (!isMonitoredLimit(this.#containerLimitBytes)) return;
+    const allocatedBytes = measureAllocatedBytes();
+    this.#liveBytes = Math.min(this.#liveBytes, allocatedBytes);
+    const maxGarbageBytes = thresholds.maxGarbageShare * this.#containerLimitBytes;
+    if (allocatedBytes - this.#liveBytes < maxGarbageBytes) return;
+    const usage = this.measureContainer();
+    if (!usage || fractionOf(usage) <= thresholds.collectAbove) return;
+    this.#collector ??= exposeCollector();
+    this.#collector();
+    this.#liveBytes = measureAllocatedBytes();
+  }
+
+  /** By default, each full collection of a large heap takes longer than an election timeout. */
+  #tuneFor(heapBytes: number): void {
+    if (heapBytes > thresholds.largeHeapAboveBytes && !this.#undoLargeHeapTuning) {
+      this.#undoLargeHeapTuning = tuneV8('large heap');
+      lowerV8ThreadPriority();
+    } else if (heapBytes <= thresholds.smallHeapBelowBytes) {
+      this.#undoLargeHeapTuning?.();
+      this.#undoLargeHeapTuning = undefined;
+    }
+  }
+}
+
+function measureAllocatedBytes(): number {
+  const statistics = loadV8().getHeapStatistics();
+  return statistics.total_physical_size + statistics.external_memory;
+}
+
+/** Node.js warns once that `measureMemory` is experimental, which an operator cannot act on. */
+export const isMemoryMonitorWarning = ({ name, message }: Error): boolean =>
+  name === 'ExperimentalWarning' && message.startsWith('vm.measureMemory');

@@ -1,0 +1,47 @@
+// Every size and fraction on which memory control acts.
+
+const mib = 2 ** 20;
+
+export const thresholds = {
+  // These are results of `fractionOf`. The rest of the limit is for lists and deletions. The gaps
+  // keep the level from flapping, and the monitor from requesting one collection after another.
+  exhaustedAbove: 0.85,
+  /** Above this usage, which includes garbage, a collection must show how much is live. */
+  collectAbove: 0.8,
+  fullAbove: 0.75,
+  fullUntilBelow: 0.7,
+  /** Above this usage, neither reclaimable data nor the watch budget grows. */
+  shortAbove: 0.65,
+  shedWatchesTo: 0.6,
+  warnAbove: 0.6,
+  pollRarelyBelow: 0.25,
+  /** Watches may always use this share, because controllers cannot work without them. */
+  minWatchShare: 0.05,
+  /** Usage includes garbage, so the watch budget keeps this share more than seems to be free. */
+  spareWatchShare: 0.02,
+
+  // These are fractions of a container's whole limit.
+  /** Below this usage, the room that a full container keeps free covers any fragmentation. */
+  tightAbove: 0.25,
+  maxGarbageShare: 0.03,
+
+  /** A heap with at most this limit can fill in seconds, so it is collected at once. */
+  maxEagerLimitBytes: 512 * mib,
+  // A small heap is marked quickly, and the flags for a large one would only cost it CPU time. Its
+  // garbage can pass the first size, so V8's defaults return once it is below the second.
+  largeHeapAboveBytes: 192 * mib,
+  smallHeapBelowBytes: 144 * mib,
+
+  /** The memory that a busy server needs besides its objects, as in docs/guides/run-a-server.md. */
+  baseBytes: 200 * mib,
+  /** The memory of Node.js itself, which V8's statistics omit. */
+  nativeBytes: 32 * mib,
+  connectionBytes: 96 * 1024,
+} as const;
+
+/**
+ * Returns the size of the range below a container's limit to which the fractions apply. Requests
+ * need little more room in a large container. This keeps 96 MiB of 512 free, and 576 MiB of 8 GiB.
+ */
+export const containerRangeBytes = (limitBytes: number): number =>
+  Math.min(0.75 * limitBytes, 256 * mib + limitBytes / 4);

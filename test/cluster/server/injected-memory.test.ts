@@ -1,0 +1,58 @@
+// Each part of a server must use the Memory that the server was started with.
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { Memory } from '../../../runtime/memory/memory.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { configmap, configmaps, TestServer } from '../../support/servers/running-server.js';
+import { until } from '../../support/until.js';
+
+const watchPath = `${configmaps}?watch=1`;
+let memory: Memory;
+let server: TestServer;
+
+beforeEach(async () => {
+  memory = new Memory({ isMonitored: true });
+  server = await TestServer.start(['--disable-http2-serving=false'], { memory, log() {} });
+});
+
+afterEach(() => server.stop());
+
+it('only a watch over HTTP/2 is exempt from the limit of streams, while it is open', async () => {
+  await server.api.watch(watchPath);
+  expect([memory.watches.http2StreamCount, memory.connectionCount]).toEqual([0, 1]);
+
+  const { ca, cert, key } = server.admin.options;
+  const session = connect(server.server.url, { ca, cert, key });
+  onTestFinished(() => session.destroy());
+  const watch = session.request({ ':path': watchPath }).resume();
+  await once(watch, 'response');
+  expect([memory.watches.http2StreamCount, memory.connectionCount]).toEqual([1, 2]);
+  watch.close();
+  await until(() => memory.watches.http2StreamCount === 0);
+});
+
+it('an exhausted watch budget refuses a watch, but no list', async () => {
+  memory.watches.shedTo(0);
+  expect((await server.request(watchPath)).code).toBe(429);
+  expect((await server.request(configmaps)).code).toBe(200);
+});
+
+it('full memory rejects a create, and shows in the metrics', async () => {
+  memory.level = 'full';
+  expect((await server.post(configmaps, configmap('a'))).text).toContain('is nearly full');
+  expect((await server.request('/metrics')).text).toMatch(/^frontdesk_heap_full 1$/m);
+});
+
+it('the watch cache and the protobuf cache report their copies', async () => {
+  await server.post(configmaps, configmap('a'));
+  await server.request(configmaps);
+  let copies = 0;
+  memory.onCopy = () => copies++;
+  await server.request(configmaps, { headers: { accept: 'application/vnd.kubernetes.protobuf' } });
+  expect(copies).toBeGreaterThan(0);
+  copies = 0;
+  await server.post(configmaps, configmap('b'));
+  await server.request(configmaps);
+  expect(copies).toBeGreaterThan(0);
+});

@@ -1,0 +1,44 @@
+import { execFileSync } from 'node:child_process';
+import { expect, it } from '@jest/globals';
+import { selectFlags } from '../../../runtime/memory/v8-flags.js';
+
+const urlOf = (name: string) => new URL(`../../../runtime/${name}.js`, import.meta.url).href;
+
+// The program has its own process, because it changes V8's flags.
+function run(statements: string): string {
+  const program = `
+    import v8 from 'node:v8';
+    import { Memory } from '${urlOf('memory/memory')}';
+    import { ProcessMemory } from '${urlOf('memory/process-memory')}';
+    let limitBytes = Infinity;
+    const memory = new ProcessMemory(new Memory(), () => limitBytes);
+    ${statements}`;
+  const flags = ['--no-warnings', '--input-type=module', '--eval', program];
+  return execFileSync(process.execPath, flags, { encoding: 'utf8' }).trim();
+}
+
+it('a resize of the container ends the wait for an incremental collection', () => {
+  const output = run(`
+    const collection = memory.collectIncrementally();
+    limitBytes = 2 ** 30;
+    const after = (_, task) => {
+      const immediate = setImmediate(task);
+      return () => clearImmediate(immediate);
+    };
+    void memory.followContainer({ monotonic: () => 0, after });
+    console.log(await collection);
+    process.exit();`);
+  expect(output).toBe('resized');
+});
+
+it('V8 is tuned above 192 MiB of heap, until it is back at 144 MiB', () => {
+  const output = run(`
+    const defaults = v8.cachedDataVersionTag();
+    for (const mib of [192, 193, 145, 144]) {
+      v8.getHeapSpaceStatistics = () => [{ space_name: 'old', space_used_size: mib * 2 ** 20 }];
+      memory.measureHeap();
+      console.log(v8.cachedDataVersionTag() !== defaults);
+    }`);
+  const hasFlags = String(selectFlags('large heap').length > 0);
+  expect(output.split('\n')).toEqual(['false', hasFlags, hasFlags, 'false']);
+});
