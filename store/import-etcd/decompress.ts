@@ -2,64 +2,55 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createInflateRaw } from 'node:zlib';
-import { listZipEntries } from '../../runtime/zip.js';
+import { createGunzip } from 'node:zlib';
+import type { Entry } from 'yauzl';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 
-/** A range of the compressed file. The end is inclusive. */
-interface CompressedData {
-  readonly start: number;
-  readonly end: number;
-  readonly createDecoder: () => NodeJS.ReadWriteStream;
-}
+type Sink = (chunks: AsyncIterable<Buffer | string>) => Promise<void>;
 
 /**
  * Returns the content of a gzip file, or of the largest file in a zip archive. The content holds
  * Secrets, so its temporary file is unlinked before anything is written to it.
  */
-export async function decompress(source: ByteSource, format: 'gzip' | 'zip'): Promise<ByteSource> {
-  const { path, sizeBytes } = source;
+export async function decompress(path: string, format: 'gzip' | 'zip'): Promise<ByteSource> {
   const directory = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
   const file = fs.openSync(join(directory, 'db'), 'w+', 0o600);
+  const write: Sink = async (chunks) => {
+    for await (const chunk of chunks) fs.writeFileSync(file, chunk);
+  };
   try {
     fs.rmSync(directory, { recursive: true });
-    const { start, end, createDecoder } =
-      format === 'zip'
-        ? findLargestEntry(source)
-        : { start: 0, end: sizeBytes - 1, createDecoder: createGunzip };
-    await pipeline(
-      fs.createReadStream(path, { start, end }),
-      createDecoder(),
-      async (chunks: AsyncIterable<Buffer | string>) => {
-        for await (const chunk of chunks) fs.writeFileSync(file, chunk);
-      },
-    );
+    if (format === 'zip') await extractLargestEntry(path, write);
+    else await pipeline(fs.createReadStream(path), createGunzip(), write);
     return openFile(path, file);
   } catch (error) {
     fs.closeSync(file);
-    if (!(error instanceof Error) || !('code' in error)) throw error;
-    if (error.code === 'ENOSPC')
+    if (!(error instanceof Error) || error instanceof BackupRejectedError) throw error;
+    if ('code' in error && error.code === 'ENOSPC')
       throw new BackupRejectedError(`${tmpdir()} is too small to decompress ${path}; set TMPDIR`);
-    if (!/^(?:Z_|ERR_OUT_OF_RANGE|ERR_BUFFER_OUT)/.test(String(error.code))) throw error;
+    if ('syscall' in error) throw error;
     throw new BackupDamagedError(path, `it cannot be decompressed: ${error.message}`);
   }
 }
 
-function findLargestEntry(source: ByteSource): CompressedData {
-  const { path } = source;
-  const entries = listZipEntries(source);
-  if (entries === undefined) throw new BackupDamagedError(path, 'the zip archive is truncated');
-  const [entry] = entries.sort((a, b) => b.sizeBytes - a.sizeBytes);
-  if (entry === undefined || entry.sizeBytes === 0)
-    throw new BackupRejectedError(`${path} is a zip archive without content`);
-  const { encoding, start, encodedBytes } = entry;
-  if (encoding === 'unsupported')
-    throw new BackupRejectedError(
-      `${path} is encrypted, or not compressed with deflate; extract it first`,
-    );
-  const createDecoder = encoding === 'stored' ? () => new PassThrough() : createInflateRaw;
-  return { start, end: start + encodedBytes - 1, createDecoder };
+async function extractLargestEntry(path: string, write: Sink): Promise<void> {
+  const { default: yauzl } = await import('yauzl');
+  // The names are not used, and decoding them would reject an absolute path.
+  const archive = await yauzl.openPromise(path, { autoClose: false, decodeStrings: false });
+  try {
+    let largest: Entry | undefined;
+    for await (const entry of archive.eachEntry())
+      if (entry.uncompressedSize > (largest?.uncompressedSize ?? 0)) largest = entry;
+    if (largest === undefined)
+      throw new BackupRejectedError(`${path} is a zip archive without content`);
+    if (!largest.canDecodeFileData())
+      throw new BackupRejectedError(
+        `${path} is encrypted, or not compressed with deflate; extract it first`,
+      );
+    await pipeline(await archive.openReadStreamPromise(largest), write);
+  } finally {
+    archive.close();
+  }
 }

@@ -94,14 +94,8 @@ async function loadOwnState(
 }
 
 async function openDecompressed(path: string, header: Buffer): Promise<ByteSource> {
-  const source = openFile(path);
-  const isGzip = hasMagic(header, 0, '1f8b');
-  if (!isGzip && !hasMagic(header, 0, '504b0304')) return source;
-  try {
-    return await decompress(source, isGzip ? 'gzip' : 'zip');
-  } finally {
-    source.close();
-  }
+  if (hasMagic(header, 0, '1f8b')) return decompress(path, 'gzip');
+  return hasMagic(header, 0, '504b0304') ? decompress(path, 'zip') : openFile(path);
 }
 
 async function openEtcdDatabase(

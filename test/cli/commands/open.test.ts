@@ -123,15 +123,16 @@ describe('frontdesk open', () => {
 });
 
 /** Builds an archive as k3s streams it: only the central directory has the sizes. */
-function zipOf(content: Buffer): Buffer {
+function zipOf(content: Buffer, { method = 8, size = content.length } = {}): Buffer {
   const data = deflateRawSync(content);
   const [header, entry, end] = [Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22)];
   header.write('PK\x03\x04');
   entry.write('PK\x01\x02');
-  entry.writeUInt16LE(8, 10);
+  entry.writeUInt16LE(method, 10);
   entry.writeUInt32LE(data.length, 20);
-  entry.writeUInt32LE(content.length, 24);
+  entry.writeUInt32LE(size, 24);
   end.write('PK\x05\x06');
+  end.writeUInt16LE(1, 10);
   end.writeUInt32LE(entry.length, 12);
   end.writeUInt32LE(header.length + data.length, 16);
   return Buffer.concat([header, data, entry, end]);
@@ -150,7 +151,14 @@ describe('openBackup', () => {
     ['a manifest', 'kind: Pod\n', /not an etcd snapshot/],
     ['a truncated gzip file', gzipSync(snapshot).subarray(0, 9000), /cannot be decompressed/],
     ['a changed file in gzip', gzipSync(flipped), /bad\.db.*its SHA-256 is/],
-    ['a truncated zip archive', zipOf(snapshot).subarray(0, 9000), /zip archive is truncated/],
+    [
+      'a truncated zip archive',
+      zipOf(snapshot).subarray(0, 9000),
+      /cannot be decompressed.*truncated/,
+    ],
+    ['a zip entry of the wrong size', zipOf(snapshot, { size: 9 }), /cannot be decompressed/],
+    ['a zip entry in bzip2', zipOf(snapshot, { method: 12 }), /extract it first$/],
+    ['an empty zip entry', zipOf(Buffer.alloc(0)), /zip archive without content$/],
     ['a zstd file', Buffer.from('28b52ffd0458', 'hex'), /compressed with zstd/],
     ['an xz file', Buffer.from('fd377a585a000004', 'hex'), /compressed with xz/],
   ])('rejects %s', async (_title, bytes, message) => {
