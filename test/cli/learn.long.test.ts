@@ -2,7 +2,7 @@
 // cleanup.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -115,12 +115,23 @@ describe('learn', () => {
     const found = (await Kubectl.find(second.kubeconfig, dir)).run(['get', 'ns', 'kept']);
     expect(await found).toMatchObject({ code: 0 });
     await second.end();
+    expect(await readdir(join(dir, 'kept'))).toContain('.gitignore');
     const other = await runCommand(['learn', '--members=3', `--data-dir=${join(dir, 'kept')}`]);
     expect(other).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('holds a cluster of 1: --members=1'),
     });
   }, 120_000);
+
+  it('refuses a --data-dir whose kubeconfig it did not write', async () => {
+    const taken = await mkdtemp(join(dir, 'taken-'));
+    await writeFile(join(taken, 'kubeconfig'), 'apiVersion: v1\nkind: Config\nusers: [{name: me}]');
+    expect(await runCommand(['learn', `--data-dir=${taken}`])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('user "me"'),
+    });
+    expect(await readdir(taken)).toEqual(['kubeconfig']);
+  });
 
   it.each([['--members=2'], ['here']])('rejects %s', async (argument) => {
     expect(await runCommand(['learn', argument])).toMatchObject({ code: 2 });
