@@ -1,5 +1,6 @@
 // Runs a program, such as kubectl, against one cluster.
 import { execFile } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { systemClock } from '../../runtime/clock.js';
 import { InputError, isRecord, isString } from '../../runtime/fields.js';
 import { aString, type NarrowingOptionType } from '../../runtime/option-validation.js';
@@ -36,6 +37,17 @@ function checkInput(program: unknown, args: unknown, options: unknown): void {
   }
 }
 
+/** If another user's kubeconfig were replaced silently, a test of RBAC would run as the admin. */
+function checkKubeconfigVariable({ env }: CommandOptions, adminPath: string): void {
+  const path = env?.['KUBECONFIG'];
+  // The caller may have copied `process.env`.
+  if (!path || path === process.env['KUBECONFIG']) return;
+  if (existsSync(path) && readFileSync(path).equals(readFileSync(adminPath))) return;
+  throw new ClusterError(
+    "exec(): env cannot change KUBECONFIG; to act as another user, pass the program's --kubeconfig flag",
+  );
+}
+
 /** The program is killed when `stopped` aborts. */
 export function runCommand(
   program: string,
@@ -44,6 +56,7 @@ export function runCommand(
   { kubeconfigPath, stopped }: { readonly kubeconfigPath: string; readonly stopped: AbortSignal },
 ): Promise<CommandResult> {
   checkInput(program, args, options);
+  checkKubeconfigVariable(options, kubeconfigPath);
   const { input, cwd } = options;
   const timeoutMs = Math.ceil(toMs(options.timeoutMs) ?? 0);
   const env = isolatedEnvironment(kubeconfigPath, { ...process.env, ...options.env });

@@ -122,6 +122,7 @@ describe('scripted exec', () => {
 
 describe('cluster.exec()', () => {
   it('removes the variables that would select another cluster', async () => {
+    process.env.KUBECONFIG = 'x';
     const env = {
       KUBECONFIG: 'x',
       KUBERNETES_SERVICE_HOST: 'x',
@@ -136,6 +137,13 @@ describe('cluster.exec()', () => {
     const seen = JSON.parse(stdout);
     expect(Object.keys(env).filter((name) => seen[name] === 'x')).toEqual(['KEPT']);
     expect(seen.KUBECONFIG).toBe(t.cluster.kubeconfigPath);
+  });
+
+  it("rejects a KUBECONFIG other than the administrator's", async () => {
+    const run = (KUBECONFIG) =>
+      t.cluster.exec(process.execPath, ['-p', '1'], { env: { KUBECONFIG } });
+    await expect(run('alice.kubeconfig')).rejects.toThrow('env cannot change KUBECONFIG');
+    expect((await run(t.cluster.kubeconfigPath)).stdout).toBe('1\n');
   });
 
   it('says why a program did not finish', async () => {
