@@ -59,6 +59,7 @@ const nodeOnlyFiles = [
   // The package's files, and those that flags name.
   'apiserver/paths',
   'apiserver/kubeconfig/',
+  'runtime/read-input',
   'cluster/server/admission/config-file',
   'cluster/server/auth/authorizers',
   'cluster/server/file-watcher',
