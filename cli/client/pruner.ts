@@ -92,7 +92,7 @@ export class Pruner {
         if (keptNames.has(objectPathOf(object, namespace))) continue;
         seenUids.add(uid);
         const reason = this.#findReasonToKeep({ resource, object }, applied);
-        const label = formatObjectName(resource, object.metadata.name ?? '');
+        const label = formatObjectName(resource, object.metadata.name);
         if (reason === undefined) candidates.push({ resource, object });
         else onWarning(`${label} is not pruned, because ${reason}`);
       }

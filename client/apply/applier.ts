@@ -4,7 +4,7 @@ import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/k
 import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.js';
 import { getOrCompute } from '../../runtime/collections.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { isCrd, isNamespace, namesConflictOf } from './apply-order.js';
+import { isCrd, namesConflictOf } from './apply-order.js';
 import { ServerError, type ApiClient } from '../api-client.js';
 import { applyClientSide, applyServerSide, type ApplyResult } from './apply-object.js';
 import { DryRunEndpoint } from './dry-run-endpoint.js';

@@ -3,7 +3,7 @@
 import { goJson } from '../../apiserver/apimachinery/json/go-json.js';
 import { ServerError } from '../api-client.js';
 import type { ObjectEndpoint } from '../object-endpoint.js';
-import { createApplyPatch, withoutRepeatedItems } from './apply-patch.js';
+import { createApplyPatch, toGuardedMergePatch, withoutRepeatedItems } from './apply-patch.js';
 import { parseJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -131,14 +131,8 @@ async function patchLive(
 ): Promise<boolean> {
   const change = createApplyPatch(lastAppliedOf(live), desired, live);
   if (change === undefined) return false;
-  const { type, patch } = change;
-  // A list that is replaced whole contains copies of other clients' items. The precondition keeps
-  // the patch from undoing a change to them that was made after the read.
-  const replacesList = stringifyJson(patch).includes('{"$patch":"replace"}');
-  if (replacesList) {
-    const metadata = isJsonObject(patch['metadata']) ? patch['metadata'] : {};
-    patch['metadata'] = { resourceVersion: live.metadata.resourceVersion, ...metadata };
-  }
+  const replacesList = stringifyJson(change.patch).includes('{"$patch":"replace"}');
+  const { type, patch } = replacesList ? toGuardedMergePatch(change.patch, live) : change;
   try {
     await endpoint.patch(type, patch);
     return true;

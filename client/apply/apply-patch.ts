@@ -7,7 +7,9 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
+import { anything, type Type } from '../../apiserver/apimachinery/compiled-type.js';
+import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
+import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
 import { createThreeWayPatch } from './three-way-patch.js';
 import { typeOf } from '../../apiserver/schema/compile-type.js';
 import { kubernetesTypes } from '../../apiserver/schema/type-registry.js';
@@ -32,6 +34,20 @@ export function createApplyPatch(
   const patch = createThreeWayPatch({ previous, desired, live }, type);
   if (Object.keys(patch).length === 0) return undefined;
   return { type: type === undefined ? 'merge' : 'strategic', patch };
+}
+
+/**
+ * Converts a strategic merge patch that replaces a list, because kube-apiserver would move the items
+ * with the same merge key together. The list contains copies of other clients' items, so a
+ * precondition keeps the patch from undoing a change to them that was made after the read.
+ */
+export function toGuardedMergePatch(strategic: JsonObject, live: KubeObject): ApplyPatch {
+  const type = builtInTypeOf(live) ?? anything;
+  const desired = runToCompletion(applyStrategicMergePatch(cloneJson(live), strategic, type));
+  const patch = createThreeWayPatch({ previous: live, desired, live }, undefined);
+  const metadata = isJsonObject(patch['metadata']) ? patch['metadata'] : {};
+  patch['metadata'] = { resourceVersion: live.metadata.resourceVersion, ...metadata };
+  return { type: 'merge', patch };
 }
 
 /**

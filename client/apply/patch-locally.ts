@@ -63,7 +63,7 @@ export async function patchLocally(
         force,
         type: schema.type,
         manager: fieldManager,
-        now: new Date().toISOString().replace(/\.\d+/, ''),
+        now: undefined,
         ignoreFields: schema.hasStatusSubresource ? ['status'] : undefined,
       }),
     );

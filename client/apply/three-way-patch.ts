@@ -98,12 +98,22 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   const isAmbiguous = (id: Json | undefined): boolean =>
     id === undefined || [desired, live].some((items) => (items.get(id)?.length ?? 0) > 1);
 
-  // Items with the same key are paired by their position among those items.
+  const listKeys = field.type.list?.keys ?? [];
+  const identityOf = (item: Json): Json =>
+    listKeys.map(
+      (it) => (isJsonObject(item) ? ownValue(item, it.name) : null) ?? it.default ?? null,
+    );
+  const counterpartsIn = (others: Groups, groups: Groups): Map<Json | undefined, Counterparts> =>
+    new Map(
+      [...groups].map(([id, items]) => [id, pairItems(items, others.get(id) ?? [], identityOf)]),
+    );
+  const previousOfDesired = counterpartsIn(previous, desired);
+  const liveOfDesired = counterpartsIn(live, desired);
   const pairs = lists.desired.map((item) => {
     const id = keyOf(item);
     const occurrence = desired.get(id)?.indexOf(item) ?? 0;
-    const before = previous.get(id)?.[occurrence];
-    const current = live.get(id)?.[occurrence];
+    const before = previousOfDesired.get(id)?.[occurrence];
+    const current = liveOfDesired.get(id)?.[occurrence];
     if (!isJsonObject(item) || !isJsonObject(current)) return { id, item };
     const maps = { previous: isJsonObject(before) ? before : {}, desired: item, live: current };
     return { id, item, current, change: diffMap(maps, itemType, field.retainsKeys) };
@@ -132,11 +142,10 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
         : runToCompletion(applyStrategicMergePatch(current, change, itemType)),
     );
     // Live items beyond those that either manifest has were added by other writers, and stay.
-    const unmanaged = lists.live.filter((item) => {
-      const id = keyOf(item);
-      const known = Math.max(previous.get(id)?.length ?? 0, desired.get(id)?.length ?? 0);
-      return (live.get(id)?.indexOf(item) ?? 0) >= known;
-    });
+    const managed = new Set(
+      [...liveOfDesired.values(), ...counterpartsIn(live, previous).values()].flat(),
+    );
+    const unmanaged = lists.live.filter((item) => !managed.has(item));
     return { [name]: [...merged, ...unmanaged, { $patch: 'replace' }] };
   }
 
@@ -151,10 +160,27 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   return patch;
 }
 
-function groupByKey(
+type Groups = Map<Json | undefined, Json[]>;
+type Counterparts = (Json | undefined)[];
+
+/**
+ * Pairs items that have the same merge key: first by their whole identity, such as a port with its
+ * protocol, and then by their position.
+ */
+function pairItems(
   items: readonly Json[],
-  keyOf: (item: Json) => Json | undefined,
-): Map<Json | undefined, Json[]> {
+  others: readonly Json[],
+  identityOf: (item: Json) => Json,
+): Counterparts {
+  const unpaired = [...others];
+  const identical = items.map((item) => {
+    const index = unpaired.findIndex((other) => equalJson(identityOf(other), identityOf(item)));
+    return index < 0 ? undefined : unpaired.splice(index, 1)[0];
+  });
+  return identical.map((other) => other ?? unpaired.shift());
+}
+
+function groupByKey(items: readonly Json[], keyOf: (item: Json) => Json | undefined): Groups {
   const groups = new Map<Json | undefined, Json[]>();
   for (const item of items) getOrCompute(groups, keyOf(item), () => []).push(item);
   return groups;

@@ -23,10 +23,7 @@ describeWithRealCluster('on kube-apiserver', () => {
     await cluster.client.create(widgetCrd());
     await until(async () => (await cli.run('explain', 'widgets')).code === 0);
   }, 120_000);
-  afterAll(async () => {
-    await cluster.client.close();
-    await cluster.stop();
-  });
+  afterAll(() => cluster.stop());
 
   it.each(previewedKinds)(
     'the previews of a %s equal the apply in generated histories',

@@ -163,7 +163,7 @@ export const previewedKinds = Object.keys(contents);
 function withoutIdentity(object) {
   const copy = structuredClone(object);
   for (const name of ['uid', 'creationTimestamp', 'resourceVersion', 'managedFields'])
-    delete copy.metadata[name];
+    Reflect.deleteProperty(copy.metadata, name);
   return copy;
 }
 

@@ -142,9 +142,20 @@ describe('a patch that replaces a list', () => {
   const dns = (...names) =>
     service('dns', { ports: names.map((name) => ({ name, ...ports[name] })) });
 
+  it("changes its own port, not another client's with the same number", async () => {
+    await fixture.apply(dns('udp'));
+    await edit(dns('tcp', 'udp'), dns());
+    await fixture.apply(service('dns', { ports: [{ name: 'renamed', ...ports.udp }] }));
+    const { spec } = await fixture.other.get(dns());
+    expect(spec.ports.map(({ name, protocol }) => `${name} ${protocol}`)).toEqual([
+      'renamed UDP',
+      'tcp TCP',
+    ]);
+  });
+
   it('keeps an item that another client adds after the read', async () => {
     await fixture.apply(dns('tcp'));
-    fixture.intercept('PATCH strategic', () => edit(dns('tcp', 'web'), dns()));
+    fixture.intercept('PATCH merge', () => edit(dns('tcp', 'web'), dns()));
     await fixture.apply(dns('tcp', 'udp'));
     const { spec, metadata } = await fixture.other.get(dns());
     expect(spec.ports.map(({ name }) => name)).toEqual(['tcp', 'udp', 'web']);
@@ -157,7 +168,8 @@ describe('a patch that replaces a list', () => {
     ['web', 409, 1],
   ])('to add %s fails with %i after %i attempts', async (name, code, attempts) => {
     await fixture.apply(dns('tcp'));
-    fixture.intercept('PATCH strategic', failWith(code), 9);
+    for (const type of ['merge', 'strategic'])
+      fixture.intercept(`PATCH ${type}`, failWith(code), 9);
     await expect(fixture.apply(dns('tcp', name))).rejects.toMatchObject({ code });
     expect(fixture.requests.filter((label) => label !== 'GET')).toHaveLength(attempts);
   });
