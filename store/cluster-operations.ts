@@ -9,8 +9,8 @@ export interface MemberReport {
   readonly dbSizeBytes: number;
   /** The reason that the member cannot serve. */
   readonly problem?: string | undefined;
-  /** The IDs of the voters that the member cannot reach. Versions up to 0.10.0 do not report it. */
-  readonly disconnectedFrom?: readonly string[];
+  /** The IDs of the voters that the member cannot reach. */
+  readonly disconnectedFrom: readonly string[];
 }
 
 export interface MemberStatus extends Partial<MemberReport> {
@@ -21,8 +21,7 @@ export interface MemberStatus extends Partial<MemberReport> {
   readonly role: 'leader' | 'follower' | 'learner';
   /** Empty if the member listens for no peers. */
   readonly peerUrls: readonly string[];
-  /** An 'outdated' member responds, but runs 0.9.0 or earlier and sends no report. */
-  readonly state: 'healthy' | 'unhealthy' | 'outdated' | 'repairing' | 'unreachable';
+  readonly state: 'healthy' | 'unhealthy' | 'repairing' | 'unreachable';
   readonly alarms: readonly string[];
   /** How its settings differ from the responding member's. Absent if they were not compared. */
   readonly differences?: readonly string[];
@@ -46,8 +45,7 @@ export interface ClusterStatus {
   readonly hasQuorum: boolean;
   /** The number of voters that may fail in addition, without ending the quorum. */
   readonly failureTolerance: number;
-  /** Versions up to 0.10.0 omit it. */
-  readonly server?: RespondingServer;
+  readonly server: RespondingServer;
 }
 
 export interface JoinRequest {
@@ -78,7 +76,7 @@ export type TargetAnswer =
   | { readonly type: 'status'; readonly status: ClusterStatus }
   /** No server has responded, or only a load balancer that has none. */
   | { readonly type: 'silent'; readonly reason: string }
-  /** A server has responded, but does not accept the kubeconfig, or the kubeconfig does not trust it. */
+  /** A server has responded, but is too old, rejects the kubeconfig, or is not trusted by it. */
   | { readonly type: 'rejected'; readonly reason: string }
   /** The kubeconfig is missing or invalid, or its URL does not serve the member list. */
   | { readonly type: 'unusable'; readonly reason: string };

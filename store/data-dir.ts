@@ -27,10 +27,8 @@ export async function lockDataDir(dir: string): Promise<() => void> {
   const lock = await lockDirectory(dir).catch((error: unknown) => {
     throw new DataDirError(`cannot lock ${dir}: ${describeError(error)}`, error);
   });
-  const owner = 'owner' in lock ? lock.owner : findLegacyOwner(dir);
-  if (owner === undefined && 'release' in lock) return lock.release;
-  if ('release' in lock) lock.release();
-  throw new DataDirError(`data directory ${dir} is in use by ${owner ?? 'another process'}`);
+  if ('release' in lock) return lock.release;
+  throw new DataDirError(`data directory ${dir} is in use by ${lock.owner}`);
 }
 
 /** The directory that a restore fills, and then renames to `member`. */
@@ -134,51 +132,6 @@ function makeLeafDirectory(path: string, mode: number): void {
 /** Throws ENOTDIR if the path is a regular file. */
 function requireDirectory(path: string): void {
   fs.opendirSync(path).closeSync();
-}
-
-/** The contents of the `lock` file that earlier versions wrote. */
-interface LegacyLock {
-  readonly pid: number;
-  /** The process start time in clock ticks since boot (Linux only). Detects PID reuse. */
-  readonly started: string;
-}
-
-/** Detects a running earlier version that uses the PID lock file, and removes a stale file. */
-function findLegacyOwner(dir: string): string | undefined {
-  const path = join(dir, 'lock');
-  const lock = readLegacyLock(path);
-  if (lock && isAlive(lock)) return `process ${lock.pid}`;
-  fs.rmSync(path, { force: true });
-  return undefined;
-}
-
-function readLegacyLock(path: string): LegacyLock | undefined {
-  try {
-    // Safe because frontdesk writes this file, and other contents fail the liveness check.
-    return JSON.parse(fs.readFileSync(path, 'utf8')) as LegacyLock;
-  } catch {
-    return undefined;
-  }
-}
-
-function isAlive(owner: LegacyLock): boolean {
-  try {
-    process.kill(owner.pid, 0);
-  } catch (error) {
-    return isCode(error, 'EPERM');
-  }
-  return owner.started === startTimeOf(owner.pid);
-}
-
-function startTimeOf(pid: number): string {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // Field 22. The command name (field 2) may contain spaces, so count from its closing
-    // parenthesis.
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
-  } catch {
-    return '';
-  }
 }
 
 /**

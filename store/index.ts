@@ -36,4 +36,4 @@ export * from './lazy-imports.js';
 export type { PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';
 export { WalCorruptionError } from './consensus/wal/frame.js';
-export { staleSnapshotWarning } from './recovery-advice.js';
+export { olderReleaseAdvice, staleSnapshotWarning } from './recovery-advice.js';

@@ -175,8 +175,6 @@ export interface TxnResult {
    * are missing from `responses`.
    */
   readonly truncated?: { readonly bytes: number; readonly bytesMax: number };
-  /** @deprecated Use {@link TxnResult.truncated}, which has the same value. */
-  readonly tooLong?: { readonly bytes: number; readonly bytesMax: number };
 }
 
 /** A watch on a key or a key range, as in etcd's WatchCreateRequest. */
@@ -257,8 +255,6 @@ export interface KeyValueStore {
   readonly isRemote?: true | undefined;
   /** True for a read-only view of a past revision, which never changes. */
   readonly isHistorical?: true | undefined;
-  /** @deprecated Use {@link KeyValueStore.isHistorical}, which has the same value. */
-  readonly standsStill?: true | undefined;
   /**
    * Reads a key or a key range.
    * @throws StoreError `compacted` or `future-revision` if `query.revision` is not available.

@@ -10,12 +10,12 @@ export const damagedWalAdvice =
   `${replaceMember}. Otherwise, ${restoreSnapshot}, ` +
   `or keep the database with frontdesk recover --data-dir DIR --from DIR/member/snap/db. ${guide}`;
 
-export const upgradeWarning =
-  'While one of three members is down, writes stop during the restart of another';
+/** It follows the name of a server. */
+export const olderReleaseAdvice =
+  'runs a release of frontdesk that is too old for this one. Upgrade it first: see docs/guides/upgrade-frontdesk.md';
 
 export const failedRepairAdvice =
-  'Start or upgrade a member with an intact database, and then start this one again. ' +
-  `${upgradeWarning}. ` +
+  'Start a member with an intact database, and then start this one again. ' +
   `If there is none, ${restoreSnapshot}. ${guide}`;
 
 /** After the loss of a quorum, a survivor's snapshot may be the best one, so this is not an error. */

@@ -34,8 +34,6 @@ export type {
   RangeQuery,
   RangeResult,
   requestIdKey,
-  /** @deprecated Use `requestIdKey`. */
-  requestIdKey as doneFor,
   Revision,
   SortTarget,
   StoreStatus,

@@ -33,10 +33,6 @@ export abstract class StoreDecorator implements KeyValueStore {
     return this.store.isHistorical;
   }
 
-  get standsStill(): true | undefined {
-    return this.isHistorical;
-  }
-
   range(query: RangeQuery): Promise<RangeResult> {
     return this.store.range(query);
   }

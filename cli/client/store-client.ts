@@ -51,9 +51,8 @@ export class StoreClient implements ClusterOperations {
         // Safe because only frontdesk serves this path.
         return { type: 'ca', ca } as CaAnswer;
       } catch (error) {
-        if (!(error instanceof ServerError) || ![403, 404].includes(error.code)) throw error;
-        const reason = error.code === 404 ? 'the server runs 0.10.0 or earlier' : error.message;
-        return { type: 'none', reason };
+        if (!(error instanceof ServerError) || error.code !== 403) throw error;
+        return { type: 'none', reason: error.message };
       }
     });
   }
@@ -100,7 +99,7 @@ export class StoreClient implements ClusterOperations {
         throw new Error(`${server} did not respond within ${requestTimeoutMs / 1000} s`, { cause });
       if (!(cause instanceof ServerError) || cause.code !== 404) throw cause;
       throw new Error(
-        `${server} offers no access to its store's members and snapshots. If it is frontdesk 0.9.0 or earlier, ` +
+        `${server} offers no access to its store's members and snapshots. If it is an older release of frontdesk, ` +
           'upgrade it first. For any other Kubernetes cluster, use etcdctl',
         { cause },
       );

@@ -70,7 +70,7 @@ const formatRow = (it: MemberStatus): readonly string[] => [
   it.role,
   it.state,
   it.peerUrls.join() || '<none>',
-  it.version ?? (it.state === 'outdated' ? '<=0.9.0' : '-'),
+  it.version ?? '-',
   String(it.revision ?? '-'),
   it.dbSizeBytes === undefined ? '-' : formatBytes(it.dbSizeBytes),
   it.alarms.join() || '<none>',

@@ -5,7 +5,7 @@ import { describeFailure } from '../../client/describe-failure.js';
 import type { Config } from '../../cluster/flags/config.js';
 import { createExpiryCheck, receiveCa } from '../../cluster/server/certs/join-credentials.js';
 import { systemClock } from '../../runtime/clock.js';
-import type { JoinTarget, TargetAnswer } from '../../store/index.js';
+import { olderReleaseAdvice, type JoinTarget, type TargetAnswer } from '../../store/index.js';
 import { StoreClient } from '../client/store-client.js';
 import { logLine } from '../output/stderr-log.js';
 
@@ -22,7 +22,11 @@ export function createJoinTarget(
     async ask(timeoutMs) {
       await checkExpiry();
       return client.status(timeoutMs).then(
-        (status) => ({ type: 'status', status }),
+        // Without `server`, the status cannot show that this member is in the target's cluster.
+        (status) =>
+          Object.hasOwn(status, 'server')
+            ? { type: 'status', status }
+            : { type: 'rejected', reason: `${kubeconfig}: its server ${olderReleaseAdvice}` },
         (error: unknown) => ({
           type: signal.aborted ? 'silent' : classifyFailure(error),
           reason: describe(error),

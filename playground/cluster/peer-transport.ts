@@ -60,10 +60,6 @@ export class PeerTransport implements Transport {
     return this.#reachableSince.get(this.#urls.get(member));
   }
 
-  supportsTermCheck(member: MemberId): boolean {
-    return this.activeSince(member) !== undefined;
-  }
-
   send(messages: readonly Message[]): void {
     for (const member of new Set(messages.map(({ to }) => to))) {
       const url = this.#urls.get(member);

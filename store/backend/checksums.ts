@@ -3,8 +3,8 @@
 // other entries.
 //
 // Every commit stores the checksums and its LMDB transaction ID in one record outside the buckets,
-// which backups and hashes therefore do not contain. Releases before 0.9.0 ignore the record. After
-// one of them has written, the record is older than the file, and says nothing about it.
+// which backups and hashes therefore do not contain. A file may have no record, or one that is older
+// than its last commit, if a release without checksums wrote to it. Such a record says nothing.
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';

@@ -147,7 +147,7 @@ export class LmdbBackend implements Backend {
     this.#databaseFiles.removeSuperseded();
   }
 
-  /** This is slower than LMDB's copy, but works on a file in which 0.9.0 has leaked a page. */
+  /** This is slower than LMDB's copy, but works on a file that has a leaked page. */
   async #copyEntriesTo(path: string): Promise<void> {
     this.#files.remove(path);
     const copy = this.#open(path);

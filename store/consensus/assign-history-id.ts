@@ -1,6 +1,7 @@
 // Gives a cluster its history ID (state/history-id.ts) through the log, where the first proposal
-// wins. Members of one history must never get different IDs, although 0.4.0 and earlier skip the
-// entry. So a new ID is proposed only in a new cluster, or after every member has reported none.
+// wins. Members of one history must never get different IDs, although the database of one may lack
+// an ID that the others have. So a new ID is proposed only in a new cluster, or after every member
+// has reported none.
 import { sleep, type Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import { completeHistoryId, isCompleteHistoryId, partialHistoryId } from '../state/history-id.js';
@@ -44,7 +45,7 @@ export async function assignHistoryId({ replica, clock, random }: HistoryIdDeps)
 }
 
 /**
- * Obtains an ID for a member that has none, once all members run a version that supports it. It
+ * Obtains an ID for a member whose data was stored without one, once all members respond. It
  * runs until `signal` aborts, because a snapshot from a leader without an ID removes this member's.
  */
 export async function backfillHistoryId(deps: HistoryIdDeps, signal: AbortSignal): Promise<void> {
@@ -52,7 +53,7 @@ export async function backfillHistoryId(deps: HistoryIdDeps, signal: AbortSignal
     try {
       if (deps.replica.machine.members.historyId === undefined) await proposeAgreedId(deps);
     } catch (error) {
-      // A member is down or runs an earlier version, which is normal during an upgrade.
+      // A member is down, so the next attempt asks again.
       if (!(error instanceof StoreError)) throw error;
     }
     await sleep(deps.clock, backfillIntervalMs, signal);

@@ -305,8 +305,7 @@ export class Driver {
     } else if (raft.leader !== noMember) {
       const { leader, term } = raft;
       proposals.forwardQueued(
-        // A leader that runs an older build accepts a batch in any term.
-        outbox.supportsTermCheck(leader) ? term : Infinity,
+        term,
         (payload) => outbox.forward(leader, payload, term),
         () => {
           this.wake();

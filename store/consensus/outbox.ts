@@ -50,10 +50,6 @@ export class Outbox {
     return this.#deps.transport.forward(leader, payload, term);
   }
 
-  supportsTermCheck(member: MemberId): boolean {
-    return this.#deps.transport.supportsTermCheck(member);
-  }
-
   #sendSnapshot(message: SnapshotMessage): void {
     const { machine, applier, walRetention, transport, chunkBytes, clock, fatal } = this.#deps;
     const view = machine.view();

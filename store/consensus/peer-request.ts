@@ -15,25 +15,25 @@ export type PeerRequest =
   | { readonly type: 'lease-time-to-live'; readonly id: bigint; readonly withKeys: boolean }
   /** Replies with 'lease-ids', ordered by expiry. */
   | { readonly type: 'lease-ids' }
-  /** Any member replies with 'history-id', or 'none'. Versions up to 0.4.0 fail. */
+  /** Any member replies with 'history-id', or 'none'. */
   | { readonly type: 'history-id' }
-  /** Any member replies with 'hash-kv'. Versions up to 0.4.0 fail. */
+  /** Any member replies with 'hash-kv'. */
   | { readonly type: 'hash-kv'; readonly revision: number }
-  /** The leader's hash check tells the recipient its result. Versions up to 0.5.0 fail. */
+  /** The leader's hash check tells the recipient its result. */
   | { readonly type: 'hash-verdict'; readonly isDifferent: boolean }
   /**
    * Any member starts to send its snapshot for a repair, and replies with 'none', or fails with
-   * 'corrupt'. Versions up to 0.9.0 fail.
+   * 'corrupt'.
    */
   | { readonly type: 'send-snapshot'; readonly to: bigint }
-  /** Any member replies with 'status', or fails with 'corrupt' during its repair. Versions up to 0.9.0 fail. */
+  /** Any member replies with 'status', or fails with 'corrupt' during its repair. */
   | { readonly type: 'status' }
   /**
    * Replies with 'members'. This is the only request allowed without a member ID: a joining member
    * uses it to discover its own.
    */
   | { readonly type: 'members' }
-  /** Replies with 'outcome'. Versions up to 0.9.0 fail. */
+  /** Replies with 'outcome'. */
   | ({ readonly type: 'member-join' } & JoinRequest)
   /**
    * Membership changes, which the leader validates and proposes. The reply is 'members', with the
@@ -45,13 +45,13 @@ export type PeerRequest =
       readonly isLearner: boolean;
     }
   | { readonly type: 'member-remove' | 'member-promote'; readonly id: bigint }
-  /** Makes a voter a learner again. Versions up to 0.9.0 fail. */
+  /** Makes a voter a learner again. */
   | { readonly type: 'member-demote'; readonly id: bigint }
   | { readonly type: 'member-update'; readonly id: bigint; readonly peerUrls: readonly string[] };
 
 export type PeerReply =
   | { readonly type: 'none' }
-  /** `settings` is not in the report, because 0.10.0 shows all of that in its member list. */
+  /** `settings` is not in the report, because `member list` prints the whole report. */
   | {
       readonly type: 'status';
       readonly report: MemberReport;
@@ -76,7 +76,7 @@ export type PeerReply =
       readonly added?: bigint;
       /** The ID that the sender has chosen, while it asks to join. */
       readonly joiningId?: bigint;
-      /** The sender's ID and settings, in a reply to 'members'. Versions up to 0.10.0 omit them. */
+      /** The sender's ID and settings, in a reply to 'members'. */
       readonly memberId?: bigint;
       readonly settings?: PublishedSettings | undefined;
     };

@@ -163,7 +163,7 @@ export class Proposals {
 
   /**
    * On a follower, forwards the queue to the leader. Calls `wake` when more can be forwarded.
-   * @param term the only term in which the leader accepts the batches, or Infinity for any term.
+   * @param term the only term in which the leader accepts the batches.
    */
   forwardQueued(
     term: number,

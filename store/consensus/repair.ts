@@ -53,7 +53,6 @@ const maxFailedTransfers = 5;
 
 const refusals = {
   silent: 'it is unreachable, or has removed this member',
-  outdated: 'it runs 0.9.0 or earlier, so upgrade it first',
   damaged: 'its database is damaged too',
   history: 'its data has a different history',
   behind: "it is behind the start of this member's log",
@@ -155,7 +154,6 @@ export class Repair {
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       if (error.code === 'corrupt') this.#sourceOf(peer).reason = refusals.damaged;
-      if (this.#deps.transport.isOutdated?.(peer)) this.#sourceOf(peer).reason = refusals.outdated;
       return false;
     }
   }

@@ -452,10 +452,10 @@ export class Replica {
    * Proposes a batch that a follower forwarded. It is accepted only in `term`, because the follower
    * may resend it to the leader of a later term.
    */
-  takeForwarded(payload: Uint8Array, term: number | undefined, from: MemberId): ForwardOutcome {
+  takeForwarded(payload: Uint8Array, term: number, from: MemberId): ForwardOutcome {
     let outcome: ForwardOutcome = 'not-leader';
     this.#driver.withRaft((raft) => {
-      if (term === undefined || term === raft.term) outcome = raft.propose(payload);
+      if (term === raft.term) outcome = raft.propose(payload);
       if (outcome !== 'accepted') return;
       // The follower responds to its clients once it has applied the batch.
       raft.announceCommit(raft.lastIndex, from);

@@ -27,7 +27,6 @@ export interface Peer {
 /** A member of another cluster or history, which has dialed this member's peer URL. */
 export interface ForeignCaller {
   readonly urls: readonly string[];
-  /** False also if it runs 0.10.0 or earlier. */
   readonly hasLeader: boolean;
 }
 
@@ -46,14 +45,8 @@ export interface Transport {
   setPeers(peers: readonly Peer[], removed: readonly MemberId[]): void;
   /** Never blocks or throws. Known losses are reported through `handlers.unreachable`. */
   send(messages: readonly Message[]): void;
-  /** Forwards a batch. If `supportsTermCheck(leader)`, the leader accepts it only in `term`. */
+  /** Forwards a batch, which the leader accepts only in `term`. */
   forward(leader: MemberId, payload: Uint8Array, term: number): Promise<ForwardOutcome>;
-  /** False if the member is not connected, or runs a build that accepts batches in any term. */
-  supportsTermCheck(member: MemberId): boolean;
-  /** False if the member last ran an older build, or has not connected since this member started. */
-  supportsExemptTxn?(member: MemberId): boolean;
-  /** True if the member is connected, and runs 0.9.0 or earlier. */
-  isOutdated?(member: MemberId): boolean;
   /**
    * Resolves when the peer has installed the snapshot. Rejects on any failure, including an error
    * from `chunks`. Reads chunks with backpressure, and ends the iteration early on failure.
@@ -73,8 +66,8 @@ export interface Transport {
 
 export interface TransportHandlers {
   messages(messages: readonly Message[]): void;
-  /** See `Transport.forward`. `term` is undefined if the sender is an older build. */
-  forwarded(payload: Uint8Array, term: number | undefined, from: MemberId): ForwardOutcome;
+  /** See `Transport.forward`. */
+  forwarded(payload: Uint8Array, term: number, from: MemberId): ForwardOutcome;
   /** Resolves when the snapshot is installed. Rejects if it is not needed, truncated or corrupt. */
   snapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Handles a peer request and may throw StoreError. `from` is undefined for `requestUrl`. */
@@ -103,7 +96,6 @@ export const noTransport: Transport = {
   setPeers: () => undefined,
   send: () => undefined,
   forward: () => Promise.resolve('not-sent'),
-  supportsTermCheck: () => false,
   sendSnapshot: () => Promise.reject(new Error('no transport')),
   request: () => Promise.reject(new Error('no transport')),
   requestUrl: () => Promise.reject(new Error('no transport')),

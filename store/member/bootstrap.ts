@@ -6,6 +6,7 @@ import { errorMessage } from '../../runtime/error-message.js';
 import type { PublishedSettings } from '../cluster-operations.js';
 import type { PeerReply } from '../consensus/peer-request.js';
 import { StoreError } from '../errors.js';
+import { olderReleaseAdvice } from '../recovery-advice.js';
 import { historyIdWrite, partialHistoryId } from '../state/history-id.js';
 import { hasStarted, memberWrite } from '../state/members.js';
 import type { MemberInfo } from '../member-api.js';
@@ -71,6 +72,7 @@ export async function bootstrapNewCluster(
     if (response.status === 'rejected') continue; // That peer has not started yet.
     const own = response.value.members.find(({ id }) => id === self.id);
     if (own && hasStarted(own)) throw alreadyBootstrapped(self);
+    requireCompatibleSender(response.value, 'a peer of --initial-cluster');
     checkSettings(plan, senderName(response.value), response.value.settings);
   }
   const writes = members.map(memberWrite);
@@ -96,6 +98,7 @@ export async function joinCluster(
   const { clusterId, members } = reply;
   const self = matchMembers(plan, members);
   if (self.name !== '') throw alreadyBootstrapped(self);
+  requireCompatibleSender(reply, 'a peer of --initial-cluster');
   checkSettings(plan, senderName(reply), reply.settings);
   return { start: { type: 'join', identity: { memberId: self.id, clusterId } }, members };
 }
@@ -151,6 +154,15 @@ export function checkSettings(
     `cannot join: member ${name} has different settings: ${conflicts.join('; ')}. ` +
       `Start this server again with the settings of ${name}`,
   );
+}
+
+/**
+ * A sender that names no ID cannot be told from a copy of this member, and publishes no settings.
+ * @throws BootstrapError
+ */
+export function requireCompatibleSender(reply: MembersReply, sender: string): void {
+  if (reply.memberId === undefined && reply.joiningId === undefined)
+    throw new BootstrapError(`${sender} ${olderReleaseAdvice}`);
 }
 
 const senderName = ({ members, memberId }: MembersReply): string =>

@@ -45,9 +45,6 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
       if (faults.blocks(leader)) return Promise.resolve('not-sent');
       return transport.forward(leader, payload, term);
     },
-    supportsTermCheck: (member) => transport.supportsTermCheck(member),
-    isOutdated: (member) => transport.isOutdated?.(member) === true,
-    supportsExemptTxn: (member) => transport.supportsExemptTxn?.(member) === true,
     sendSnapshot(message, chunks) {
       reportSent(message);
       return unlessBlocked(message.to, () => transport.sendSnapshot(message, chunks));

@@ -88,9 +88,6 @@ export function observedTransport(
       transport.send(messages);
     },
     forward: (leader, payload, term) => transport.forward(leader, payload, term),
-    supportsTermCheck: (member) => transport.supportsTermCheck(member),
-    isOutdated: (member) => transport.isOutdated?.(member) === true,
-    supportsExemptTxn: (member) => transport.supportsExemptTxn?.(member) === true,
     request: (member, request, timeoutMs) => transport.request(member, request, timeoutMs),
     requestUrl: (url, request, timeoutMs) => transport.requestUrl(url, request, timeoutMs),
     activeSince: (member) => transport.activeSince(member),

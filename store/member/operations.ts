@@ -14,7 +14,6 @@ import { formatId } from '../consensus/identity.js';
 import { scaleToElection } from '../consensus/limits.js';
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
-import { upgradeWarning } from '../recovery-advice.js';
 import { randomId } from '../state/history-id.js';
 import { findUnreachableVoters } from './cluster-monitor.js';
 import { computeFailureTolerance } from './failure-tolerance.js';
@@ -71,11 +70,6 @@ export class Operations implements ClusterOperations {
 
   async join(request: JoinRequest): Promise<ChangeOutcome> {
     const { members, hasQuorum } = await this.status();
-    const outdated = members.filter(({ state }) => state === 'outdated');
-    if (outdated.length > 0)
-      return refuse(
-        `first upgrade the members that run 0.9.0 or earlier: ${namesOf(outdated)}. ${upgradeWarning}`,
-      );
     if (!this.#deps.options.transport)
       return refuse('the server listens for no peers: restart it with --listen-peer-urls');
     if (!hasQuorum) return noQuorum(members);
@@ -159,10 +153,6 @@ export class Operations implements ClusterOperations {
     if (id === replica.identity.memberId) return stateOf(createReport(this.#deps));
     const timeoutMs = scaleToElection(reportTimeoutMs, options.electionMs);
     try {
-      if (transport.isOutdated?.(id)) {
-        await transport.request(id, { type: 'members' }, timeoutMs);
-        return { state: 'outdated' };
-      }
       const reply = await transport.request(id, { type: 'status' }, timeoutMs);
       if (reply.type !== 'status') throw new Error(`expected a status, got ${reply.type}`);
       const differences = reply.settings && options.sharedSettings?.compare(reply.settings);
@@ -189,7 +179,7 @@ const stateOf = (report: MemberReport): MemberState => ({
 });
 
 const isVoter: MemberPredicate = ({ role }) => role !== 'learner';
-const isDependable: MemberPredicate = ({ state }) => state === 'healthy' || state === 'outdated';
+const isDependable: MemberPredicate = ({ state }) => state === 'healthy';
 const isRunning: MemberPredicate = (member) => isDependable(member) || member.state === 'unhealthy';
 
 /** Returns how many more voters satisfy `counts` than a quorum needs, which can be negative. */

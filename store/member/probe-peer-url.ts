@@ -5,6 +5,7 @@ import { scaleToElection } from '../consensus/limits.js';
 import type { PeerReply } from '../consensus/peer-request.js';
 import type { Transport } from '../consensus/transport.js';
 import { StoreError } from '../errors.js';
+import { BootstrapError, requireCompatibleSender } from './bootstrap.js';
 
 /** This is below the request timeout, so that the leader's verdict reaches the member that asked. */
 const timeoutMs = 2_000;
@@ -17,6 +18,7 @@ export type ProbeResult =
   | { readonly isFound: true; readonly settings: PublishedSettings | undefined }
   | { readonly isFound: false; readonly reason: string };
 
+/** @throws BootstrapError if a member of the expected cluster responds, but is too old. */
 export async function probePeerUrl(
   transport: Transport,
   url: string,
@@ -26,18 +28,19 @@ export async function probePeerUrl(
   try {
     const request = { type: 'members' } as const;
     const reply = await transport.requestUrl(url, request, scaleToElection(timeoutMs, electionMs));
-    return reply.type === 'members' && isExpected(reply, expected)
+    return reply.type === 'members' && isExpected(reply, url, expected)
       ? { isFound: true, settings: reply.settings }
       : { isFound: false, reason: 'another server listens there' };
   } catch (error) {
+    if (error instanceof BootstrapError) throw error;
     const reason = errorMessage(error instanceof StoreError ? (error.cause ?? error) : error);
     return { isFound: false, reason };
   }
 }
 
-function isExpected(reply: PeerReply & { type: 'members' }, expected: ExpectedMember): boolean {
+function isExpected(reply: PeerReply & { type: 'members' }, url: string, expected: ExpectedMember): boolean {
   if ('joiningId' in expected) return reply.joiningId === expected.joiningId;
   if (reply.joiningId !== undefined || reply.clusterId !== expected.clusterId) return false;
-  // A member of 0.10.0 or earlier does not send its ID.
-  return (reply.memberId ?? expected.memberId) === expected.memberId;
+  requireCompatibleSender(reply, `the member at ${url}`);
+  return reply.memberId === expected.memberId;
 }

@@ -81,11 +81,11 @@ export class Proposer {
 
   /**
    * Returns true if a transaction that failed with 'no-space' may be proposed as an 'exempt-txn':
-   * only a heap is full, every member can apply that command, and the transaction adds no data.
+   * only a heap is full, and the transaction adds no data.
    */
   async isExempt(txn: Txn): Promise<boolean> {
     const replica = this.#replica;
-    const { machine, otherMembers } = replica;
+    const { machine } = replica;
     const { memory } = this.#options;
     const { quotaBytes } = quotaOf(this.#options);
     if (
@@ -98,7 +98,6 @@ export class Proposer {
       machine.memberAlarms.some(({ member }) => !heapAlarms.includes(member)) ||
       (quotaBytes > 0 && this.usedBytes + quotaCost({ type: 'txn', txn }) >= quotaBytes);
     if (isQuotaExhausted) return false;
-    if (!otherMembers.every(({ id }) => this.#transport.supportsExemptTxn?.(id))) return false;
     return onlyUpdates(txn, machine.reader);
   }
 

@@ -30,8 +30,8 @@ export async function publishAttributes(
 ): Promise<void> {
   const { name, peerUrls } = options;
   const { memberId: id } = replica.identity;
-  // Like etcd, a multi-member cluster publishes at every start, because earlier versions did not
-  // record that the member had started.
+  // Like etcd, a multi-member cluster publishes at every start, because the stored member list
+  // of a peer may lack this member's start.
   let mustPropose = replica.membership.voters.length !== 1;
   // A member that is alone has no peer from which its history could fork.
   const firstStart = replica.otherMembers.length > 0 && { firstStartId: randomId(random) };

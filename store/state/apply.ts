@@ -162,8 +162,7 @@ function* applyTxn(deps: ApplyDeps, txn: Txn, meter: WorkMeter): Incremental<Com
   yield* publishRevision(deps);
   if (readBytes <= maxReadBytes) return { type: 'txn', result };
   const truncated = { bytes: readBytes, bytesMax: maxReadBytes };
-  // oxlint-disable-next-line typescript/no-deprecated -- existing callers read the old name
-  return { type: 'txn', result: { ...result, truncated, tooLong: truncated } };
+  return { type: 'txn', result: { ...result, truncated } };
 }
 
 function* revoke(deps: ApplyDeps, id: bigint, meter: WorkMeter): Incremental<void> {

@@ -26,10 +26,7 @@ interface WithCaller {
 
 export type Command =
   | ({ readonly type: 'txn'; readonly txn: Txn } & WithCaller)
-  /**
-   * A transaction that the NOSPACE alarm does not reject. Versions up to 0.5.0 stop at it, so it is
-   * proposed only if every member last announced at least version 2 of the peer protocol.
-   */
+  /** A transaction that the NOSPACE alarm does not reject. */
   | ({ readonly type: 'exempt-txn'; readonly txn: Txn } & WithCaller)
   | ({ readonly type: 'compact'; readonly revision: Revision } & WithCaller)
   /**

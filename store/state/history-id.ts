@@ -7,8 +7,7 @@
 // A history can also fork. If a member loses its disk, and starts again among members that never
 // saw it run, it votes a second time, and one term can have two leaders with different logs. Each
 // side then records another first start of that member. So a member announces the first starts that
-// it knows, as `ID MEMBER=START MEMBER=START`. Versions up to 0.6.0 announce only the ID, and accept
-// any announcement that begins with theirs.
+// it knows, as `ID MEMBER=START MEMBER=START`.
 import { Buffer } from 'node:buffer';
 import type { BackendWrite } from '../backend/backend.js';
 import type { MemberInfo } from '../member-api.js';
@@ -46,8 +45,8 @@ function parseAnnouncement(text: string): { id: string; starts: ReadonlyMap<stri
 }
 
 /**
- * Compares two announcements. Only what both sides know can conflict: a member that 0.4.0 or
- * earlier has run may have no ID, and one that lags or that 0.6.0 has run lacks first starts.
+ * Compares two announcements. Only what both sides know can conflict: a member may lag, and its
+ * data may have been stored without an ID or without first starts.
  */
 export function historiesConflict(one: string | undefined, other: string | undefined): boolean {
   if (one === undefined || other === undefined || one === other) return false;

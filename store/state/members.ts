@@ -33,7 +33,7 @@ export type MemberCommand =
       readonly name: string;
       readonly clientUrls: readonly string[];
       readonly peerUrls: readonly string[];
-      /** Recorded unless the member has started before. Versions up to 0.6.0 ignore it. */
+      /** Recorded unless the member has started before. */
       readonly firstStartId?: string;
     }
   | {
@@ -42,10 +42,7 @@ export type MemberCommand =
       readonly peerUrls: readonly string[];
       /** If absent, permissions are not checked. */
       readonly caller?: Caller;
-      /**
-       * Proposes the cluster's history ID instead, with an `id` of 0. Versions up to 0.4.0 find no
-       * such member and go on, whereas a new command type would stop them.
-       */
+      /** Proposes the cluster's history ID instead, with an `id` of 0. */
       readonly historyId?: string;
     };
 

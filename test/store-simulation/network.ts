@@ -125,7 +125,6 @@ export class Network {
         this.#call<ForwardOutcome>(id, leader, ({ handlers }) =>
           Promise.resolve(handlers.forwarded(Uint8Array.from(payload), term, id)),
         ),
-      supportsTermCheck: () => true,
       sendSnapshot: (message, chunks) => this.#sendSnapshot(message, chunks, process),
       request: (member, request, timeoutMs) => this.#request(id, member, request, timeoutMs),
       requestUrl: () => Promise.reject(new StoreError('timeout')),

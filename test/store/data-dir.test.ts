@@ -121,18 +121,6 @@ describe('the data directory lock', () => {
     if ('release' in lock) lock.release();
   });
 
-  it('respects the lock file of an earlier version unless it is stale', async () => {
-    const stat = fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8');
-    const started = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
-    const path = join(dir, 'lock');
-    fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started }));
-    await expect(lockDataDir(dir)).rejects.toThrow(`in use by process ${process.ppid}`);
-    // Simulate PID reuse.
-    fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started: '1' }));
-    (await lockDataDir(dir))();
-    expect(fs.readdirSync(dir)).toEqual([]);
-  });
-
   it('fails if the directory cannot be created', async () => {
     const file = join(dir, 'file');
     fs.writeFileSync(file, '');

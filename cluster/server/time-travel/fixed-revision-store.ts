@@ -15,7 +15,6 @@ import {
 export class FixedRevisionStore implements KeyValueStore {
   readonly currentRevision: Revision;
   readonly isHistorical = true;
-  readonly standsStill = true;
   readonly txn = rejectWrite;
   readonly compact = rejectWrite;
   readonly grantLease = rejectWrite;

@@ -60,8 +60,8 @@ export class ForwardStream {
   }
 
   /**
-   * Resolves with the same response as the Forward call. It needs no timeout, because the peer
-   * responds without waiting for anything, and a silent connection is closed.
+   * Resolves with the outcome's byte. It needs no timeout, because the peer responds without
+   * waiting for anything, and a silent connection is closed.
    */
   forward(payload: Uint8Array, term: number): Promise<Buffer> {
     return new Promise((resolve, reject) => {

@@ -41,7 +41,6 @@ import {
   rejectedStatus,
   removedStatus,
   serverOptions,
-  parseTermHeader,
   parseUrlsHeader,
   type PeerResponse,
   type KnownMembers,
@@ -82,9 +81,6 @@ export function buildServer(deps: PeerListenerDeps): Server {
     },
     snapshot: (call: Incoming, done: Done) => {
       respond(() => receiveSnapshot(deps, call), done);
-    },
-    forward: (call: ServerUnaryCall<Buffer, Buffer>, done: Done) => {
-      respond(() => Promise.resolve(handleForward(deps, call)), done);
     },
     forwardStream: (call: ServerDuplexStream<Buffer, Buffer>) => {
       receiveForwards(deps, call);
@@ -228,13 +224,6 @@ async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<
     throw new RejectedCallError(rejectedStatus('a snapshot starts with its message'));
   await deps.handlers().snapshot(message, frames);
   return Buffer.alloc(0);
-}
-
-function handleForward(deps: PeerListenerDeps, call: ServerUnaryCall<Buffer, Buffer>): Buffer {
-  const from = checkMember(deps, call.metadata);
-  return encodeOutcome(
-    deps.handlers().forwarded(call.request, parseTermHeader(call.metadata), from),
-  );
 }
 
 function receiveForwards(deps: PeerListenerDeps, call: ServerDuplexStream<Buffer, Buffer>): void {

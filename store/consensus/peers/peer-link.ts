@@ -5,7 +5,7 @@
 import type { Buffer } from 'node:buffer';
 import type { ClientHttp2Stream } from 'node:http2';
 import type { Clock } from '../../../runtime/clock.js';
-import { computeRequestTimeoutMs } from '../limits.js';
+import { olderReleaseAdvice } from '../../recovery-advice.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { SnapshotMessage } from '../transport.js';
@@ -19,16 +19,15 @@ import {
 import { ForwardStream } from './forward-stream.js';
 import { encodeMessages, estimateMessageBytes } from './message-codec.js';
 import {
-  parseAnnouncedVersion,
   maxFrameBytes,
   identityHeaders,
+  isCompatiblePeer,
   isDataLossError,
   isHistoryConflictError,
   isRemovedError,
   leaderHeader,
   methods,
   startedHeader,
-  termHeader,
   urlsHeader,
 } from './service.js';
 import { streamSnapshot } from './snapshot-call.js';
@@ -64,8 +63,6 @@ interface Session {
   readonly historyId: string | undefined;
   /** When the peer accepted the stream. */
   activeSinceMs: number | undefined;
-  /** The protocol version that the peer announced. See service.ts. */
-  version: number;
   isBlocked: boolean;
   /** Opened with the first forwarded batch. */
   forwards: ForwardStream | undefined;
@@ -83,7 +80,6 @@ export class PeerLink {
   /** Calls that are waiting for a response. */
   readonly #calls = new Set<Promise<unknown>>();
   #isClosed = false;
-  #lastVersion = 0;
 
   constructor(deps: PeerLinkDeps) {
     this.#deps = deps;
@@ -117,16 +113,6 @@ export class PeerLink {
     }
   }
 
-  /** The peer's protocol version, or 0 if it announced none or is not connected. */
-  get version(): number {
-    return this.#session?.version ?? 0;
-  }
-
-  /** Like `version`, but it keeps its value while the peer is down. */
-  get lastVersion(): number {
-    return this.#lastVersion;
-  }
-
   /** Sends a PeerRequest. */
   ask(request: Uint8Array, timeoutMs: number): Promise<Buffer> {
     const { self, to, isEmpty, historyId } = this.#deps;
@@ -141,16 +127,9 @@ export class PeerLink {
     const { self, to, isEmpty } = this.#deps;
     const session = this.#session;
     if (!session) return Promise.reject(new PeerCallError(unavailable, 'not connected'));
-    const { connection } = session;
     // A batch is forwarded only beside an accepted message stream, so it need not repeat the history ID.
-    const identity = (): Readonly<Record<string, string>> => identityHeaders(self, to, isEmpty());
-    if (session.version < 3) {
-      const headers = { ...identity(), ...termHeader(term) };
-      const timeoutMs = computeRequestTimeoutMs(this.#deps.electionMs);
-      return this.#track(connection.unaryCall(methods.forward.path, headers, payload, timeoutMs));
-    }
     if (!session.forwards || session.forwards.isEnded)
-      session.forwards = new ForwardStream(connection, identity());
+      session.forwards = new ForwardStream(session.connection, identityHeaders(self, to, isEmpty()));
     return this.#track(session.forwards.forward(payload, term));
   }
 
@@ -215,7 +194,6 @@ export class PeerLink {
       stream,
       historyId,
       activeSinceMs: previous?.activeSinceMs,
-      version: previous?.version ?? 0,
       isBlocked: false,
       forwards: previous?.forwards,
     };
@@ -224,9 +202,8 @@ export class PeerLink {
     // them.
     stream.on('response', (headers) => {
       if (headers['grpc-status'] !== undefined) return;
-      session.activeSinceMs ??= clock.monotonic();
-      session.version = parseAnnouncedVersion(headers);
-      this.#lastVersion = session.version;
+      if (isCompatiblePeer(headers)) session.activeSinceMs ??= clock.monotonic();
+      else this.#onDisconnect(session, new PeerCallError(unavailable, `it ${olderReleaseAdvice}`));
     });
     stream.on('drain', () => {
       session.isBlocked = false;

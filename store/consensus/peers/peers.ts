@@ -134,19 +134,6 @@ export class Peers implements Transport {
     return outcome;
   }
 
-  supportsTermCheck(member: MemberId): boolean {
-    return (this.#links.get(member)?.version ?? 0) >= 1;
-  }
-
-  supportsExemptTxn(member: MemberId): boolean {
-    return (this.#links.get(member)?.lastVersion ?? 0) >= 2;
-  }
-
-  isOutdated(member: MemberId): boolean {
-    const link = this.#links.get(member);
-    return link?.activeSinceMs !== undefined && link.version < 4;
-  }
-
   async sendSnapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const link = this.#links.get(message.to);
     if (!link) throw new Error('no such peer');

@@ -2,8 +2,7 @@
 //
 //   Messages       one-way stream of frames (message-codec.ts), open for the life of the connection
 //   Snapshot       stream of the snapshot message and its chunks; responds once it is installed
-//   Forward        a batch of commands -> one byte, the outcome
-//   ForwardStream  the same for many batches, without the cost of a call for each (forward-stream.ts)
+//   ForwardStream  stream of batches of commands -> one byte for each, the outcome (forward-stream.ts)
 //   Ask            a PeerRequest -> a PeerResponse, both as MessagePack
 import {
   status,
@@ -14,6 +13,7 @@ import {
 } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { StoreErrorCode } from '../../errors.js';
+import { olderReleaseAdvice } from '../../recovery-advice.js';
 import { scaleToElection } from '../limits.js';
 import type { MemberId } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
@@ -23,7 +23,7 @@ import type { PeerCallError } from './connection.js';
 
 export type PeerResponse = { readonly reply: PeerReply } | { readonly error: StoreErrorCode };
 
-/** Forward responds with an index into this list, so its order is part of the protocol. */
+/** ForwardStream responds with an index into this list, so its order is part of the protocol. */
 export const outcomes: readonly ForwardOutcome[] = ['accepted', 'not-leader', 'backlog-full'];
 
 const raw = (bytes: Buffer): Buffer => bytes;
@@ -41,7 +41,6 @@ const method = (name: string, requestStream: boolean): MethodDefinition<Buffer, 
 export const methods = {
   messages: method('Messages', true),
   snapshot: method('Snapshot', true),
-  forward: method('Forward', false),
   forwardStream: { ...method('ForwardStream', true), responseStream: true },
   ask: method('Ask', false),
 } as const;
@@ -63,7 +62,6 @@ const key = {
   from: 'member-from',
   to: 'member-to',
   version: 'version',
-  term: 'term',
   log: 'log',
   history: 'history-id',
   recipient: 'recipient',
@@ -71,12 +69,7 @@ const key = {
   leader: 'leader',
 } as const;
 
-/**
- * The peer protocol version, which both ends of the message stream announce. Builds that announce
- * none count as 0. From version 1, a forwarded batch is accepted only in the term that it names.
- * From version 2, a member can apply the command 'exempt-txn'. From version 3, it serves
- * ForwardStream. From version 4, it answers 'status', 'send-snapshot' and 'member-join'.
- */
+/** The peer protocol version, which each call and the response to a message stream announce. */
 const version = 4;
 
 export const versionMetadata = (): Metadata => {
@@ -85,17 +78,9 @@ export const versionMetadata = (): Metadata => {
   return metadata;
 };
 
-export const parseAnnouncedVersion = (headers: Readonly<Record<string, unknown>>): number =>
-  Number(headers[key.version] ?? 0);
-
-export const termHeader = (term: number): Readonly<Record<string, string>> => ({
-  [key.term]: String(term),
-});
-
-export function parseTermHeader(metadata: Metadata): number | undefined {
-  const [term] = metadata.get(key.term);
-  return term === undefined ? undefined : Number(term);
-}
+/** A peer with a lower version may misread requests and log entries, so it is refused. */
+export const isCompatiblePeer = (headers: Readonly<Record<string, unknown>>): boolean =>
+  Number(headers[key.version]) >= version;
 
 const emptyLog = 'empty';
 const clusterMismatchMessage =
@@ -194,6 +179,8 @@ export function identifyPeer(
   if (isRemoved(from)) return { rejection: removedStatus };
   if (metadata.get(key.log)[0] === emptyLog && isStarted(from))
     return { rejection: dataLossStatus };
+  if (!isCompatiblePeer(metadata.getMap()))
+    return { rejection: rejectedStatus(`the calling member ${olderReleaseAdvice}`) };
   return { from };
 }
 

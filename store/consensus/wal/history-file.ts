@@ -1,5 +1,5 @@
 // Keeps a copy of the announced history (state/history-id.ts) beside the WAL, for a repair that
-// cannot read it from the database. It is not a WAL record, because 0.9.0 rejects unknown records.
+// cannot read it from the database.
 import { Buffer } from 'node:buffer';
 import type { WalDisk } from './disk.js';
 

@@ -32,7 +32,7 @@ export interface SaveBatch {
 export const defaultSegmentBytes = 8 << 20;
 const emptyHardState: HardState = { term: 0, vote: 0n, commit: 0 };
 
-/** As a record, it means `startsEmpty`. Releases before 0.9.0 skip it as an outdated snapshot. */
+/** As a record, it means `startsEmpty`. */
 export const emptySnapshot: SnapshotMetadata = {
   index: 0,
   term: 0,

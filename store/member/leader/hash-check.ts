@@ -134,7 +134,7 @@ export class HashCheck {
       return isComparable ? reply.hash : 'not-comparable';
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      // Otherwise the member is down, has compacted the revision, or runs an earlier version.
+      // Otherwise the member is down, or has compacted the revision.
       return error.code === 'future-revision' ? 'revision-missing' : 'not-comparable';
     }
   }

@@ -81,7 +81,7 @@ function isAnotherMember(
   return !isRenamed || peers.some((peer) => peer.name === name);
 }
 
-/** Earlier releases allowed two members with one name, so only a change of name is checked. */
+/** A stored member list can have one name twice, so only a change of name is checked. */
 const takesPeersName = ({ name }: StartFlags, { self, peers }: StoredMember): boolean =>
   self !== undefined && self.name !== name && peers.some((peer) => peer.name === name);
 

@@ -33,14 +33,14 @@ export function relateTarget(member: StoredMember, target: Target): TargetRelati
 
 function relateServer(member: StoredMember, status: ClusterStatus): TargetRelation {
   const { server } = status;
-  if (server && server.instanceId === member.instanceId) return { type: 'confirmed' };
+  if (server.instanceId === member.instanceId) return { type: 'confirmed' };
   const isSameCluster =
     status.clusterId === formatId(member.clusterId) &&
-    !historiesConflict(server?.historyId, member.history);
+    !historiesConflict(server.historyId, member.history);
   const detail = `it is in another cluster, of ${status.members.map(({ id, name }) => name || id).join(', ')}`;
 
   const { voters } = member.membership;
-  const isRemoved = (id: bigint): boolean => server?.removedIds.includes(formatId(id)) === true;
+  const isRemoved = (id: bigint): boolean => server.removedIds.includes(formatId(id));
 
   if (!isSameCluster) {
     // `recover` lists the old members as removed. Its snapshot may be older than this member.
@@ -54,14 +54,9 @@ function relateServer(member: StoredMember, status: ClusterStatus): TargetRelati
   if (!isAlone(member)) return { type: 'confirmed' };
 
   // A clone has the same IDs and history, so the target must be one of this member's own peers.
-  // A server of 0.10.0 does not say which member it is, but lists them all.
-  const candidates = server ? [server.memberId] : status.members.map(({ id }) => id);
-  const isAmong = (ids: readonly bigint[]): boolean =>
-    ids.some((id) => candidates.includes(formatId(id)));
-  if (isAmong(member.peers.map(({ id }) => id))) return { type: 'confirmed' };
-  const isLeaving = server
-    ? isAmong(member.removedIds) && !hasQuorumWith(status, server.memberId)
-    : member.removedIds.length > 0 && !status.hasQuorum;
+  const isServer = (id: bigint): boolean => formatId(id) === server.memberId;
+  if (member.peers.some(({ id }) => isServer(id))) return { type: 'confirmed' };
+  const isLeaving = member.removedIds.some(isServer) && !hasQuorumWith(status, server.memberId);
   if (isLeaving) return { type: 'no-answer', detail: 'that member has been removed' };
   return { type: 'other-server', detail };
 }

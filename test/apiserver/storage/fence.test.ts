@@ -7,7 +7,7 @@ it('a FencedStore passes its transactions through the fence', () => {
 });
 
 it('a FencedStore passes everything else to the store', () => {
-  const fields = { currentRevision: 7, isHistorical: true, standsStill: true };
+  const fields = { currentRevision: 7, isHistorical: true };
   const argumentsByMethod = {
     range: [1],
     watch: [1, 2],

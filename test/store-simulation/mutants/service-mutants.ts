@@ -125,7 +125,7 @@ export const serviceMutants: readonly Mutant[] = [
         'takeForwarded',
         (takeForwarded) =>
           function (this: Replica, payload, _term, from) {
-            return takeForwarded.call(this, payload, undefined, from);
+            return takeForwarded.call(this, payload, this.term, from);
           },
       ),
   },

@@ -208,7 +208,6 @@ function cuttable(inner: Transport, network: { readonly isCut: boolean }): Trans
     },
     forward: (leader, payload, term) =>
       network.isCut ? Promise.resolve('not-sent') : inner.forward(leader, payload, term),
-    supportsTermCheck: (member) => inner.supportsTermCheck(member),
     sendSnapshot: (message, chunks) =>
       network.isCut ? cut() : inner.sendSnapshot(message, chunks),
     request: (member, request, timeoutMs) => inner.request(member, request, timeoutMs),

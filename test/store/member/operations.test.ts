@@ -59,7 +59,6 @@ function operationsOf(
     },
     transport: {
       request,
-      isOutdated: (id) => stateOf(id) === 'outdated',
       activeSince: (id) => (stateOf(id) === 'unreachable' ? undefined : 0),
     },
     forwardToLeader: (change) => {
@@ -76,7 +75,6 @@ describe('the status', () => {
     [{}, true, 0],
     [{ b: 'healthy' }, true, 0],
     [{ b: 'healthy', c: 'healthy' }, true, 1],
-    [{ b: 'healthy', c: 'outdated' }, true, 1],
     [{ b: 'healthy', c: 'learner' }, true, 0],
     [{ b: 'healthy', c: 'unhealthy' }, true, 0],
     [{ b: 'unhealthy', c: 'unreachable' }, true, 0],
@@ -195,7 +193,6 @@ describe('a join', () => {
   });
 
   it.each([
-    [{ b: 'outdated', c: 'healthy' }, {}, 'refused', 'run 0.9.0 or earlier: b.'],
     [{}, { listens: false }, 'refused', 'restart it with --listen-peer-urls'],
     [{ b: 'unreachable' }, {}, 'postponed', 'no quorum without b'],
     [{ b: 'healthy' }, { hasLeader: false }, 'postponed', 'the cluster has no leader'],

@@ -81,7 +81,7 @@ it('a repair without an intact peer gives the reasons, and changes nothing', asy
   expect(fs.readFileSync(pathOf('c')).equals(damaged)).toBe(true);
 });
 
-it('a member that does not know its history, as after 0.9.0, attempts no repair', async () => {
+it('a member that does not know its history attempts no repair', async () => {
   flipBit(pathOf('c'));
   fs.rmSync(pathOf('c', 'wal/history'));
   await expect(nodes.start('c')).rejects.toMatchObject({ name: 'BackendDamagedError' });
@@ -108,5 +108,5 @@ it('no removal counts on a member that is still repairing itself', async () => {
   let outcome;
   await until(async () => (outcome = await operations.remove('b')).result !== 'postponed');
   expect(outcome.reason).toContain('that would end the quorum');
-  expect((await repair).message).toContain('Start or upgrade a member');
+  expect((await repair).message).toContain('Start a member');
 });

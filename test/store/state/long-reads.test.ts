@@ -143,7 +143,7 @@ describe('a read over many keys', () => {
     const ranges = Array.from({ length: 100 }, () => rangeOp('big'));
     const [done] = apply(machine, command(putOp('new'), ...ranges));
     const truncated = { bytesMax: 256 * 2 ** 20 };
-    expect(done).toMatchObject({ type: 'txn', result: { truncated, tooLong: truncated } });
+    expect(done).toMatchObject({ type: 'txn', result: { truncated } });
     expect(machine.reader.range({ key: bytes('new') }).count).toBe(1);
   });
 

@@ -1,5 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
@@ -12,7 +14,8 @@ import { systemClock } from '../../../../runtime/clock.js';
 import type { Message } from '../../../../store/consensus/raft/message.js';
 import { Connection } from '../../../../store/consensus/peers/connection.js';
 import { ForwardStream } from '../../../../store/consensus/peers/forward-stream.js';
-import { identityHeaders } from '../../../../store/consensus/peers/service.js';
+import { encodeMessages } from '../../../../store/consensus/peers/message-codec.js';
+import { identityHeaders, methods } from '../../../../store/consensus/peers/service.js';
 import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peers.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { FaultyPort } from '../../../support/network/faulty-port.js';
@@ -108,7 +111,7 @@ describe('the peer transport', () => {
     };
 
     it('each get their own outcome, whatever their size', async () => {
-      const outcomeOf = (term = 0) => (term % 3 === 0 ? 'not-leader' : 'accepted');
+      const outcomeOf = (term: number) => (term % 3 === 0 ? 'not-leader' : 'accepted');
       const received: unknown[] = [];
       const [follower] = await connect((payload, term, from) => {
         received.push([payload.length, term, from]);
@@ -194,6 +197,37 @@ describe('the peer transport', () => {
     one.peers.send([heartbeat(2n)]);
     await until(() => one.heard.events.includes('removed'));
     expect(two.heard.messages).toEqual([]);
+  });
+
+  it.each([[{ version: '3' }], [{}]])('refuses a caller that announces %j', async (announced) => {
+    const { url, heard } = await start({ clusterId: 5n, memberId: 2n });
+    const options = { url, tls: undefined, clock: systemClock, electionMs: 60_000 };
+    const connection = new Connection(options);
+    onTestFinished(() => connection.destroy());
+    const headers = { 'cluster-id': '5', 'member-from': '1', 'member-to': '2', ...announced };
+    for (const { path } of Object.values(methods)) {
+      const frame = encodeMessages([heartbeat(2n)]);
+      await expect(connection.unaryCall(path, headers, frame, 8_000)).rejects.toThrow('too old');
+    }
+    expect(heard.messages).toEqual([]);
+  });
+
+  it('announces version 4, and reports a recipient with a lower one as unreachable', async () => {
+    const announced = new Set();
+    const older = createServer().on('stream', (stream, headers) => {
+      announced.add(headers.version);
+      stream.on('error', () => undefined).respond({ ':status': 200, version: '3' });
+    });
+    onTestFinished(() => void older.close());
+    await once(older.listen(0, '127.0.0.1'), 'listening');
+    const reasons = [];
+    const unreachable = (_member, reason) => reasons.push(reason);
+    const { peers } = await start({ clusterId: 5n, memberId: 1n }, {}, { unreachable });
+    peers.setPeers([{ id: 2n, urls: [`http://127.0.0.1:${older.address().port}`] }], []);
+    await until(() => reasons.length > 0);
+    expect(reasons[0]).toContain('too old for this one. Upgrade it first');
+    expect(await peers.forward(2n, Buffer.of(1), 1)).toBe('not-sent');
+    expect([...announced]).toEqual(['4']);
   });
 
   it('uses the inbound connection of a peer that is new or has moved', async () => {

@@ -113,7 +113,7 @@ describe('a join', () => {
   it.each([
     ['its own name', unstarted],
     ['another name', { ...unstarted, name: 'mistyped' }],
-    ['no name, as 0.10.0 adds it', { ...unstarted, name: '' }],
+    ['no name, as etcdctl adds it', { ...unstarted, name: '' }],
   ])(
     'replaces at once the learner of an interrupted join at its URL, with %s',
     async (_, learner) => {

@@ -33,15 +33,12 @@ const usualOutcomes = `
   Jx SSSS SSSx Pxx  this process
   Jx xxxx SSSx Pxx  clone
   Jx xxxS SSSx Pxx  peer a
-  Jx xxxS SSSx Pxx  peer a of 0.10.0
   Jx xx?S SSSx Pxx  a, without a quorum
-  Jx xx?S SSSx Pxx  a of 0.10.0, without a quorum
   Jx xx?S SSSx Pxx  a, which knows of its removal
   Jx xxxx SSSx Pxx  a, which has removed b
   Jx xxxx SSSx Pxx  d, after the others were replaced
   Jx xxxx xSSx xxx  a, forced
   Jx xxxx ???x Pxx  unrelated cluster
-  Jx xxxx ???x Pxx  unrelated cluster of 0.10.0
   Jx xxxx ??Sx Pxx  same IDs, another history
   Jx xxxx xxxx xxx  recovered cluster
   Jx xxxx xx?x xxx  recovered from before b joined`;

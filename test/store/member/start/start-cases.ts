@@ -79,7 +79,7 @@ export const diskCases = {
 
 function statusOf(names, server, rest = {}) {
   const members = names.map((name) => ({ id: ids[name].toString(16), name }));
-  const identity = server && {
+  const identity = {
     server: { instanceId: 'other process', historyId: '1.abc', removedIds: [], ...server },
   };
   return {
@@ -98,9 +98,7 @@ export const targetCases = {
   'this process': statusOf(['b'], { memberId: 'b', instanceId: 'this process' }),
   clone: statusOf(['b'], { memberId: 'b' }),
   'peer a': statusOf(all, { memberId: 'a' }),
-  'peer a of 0.10.0': statusOf(all),
   'a, without a quorum': statusOf(all, { memberId: 'a' }, { hasQuorum: false }),
-  'a of 0.10.0, without a quorum': statusOf(all, undefined, { hasQuorum: false }),
   'a, which knows of its removal': statusOf(['b'], { memberId: 'a' }),
   'a, which has removed b': statusOf(['a', 'c'], { memberId: 'a', removedIds: ['b'] }),
   'd, after the others were replaced': statusOf(['b', 'd'], {
@@ -109,7 +107,6 @@ export const targetCases = {
   }),
   'a, forced': statusOf(['a'], { memberId: 'a', removedIds: ['b', 'c'] }),
   'unrelated cluster': statusOf(['d'], { memberId: 'd', removedIds: ['e'] }, otherCluster),
-  'unrelated cluster of 0.10.0': statusOf(['d'], undefined, otherCluster),
   'same IDs, another history': statusOf(['a'], { memberId: 'a', historyId: '1.xyz' }),
   'recovered cluster': statusOf(['d'], { memberId: 'd', removedIds: all }, otherCluster),
   'recovered from before b joined': statusOf(
