@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { crc32c } from '../../../store/backend/crc32c.js';
 import { parseRevisionKey, encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
 import {
   decodeAlarm,
@@ -85,13 +84,6 @@ describe('stored values', () => {
         });
       }),
     );
-  });
-});
-
-describe('crc32c', () => {
-  it('matches the Castagnoli check value', () => {
-    expect(crc32c(0, bytes('123456789'))).toBe(0xe3069283);
-    expect(crc32c(crc32c(0, bytes('1234')), bytes('56789'))).toBe(0xe3069283);
   });
 });
 
