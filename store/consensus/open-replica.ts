@@ -11,7 +11,7 @@ import {
 import type { BackendStorage } from './backend-storage.js';
 import { confStateWrite } from './conf-state.js';
 import { raftLimits } from './limits.js';
-import { emptySnapshot, Wal } from './wal/wal.js';
+import { emptySnapshot, openExistingWal, Wal } from './wal/wal.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.js';
 import { readHistoryFile } from './wal/history-file.js';
 import type { LogIdentity } from './wal/record.js';
@@ -65,11 +65,11 @@ export async function openReplica(
   options: ReplicaOptions,
   start: ReplicaStart,
 ): Promise<Replica | DamagedReplica> {
-  const log = new Wal(deps.disk, {
-    identity: start.identity,
-    start: initialSnapshot(start),
-    onTornFrame: deps.onTornFrame,
-  });
+  const { disk, onTornFrame } = deps;
+  const log =
+    start.type === 'resume'
+      ? openExistingWal(disk, onTornFrame)
+      : new Wal(disk, { identity: start.identity, start: initialSnapshot(start), onTornFrame });
   const { isNew } = log;
   try {
     const backend = await openOwnBackend(deps.backendStorage, log);

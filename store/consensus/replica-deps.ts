@@ -60,8 +60,10 @@ export interface ReplicaOptions {
   readonly forceNewCluster?: boolean;
 }
 
-/** How a member without a WAL starts. It is ignored if a WAL exists. */
+/** How a member starts. A member that has a WAL always resumes. */
 export type ReplicaStart =
+  /** Continues from a WAL, which must exist. */
+  | { readonly type: 'resume' }
   /** Bootstraps a new cluster. Every initial member gets the same voters and bucket entries. */
   | {
       readonly type: 'bootstrap';

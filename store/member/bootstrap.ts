@@ -130,14 +130,6 @@ export async function fetchMembersFromPeers(
   );
 }
 
-/** Returns a placeholder start for a member that has a WAL, which determines its real identity. */
-export function resumeFromWal(plan: BootstrapPlan): ReplicaStart {
-  const memberId = computeMemberId(plan.peerUrls, plan.clusterToken);
-  const voters = [memberId];
-  const identity = { memberId, clusterId: computeClusterId(voters) };
-  return { type: 'bootstrap', identity, voters, writes: [] };
-}
-
 /**
  * Compares the settings of a member without data with those of the running member `name`.
  * @throws BootstrapError if any differ that must agree.

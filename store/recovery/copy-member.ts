@@ -16,7 +16,7 @@ import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
 import { checkBackendMatchesWal, openOwnBackend } from '../consensus/open-replica.js';
 import { changeMembership, decodeConfChange } from '../consensus/raft/membership.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
-import { emptySnapshot, Wal } from '../consensus/wal/wal.js';
+import { openExistingWal, type Wal } from '../consensus/wal/wal.js';
 import { ensureDirectory } from '../data-dir.js';
 import { isBbolt } from '../import-etcd/migrate-data-dir.js';
 import type { MemberInfo } from '../member-api.js';
@@ -70,13 +70,12 @@ export async function copyMember(member: string, context: CopyContext): Promise<
       names.map((name) => join(member, name)),
     );
     for (const name of names) await copyFile(join(member, name), join(staging, name), context);
-    const identity = { memberId: 0n, clusterId: 0n };
     const onTornFrame = (path: string, offset: number): void => {
       context.onWarning(
         `${join(member, 'wal', basename(path))} has a torn or damaged last frame at offset ${offset}: its writes are lost`,
       );
     };
-    log = new Wal(nodeDisk(join(staging, 'wal')), { identity, start: emptySnapshot, onTornFrame });
+    log = openExistingWal(nodeDisk(join(staging, 'wal')), onTornFrame);
     const options = warnOfRepair(join(member, 'snap', 'db'), context);
     const backend = await openOwnBackend(lmdbBackendStorage(join(staging, 'snap'), options), log);
     return { ...(await summarize(member, backend, context, log)), ownId: log.identity.memberId };

@@ -1,5 +1,6 @@
 // Makes a stopped server the only member of a new cluster, with its own data or a snapshot's. The
-// data is first staged beside `member`, so an error leaves the data directory as it was.
+// data is first staged beside `member`, so an error leaves `member` as it was. Before that, a
+// replacement that was interrupted is finished or discarded.
 import { dirname, join } from 'node:path';
 import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
 import type { Clock } from '../../runtime/clock.js';

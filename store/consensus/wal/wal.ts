@@ -39,6 +39,20 @@ export const emptySnapshot: SnapshotMetadata = {
   membership: { voters: [], learners: [] },
 };
 
+/**
+ * Opens a WAL that the caller has found on the disk. Its headers have the identity and the start.
+ * @throws WalCorruptionError
+ */
+export function openExistingWal(
+  disk: WalDisk | undefined,
+  onTornFrame?: WalOptions['onTornFrame'],
+): Wal {
+  const identity = { memberId: 0n, clusterId: 0n };
+  const log = new Wal(disk, { identity, start: emptySnapshot, onTornFrame });
+  assert.ok(!log.isNew, 'the WAL exists');
+  return log;
+}
+
 export class Wal implements StableLog {
   readonly #segments: Segments | undefined;
   #identity: LogIdentity;

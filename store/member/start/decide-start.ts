@@ -1,6 +1,6 @@
 // Decides how a member starts. The decision is a pure function of the flags, the data directory and
-// the answer of the --join target. start-replica.ts carries it out, and membership-guard.ts repeats it
-// while the member runs.
+// the answer of the --join target. start-replica.ts carries it out, and membership-guard.ts repeats
+// the part about the target while the member runs.
 import type { ClusterStatus } from '../../cluster-operations.js';
 import type { ForeignCaller } from '../../consensus/transport.js';
 import { sameUrls } from '../peer-urls.js';
@@ -37,13 +37,10 @@ export function decideStart(flags: StartFlags, disk: DiskState, target: Target):
     return refuse(refusals.cannotJoin(target.reason));
   }
 
-  // The data directory must be in the cluster that --join names.
-  const relation = relateTarget(disk, target);
-  if (relation.type === 'successor') return refuse(refusals.superseded(flags));
-  if (relation.type === 'other-server' && isAlone(disk))
-    return refuse(refusals.clusterOfItsOwn(flags, disk, relation.detail));
+  const decision = decideOnTarget(flags, disk, target);
+  if (decision.type === 'refuse') return decision;
 
-  // It must also be this member's own, because a copy would vote under the same ID.
+  // The data directory must also be this member's own, because a copy would vote under the same ID.
   if (!flags.forceNewCluster && !isAlone(disk)) {
     if (isAnotherMember(flags, disk, target)) return refuse(refusals.belongsToAnother(flags, disk));
     if (disk.runsAt !== undefined) return refuse(refusals.originalIsRunning(flags, disk));
@@ -54,7 +51,15 @@ export function decideStart(flags: StartFlags, disk: DiskState, target: Target):
   if (disk.damage) return { type: 'refuse', reason: disk.damage.message, cause: disk.damage };
   if (disk.self && !flags.listensForPeers && !flags.forceNewCluster && !isAlone(disk))
     return refuse(refusals.peerFlagsAreMissing(disk.self));
+  return decision;
+}
 
+/** Checks that the data directory is in the cluster that --join names. */
+export function decideOnTarget(flags: StartFlags, disk: StoredMember, target: Target): StartDecision {
+  const relation = relateTarget(disk, target);
+  if (relation.type === 'successor') return refuse(refusals.superseded(flags));
+  if (relation.type === 'other-server' && isAlone(disk))
+    return refuse(refusals.clusterOfItsOwn(flags, disk, relation.detail));
   if (relation.type === 'confirmed') return { type: 'resume' };
   // A target that is down is normal for a member with peers, for example after a power cut.
   if (relation.type === 'no-answer' && !isAlone(disk)) return { type: 'resume' };

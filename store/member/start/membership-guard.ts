@@ -7,7 +7,7 @@ import type { ForeignCaller } from '../../consensus/transport.js';
 import { StoreError } from '../../errors.js';
 import { BootstrapError } from '../bootstrap.js';
 import type { BaseMemberDeps } from '../member-deps.js';
-import { decideOnCaller, decideStart } from './decide-start.js';
+import { decideOnCaller, decideOnTarget } from './decide-start.js';
 import {
   describeStoredMember,
   isAlone,
@@ -85,8 +85,7 @@ export class MembershipGuard {
   #check(target: Target): void {
     const { options, clock } = this.#deps;
     const member = this.#describe();
-    // The start has checked the name and the address. The member list may change them later.
-    const decision = decideStart(toStartFlags(options), { ...member, self: undefined }, target);
+    const decision = decideOnTarget(toStartFlags(options), member, target);
     if (decision.type === 'refuse') this.#refuse(decision.reason);
     if (decision.type !== 'resume' || decision.warning === undefined) return;
     if (clock.monotonic() < this.#nextWarningMs) return;

@@ -13,7 +13,6 @@ import {
   bootstrapNewCluster,
   fetchMembersFromPeers,
   joinCluster,
-  resumeFromWal,
   toBootstrapPlan,
 } from '../bootstrap.js';
 import { addSelfAsLearner, listPeers, type JoinDeps } from '../join.js';
@@ -77,7 +76,7 @@ async function startWithoutWal(deps: StartDeps): Promise<StartedReplica> {
 
 async function startWithWal(deps: StartDeps): Promise<StartedReplica> {
   const { options } = deps;
-  let replica = await deps.openReplica(resumeFromWal(toBootstrapPlan(options)));
+  let replica = await deps.openReplica({ type: 'resume' });
   try {
     const timeoutMs =
       answerTimeoutsMs[isAlone(describeStoredMember(replica)) ? 'alone' : 'withPeers'];

@@ -9,7 +9,7 @@ import { saveSnapshot } from '../../../store/backup/save.js';
 import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
 import { encodeConfChange } from '../../../store/consensus/raft/membership.js';
 import { nodeDisk } from '../../../store/consensus/wal/disk.js';
-import { emptySnapshot, Wal } from '../../../store/consensus/wal/wal.js';
+import { openExistingWal } from '../../../store/consensus/wal/wal.js';
 import { lockDataDir } from '../../../store/data-dir.js';
 import { openMember, recoverDataDir } from '../../../store/index.js';
 import { chooseRevision } from '../../../store/recovery/recover.js';
@@ -99,8 +99,7 @@ async function readMembers(): Promise<Members> {
 
 /** Appends entries that the database lacks and that are not known to be committed. */
 async function appendToWal(...entries): Promise<void> {
-  const identity = { memberId: 0n, clusterId: 0n };
-  const log = new Wal(nodeDisk(join(dataDir, 'member', 'wal')), { identity, start: emptySnapshot });
+  const log = openExistingWal(nodeDisk(join(dataDir, 'member', 'wal')));
   const { term } = log.hardState;
   await log.save({
     entries: entries.map((it, at) => ({ ...it, term, index: log.lastIndex + 1 + at })),
@@ -274,6 +273,16 @@ describe('recoverDataDir changes nothing if', () => {
   it('the directory is in use', async () => {
     onTestFinished(await lockDataDir(dataDir));
     await expectRejection({}, 'is in use by process');
+  });
+
+  it('the source is the database of a running server', async () => {
+    const running = fs.mkdtempSync(join(nodes.root, 'running-'));
+    const member = await openMember({ dataDir: running, onFatal: () => undefined });
+    onTestFinished(() => member.close());
+    await member.store.txn(put('saved'));
+    await member.maintenance.flush();
+    const from = join(running, 'member', 'snap', 'db');
+    await expectRejection({ from, isForced: true }, `${running} is in use by a running frontdesk`);
   });
 
   it('a former peer answers, unless it is told to ignore that', async () => {
