@@ -1,6 +1,6 @@
 // Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { syncIfPossible, syncTreeIfPossible } from '../runtime/sync-path.js';
 import { lockDirectory } from './data-dir-lock.js';
 
@@ -31,34 +31,6 @@ export async function lockDataDir(dir: string): Promise<() => void> {
   throw new DataDirError(`data directory ${dir} is in use by ${lock.owner}`);
 }
 
-/** The directory that a restore fills, and then renames to `member`. */
-export const unfinishedRestoreName = 'member.restore';
-
-/**
- * A recovery fills `member.recover-TIME`, renames `member` to `member.old-TIME`, and then renames
- * the new directory to `member`. The old directory's name thus proves that the new one is complete.
- */
-export const stagedRecoveryPrefix = 'member.recover-';
-
-const replacedPrefix = 'member.old-';
-
-export const replacedPathOf = (staging: string): string =>
-  join(dirname(staging), basename(staging).replace(stagedRecoveryPrefix, replacedPrefix));
-
-const listByPrefix = (dir: string, prefix: string): readonly string[] =>
-  fs
-    .readdirSync(dir)
-    .filter((name) => name.startsWith(prefix))
-    .sort()
-    .map((name) => join(dir, name));
-
-export const listStagedRecoveries = (dir: string): readonly string[] =>
-  listByPrefix(dir, stagedRecoveryPrefix);
-
-/** Lists the `member` directories that recoveries have replaced, oldest first. */
-export const listReplacedData = (dir: string): readonly string[] =>
-  listByPrefix(dir, replacedPrefix);
-
 /** If `path` is the `member/snap/db` of a data directory, returns that directory. */
 export function dataDirOfDatabase(path: string): string | undefined {
   const dir = resolve(path, '..', '..', '..');
@@ -69,29 +41,6 @@ export function isSameDirectory(one: string, other: string): boolean {
   const canonical = (dir: string): string =>
     fs.existsSync(dir) ? fs.realpathSync(dir) : resolve(dir);
   return canonical(one) === canonical(other);
-}
-
-/** Finishes a recovery that was interrupted between its two renames. The caller holds the lock. */
-export function finishRecovery(dir: string): void {
-  const staging = listStagedRecoveries(dir).find((path) => fs.existsSync(replacedPathOf(path)));
-  if (staging === undefined || fs.existsSync(join(dir, 'member'))) return;
-  fs.renameSync(staging, join(dir, 'member'));
-  syncIfPossible(dir);
-}
-
-/** @throws DataDirError if a member would start empty because a restore or a recovery was interrupted. */
-export function rejectUnfinishedRestore(dir: string): void {
-  if (fs.existsSync(join(dir, 'member'))) return;
-  const [staging] = listStagedRecoveries(dir);
-  if (staging !== undefined)
-    throw new DataDirError(
-      `${staging} is from a recovery that did not finish: run frontdesk recover again with the same --data-dir and --from, or delete it to start without data`,
-    );
-  const path = join(dir, unfinishedRestoreName);
-  if (fs.existsSync(path))
-    throw new DataDirError(
-      `${path} is from a restore that did not finish: run frontdesk snapshot restore again`,
-    );
 }
 
 /**

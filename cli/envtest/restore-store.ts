@@ -1,10 +1,10 @@
 // Gives `frontdesk etcd` the data that an API server has left in its directory. See
 // embedded-store.ts.
-import { existsSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MemberConfig } from '../../cluster/flags/member-config.js';
-import { restoreBackup } from '../../store/index.js';
+import { listReplacedData, listStagedData, restoreBackup } from '../../store/index.js';
 import {
   blockOtherEtcds,
   claimedMessage,
@@ -32,32 +32,36 @@ export async function restoreEmbeddedStore(dataDir: string, member: MemberConfig
     throw new Error(
       `${memberPath} and ${storeFileIn(dataDir)} hold different stores: remove one of them`,
     );
-  // The staging directory goes last, because `wasMovedIntoPlace` needs it while the snapshot exists.
+  // The snapshot goes first, because `wasMovedIntoPlace` needs the other files while it exists.
   await rm(storeFileIn(dataDir));
-  await rm(stagingDirIn(dataDir), { recursive: true });
+  for (const path of [...listReplacedBlockers(dataDir), earlierStagingDirIn(dataDir)])
+    await rm(path, { recursive: true, force: true });
 }
 
-/** A restore needs an empty directory. */
-const stagingDirIn = (dataDir: string): string => join(dataDir, 'restored');
+/** A restore moves the file of `blockOtherEtcds` aside, as it would an old `member` directory. */
+const listReplacedBlockers = (dataDir: string): readonly string[] =>
+  listReplacedData(dataDir).filter((path) => statSync(path).isFile());
 
-const wasMovedIntoPlace = (dataDir: string): boolean =>
-  existsSync(stagingDirIn(dataDir)) && !existsSync(memberPathIn(stagingDirIn(dataDir)));
+/** An interrupted restore by 0.11.0 leaves this directory, from which it moves `member`. */
+const earlierStagingDirIn = (dataDir: string): string => join(dataDir, 'restored');
+
+function wasMovedIntoPlace(dataDir: string): boolean {
+  if (listReplacedBlockers(dataDir).length > 0) return listStagedData(dataDir).length === 0;
+  const stagingDir = earlierStagingDirIn(dataDir);
+  return existsSync(stagingDir) && !existsSync(memberPathIn(stagingDir));
+}
 
 async function restoreMemberDir(dataDir: string, { name, peers }: MemberConfig): Promise<void> {
-  const stagingDir = stagingDirIn(dataDir);
-  // An interrupted restore may have removed the file.
+  // An interrupted restore may have moved the file.
   blockOtherEtcds(dataDir);
-  await rm(stagingDir, { recursive: true, force: true });
   await restoreBackup({
     file: storeFileIn(dataDir),
-    dataDir: stagingDir,
+    dataDir,
+    replacesMember: true,
     name,
     initialCluster: [{ name, peerUrls: peers.advertiseUrls }],
     clusterToken: peers.clusterToken,
     skipHashCheck: true,
     bumpRevision: 0,
   });
-  // A rename cannot replace a file with a directory.
-  rmSync(memberPathIn(dataDir));
-  renameSync(memberPathIn(stagingDir), memberPathIn(dataDir));
 }

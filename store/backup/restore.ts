@@ -2,7 +2,12 @@
 // of a member of a new cluster. Every member is restored from the same file with the same member
 // list. The result looks like a newly bootstrapped member: the state at index 1 holds the data and
 // the membership, and the log starts after it.
-import { join } from 'node:path';
+import fs from 'node:fs';
+import { join, resolve } from 'node:path';
+import { systemClock } from '../../runtime/clock.js';
+import { gitIgnoreName } from '../../runtime/git-ignore.js';
+import { isLockFile } from '../data-dir.js';
+import { isStagingName, replaceMemberDir, withDataDirLock } from '../replace-member-dir.js';
 import type { MemberInfo } from '../member-api.js';
 import { computeClusterId, computeMemberId } from '../consensus/identity.js';
 import { bootstrapPosition } from '../consensus/open-replica.js';
@@ -24,12 +29,13 @@ import {
 } from './import-buckets.js';
 import { membershipOf } from './buckets.js';
 import { isOwnDatabase, withOwnDatabase } from './own-database.js';
-import { createMemberDir } from './create-member-dir.js';
 
 export interface RestoreOptions {
   readonly file: string;
-  /** Must be empty or not exist. */
+  /** Must be empty or not exist, unless `replacesMember` is set. */
   readonly dataDir: string;
+  /** If true, the data directory may have other files, and its `member` is moved aside. */
+  readonly replacesMember?: boolean;
   /** The name of this member, which must appear in `initialCluster`. */
   readonly name: string;
   readonly initialCluster: readonly {
@@ -62,7 +68,7 @@ export const bootstrapHardState: HardState = {
  * @throws BackupRejectedError, BackupDamagedError, a data directory lock error or an I/O error.
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
-  const { file, dataDir, skipHashCheck } = options;
+  const { file, skipHashCheck } = options;
   const plan = planRestore(options);
   const source = openFile(file);
   try {
@@ -70,7 +76,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
     const onDamage = (message: string): void => void warnings.push(message);
     if (!skipHashCheck) await checkDigest(source);
     const restore = (buckets: Buckets): Promise<ImportBucketsResult> =>
-      createMemberDir(dataDir, (dir) => populate(directoryTarget(dir), buckets, file, plan));
+      createMemberDir(options, (dir) => populate(directoryTarget(dir), buckets, file, plan));
     const imported = await (isOwnDatabase(source)
       ? withOwnDatabase(file, onDamage, restore)
       : restore(openBbolt(withoutDigest(source))));
@@ -79,6 +85,37 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   } finally {
     source.close();
   }
+}
+
+async function createMemberDir<T>(
+  options: RestoreOptions,
+  fill: (staging: string) => Promise<T>,
+): Promise<T> {
+  const dataDir = resolve(options.dataDir);
+  const checkDataDir = (): void => {
+    if (options.replacesMember !== true) requireEmpty(dataDir);
+  };
+  checkDataDir();
+  return withDataDirLock(dataDir, async () => {
+    // Another process may have filled the directory before this one got the lock.
+    checkDataDir();
+    return (await replaceMemberDir(dataDir, systemClock, fill)).result;
+  });
+}
+
+/**
+ * A new ext4 volume has `lost+found`, and `rm -r DIR/*` leaves .gitignore. An interrupted restore
+ * leaves the other names behind.
+ */
+const isIgnored = (name: string): boolean =>
+  ['lost+found', gitIgnoreName].includes(name) || isStagingName(name) || isLockFile(name);
+
+function requireEmpty(dir: string): void {
+  if (!fs.existsSync(dir)) return;
+  if (!fs.statSync(dir).isDirectory() || !fs.readdirSync(dir).every(isIgnored))
+    throw new BackupRejectedError(
+      `${dir} exists and is not empty: a restore needs a new or empty data directory`,
+    );
 }
 
 type NewMember = Pick<RestoreOptions, 'name' | 'initialCluster' | 'clusterToken' | 'bumpRevision'>;

@@ -1,15 +1,15 @@
 // Converts an etcd data directory (restored from a snapshot, or cleanly stopped) to frontdesk's WAL
-// and database, keeping the member ID, cluster ID and data. etcd's files are kept next to it. The
-// migration is crash-safe: `member` is either etcd's directory or the complete new one, or the next
-// start finishes the rename.
+// and database, keeping the member ID, cluster ID and data. etcd's files are kept next to it.
+import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupRejectedError } from '../backup/errors.js';
-import type { EtcdMember } from './etcd-member.js';
 import type { ImportBucketsResult } from '../backup/import-buckets.js';
-import { syncPath, syncTree } from '../../runtime/sync-path.js';
+import { syncPath } from '../../runtime/sync-path.js';
+import { systemClock } from '../../runtime/clock.js';
+import { earlierConversionName, replaceMemberDir } from '../replace-member-dir.js';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
@@ -24,42 +24,36 @@ export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
  */
 export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataDir | undefined> {
   const member = join(dataDir, 'member');
-  const next = join(dataDir, 'member.new');
-  if (!fs.existsSync(member) && fs.existsSync(next)) {
-    // A crash occurred between the two renames below. `next` was complete before the first.
-    fs.renameSync(next, member);
-    syncPath(dataDir);
-    return undefined;
-  }
   const database = join(member, 'snap', 'db');
   if (!isBbolt(database)) return undefined;
-  // Every start calls this function, and few of them need these modules.
+  requireUnused(database);
+  fs.rmSync(join(dataDir, earlierConversionName), { recursive: true, force: true });
+  const { result, replacedPath } = await replaceMemberDir(dataDir, systemClock, (staging) =>
+    convertMember(member, staging),
+  );
+  assert(replacedPath !== undefined, "etcd's directory was moved aside");
+  const originalDir = freeName(join(dataDir, 'member.etcd'));
+  fs.renameSync(replacedPath, originalDir);
+  syncPath(dataDir);
+  return { ...result, originalDir };
+}
+
+async function convertMember(
+  member: string,
+  staging: string,
+): Promise<ImportBucketsResult & LogIdentity> {
+  // Every start loads this file, and few of them need these modules.
   const { readEtcdMember } = await import('./etcd-member.js');
   const { populateMemberDir } = await import('../backup/restore.js');
-  requireUnused(database);
-  fs.rmSync(next, { recursive: true, force: true });
-  const source = openFile(database);
-  let etcd: EtcdMember;
-  let imported: ImportBucketsResult;
+  const source = openFile(join(member, 'snap', 'db'));
   try {
-    etcd = await readEtcdMember(member, source);
-    const { identity, hardState, index, term, members } = etcd;
+    const { identity, hardState, index, term, members } = await readEtcdMember(member, source);
     const importOptions = { index, term, members, isNewCluster: false, bumpRevision: 0 };
-    imported = await populateMemberDir(next, { source, identity, hardState, importOptions });
-  } catch (error) {
-    fs.rmSync(next, { recursive: true, force: true });
-    throw error;
+    const options = { source, identity, hardState, importOptions };
+    return { ...(await populateMemberDir(staging, options)), ...identity };
   } finally {
     source.close();
   }
-  syncTree(next);
-  const originalDir = freeName(join(dataDir, 'member.etcd'));
-  syncPath(dataDir);
-  fs.renameSync(member, originalDir);
-  syncPath(dataDir);
-  fs.renameSync(next, member);
-  syncPath(dataDir);
-  return { ...imported, ...etcd.identity, originalDir };
 }
 
 const magicOffset = 16;

@@ -8,12 +8,8 @@ import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/rep
 import { memoryBackend } from '../backend/backend.js';
 import { memoryBackendStorage } from '../consensus/backend-storage.js';
 import { noTransport, type Transport } from '../consensus/transport.js';
-import {
-  finishRecovery,
-  lockDataDir,
-  rejectUnfinishedRestore,
-  syncDataSubdirectory,
-} from '../data-dir.js';
+import { lockDataDir, syncDataSubdirectory } from '../data-dir.js';
+import { finishReplacement, rejectUnfinishedReplacement } from '../replace-member-dir.js';
 import { StoreError } from '../errors.js';
 import { ClusterMonitor } from './cluster-monitor.js';
 import type { ClusterEvent } from './cluster-events.js';
@@ -44,8 +40,8 @@ export async function openMember(options: MemberOptions): Promise<Member> {
     freeSnapshotSpace(options);
     const settings = resolveMemberSettings(options);
     if (dataDir !== undefined) {
-      finishRecovery(dataDir);
-      rejectUnfinishedRestore(dataDir);
+      finishReplacement(dataDir);
+      rejectUnfinishedReplacement(dataDir);
       await (await import('../import-etcd/migrate-data-dir.js')).migrateEtcdDataDir(dataDir);
       if (settings.waitsForDisk) syncDataSubdirectory(dataDir, 'member');
     }

@@ -38,7 +38,11 @@ export async function probePeerUrl(
   }
 }
 
-function isExpected(reply: PeerReply & { type: 'members' }, url: string, expected: ExpectedMember): boolean {
+function isExpected(
+  reply: PeerReply & { type: 'members' },
+  url: string,
+  expected: ExpectedMember,
+): boolean {
   if ('joiningId' in expected) return reply.joiningId === expected.joiningId;
   if (reply.joiningId !== undefined || reply.clusterId !== expected.clusterId) return false;
   requireCompatibleSender(reply, `the member at ${url}`);

@@ -1,6 +1,7 @@
 // Makes a stopped server the only member of a new cluster, with its own data or a snapshot's. The
 // data is first staged beside `member`, so an error leaves `member` as it was. Before that, a
 // replacement that was interrupted is finished or discarded.
+import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
 import type { Clock } from '../../runtime/clock.js';
@@ -13,10 +14,11 @@ import { bootstrapHardState, createWal } from '../backup/restore.js';
 import { keepSnapshotsAfter } from '../backup/schedule.js';
 import { bootstrapPosition } from '../consensus/open-replica.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
+import { isLockFile } from '../data-dir.js';
+import { listReplacedData, replaceMemberDir, withDataDirLock } from '../replace-member-dir.js';
 import { historyIdWrite, partialHistoryId, randomId } from '../state/history-id.js';
 import { memberRemovalWrites } from '../state/members.js';
 import { describeRunningPeers } from './describe-running-peers.js';
-import { replaceMemberDir } from './replace-member-dir.js';
 import { stageSource, type StagedData, type SourceOptions } from './stage-source.js';
 
 export interface RecoverOptions extends SourceOptions {
@@ -39,15 +41,44 @@ export interface RecoverResult {
 
 /** @throws BackupRejectedError, BackupDamagedError, DataDirError, or an error of damaged data. */
 export function recoverDataDir(options: RecoverOptions, deps: RecoverDeps): Promise<RecoverResult> {
-  return replaceMemberDir(options.dataDir, deps.clock, async (staging) => {
-    const old = await stageSource(staging, options, deps.clock);
-    await checkRecovery(old, options);
-    options.onProgress('starting a new cluster');
-    const newRevision = chooseRevision(old.highestRevision, deps.clock.now());
-    await startNewCluster(staging, old, newRevision, deps.random);
-    keepNewerSnapshots(old.revision, options);
-    return { keptRevision: old.revision, keyCount: old.keyCount, newRevision };
+  const { dataDir } = options;
+  return withDataDirLock(dataDir, async () => {
+    const { result } = await replaceMemberDir(dataDir, deps.clock, (staging) =>
+      stageRecovery(staging, options, deps),
+    );
+    return { ...result, oldDataPaths: listReplacedData(dataDir) };
   });
+}
+
+async function stageRecovery(
+  staging: string,
+  options: RecoverOptions,
+  { clock, random }: RecoverDeps,
+): Promise<Omit<RecoverResult, 'oldDataPaths'>> {
+  const { dataDir } = options;
+  // The server's user could not clear a lock of root that a kill leaves behind.
+  giveToOwner(dataDir, fs.readdirSync(dataDir).filter(isLockFile), dataDir);
+  const old = await stageSource(staging, options, clock);
+  await checkRecovery(old, options);
+  options.onProgress('starting a new cluster');
+  const newRevision = chooseRevision(old.highestRevision, clock.now());
+  await startNewCluster(staging, old, newRevision, random);
+  keepNewerSnapshots(old.revision, options);
+  const names = fs.readdirSync(staging, { recursive: true, encoding: 'utf8' });
+  giveToOwner(staging, [...names, '.'], dataDir);
+  return { keptRevision: old.revision, keyCount: old.keyCount, newRevision };
+}
+
+/**
+ * Under sudo, gives files to the owner of the data directory. A volume may belong to root although
+ * the server runs as another user, who then owns `member` and `pki`.
+ */
+function giveToOwner(parent: string, names: readonly string[], dataDir: string): void {
+  if (process.geteuid?.() !== 0) return;
+  const owner = [dataDir, join(dataDir, 'member'), join(dataDir, 'pki')]
+    .map((path) => fs.statSync(path, { throwIfNoEntry: false }))
+    .find((stats) => stats !== undefined && stats.uid !== 0);
+  if (owner) for (const name of names) fs.lchownSync(join(parent, name), owner.uid, owner.gid);
 }
 
 /** Reports all reasons for a refusal at once, because --force overrides them all. */

@@ -129,7 +129,10 @@ export class PeerLink {
     if (!session) return Promise.reject(new PeerCallError(unavailable, 'not connected'));
     // A batch is forwarded only beside an accepted message stream, so it need not repeat the history ID.
     if (!session.forwards || session.forwards.isEnded)
-      session.forwards = new ForwardStream(session.connection, identityHeaders(self, to, isEmpty()));
+      session.forwards = new ForwardStream(
+        session.connection,
+        identityHeaders(self, to, isEmpty()),
+      );
     return this.#track(session.forwards.forward(payload, term));
   }
 

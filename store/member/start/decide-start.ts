@@ -55,7 +55,11 @@ export function decideStart(flags: StartFlags, disk: DiskState, target: Target):
 }
 
 /** Checks that the data directory is in the cluster that --join names. */
-export function decideOnTarget(flags: StartFlags, disk: StoredMember, target: Target): StartDecision {
+export function decideOnTarget(
+  flags: StartFlags,
+  disk: StoredMember,
+  target: Target,
+): StartDecision {
   const relation = relateTarget(disk, target);
   if (relation.type === 'successor') return refuse(refusals.superseded(flags));
   if (relation.type === 'other-server' && isAlone(disk))

@@ -23,15 +23,25 @@ async function targetThatResponds(code: number, body: object) {
 }
 
 const targetThatFails = (code: number) =>
-  targetThatResponds(code, { kind: 'Status', apiVersion: 'v1', status: 'Failure', code });
+  targetThatResponds(code, {
+    kind: 'Status',
+    apiVersion: 'v1',
+    status: 'Failure',
+    message: 'failed',
+    reason: 'Failed',
+    code,
+  });
 
 const request = { id: 1n, name: 'b', peerUrls: ['http://127.0.0.1:2380'] };
 
-it.each([429, 500, 503])('a joining member waits for a target that responds with %i', async (code) => {
-  const target = await targetThatFails(code);
-  expect(await target.ask(20_000)).toMatchObject({ type: 'silent' });
-  expect(await target.join(request)).toMatchObject({ result: 'postponed' });
-});
+it.each([429, 500, 503])(
+  'a joining member waits for a target that responds with %i',
+  async (code) => {
+    const target = await targetThatFails(code);
+    expect(await target.ask(20_000)).toMatchObject({ type: 'silent' });
+    expect(await target.join(request)).toMatchObject({ result: 'postponed' });
+  },
+);
 
 it.each([401, 403])('a joining member gives up on a target that responds with %i', async (code) => {
   const target = await targetThatFails(code);

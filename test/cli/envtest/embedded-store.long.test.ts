@@ -3,7 +3,7 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -233,7 +233,7 @@ describe('a data directory that outlives both stand-ins', () => {
     await expect(mkdir(join(member, 'snap'), { recursive: true })).rejects.toThrow('ENOTDIR');
   });
 
-  it('keeps its data if a restore is interrupted before or after its rename', async () => {
+  it('keeps its data if a restore by 0.11.0 was interrupted before or after its rename', async () => {
     const { dataDir, member, file } = await saveStore();
     const snapshot = await readFile(file);
     await rm(member);
@@ -251,9 +251,33 @@ describe('a data directory that outlives both stand-ins', () => {
     expect(await readdir(dataDir)).not.toContain('embedded-store.db');
   });
 
-  it('is refused if another etcd has created a store beside the snapshot', async () => {
+  it('keeps its data if a restore is interrupted between or after its renames', async () => {
+    const { dataDir, member, file } = await saveStore();
+    const snapshot = await readFile(file);
+    await rename(member, `${member}.old-1`);
+    await mkdir(`${member}.recover-1`);
+    const first = await startEtcd(plain, dataDir);
+    expect(await readThroughGateway(first)).toMatchObject({ count: '1' });
+    const body = JSON.stringify({ key: key.toString('base64'), value: btoa('newer') });
+    await fetch(`${first.url}/v3/kv/put`, { method: 'POST', body });
+    await first.stop();
+
+    await writeFile(file, snapshot);
+    await writeFile(`${member}.old-2`, '');
+    const second = await startEtcd(plain, dataDir);
+    expect(await readThroughGateway(second)).toMatchObject({ kvs: [{ value: btoa('newer') }] });
+    expect((await readdir(dataDir)).join()).not.toMatch(/embedded-store|member\./);
+  });
+
+  it.each([
+    ['beside the snapshot', (member) => rm(member)],
+    [
+      'between the renames of a restore',
+      (member) => Promise.all([rename(member, `${member}.old-1`), mkdir(`${member}.recover-1`)]),
+    ],
+  ])('is refused if another etcd has created a store %s', async (_, removeBlocker) => {
     const { dataDir, member } = await saveStore();
-    await rm(member);
+    await removeBlocker(member);
     await mkdir(member);
     const etcd = await startEtcd(plain, dataDir);
     expect(etcd.stderr).toContain('hold different stores');

@@ -117,12 +117,13 @@ describe('restoreBackup', () => {
     expect(fs.readdirSync(dataDir)).toEqual(expect.arrayContaining(['lost+found', 'member']));
   });
 
-  it('must be repeated after an interruption before a member starts', async () => {
+  it('must be repeated before a member starts, if 0.11.0 was interrupted in it', async () => {
     const dataDir = join(dir, 'interrupted');
     fs.mkdirSync(join(dataDir, 'member.restore/snap'), { recursive: true });
     fs.writeFileSync(join(dataDir, 'member.restore/snap/db'), 'partial');
-    await expect(openAt(dataDir)).rejects.toThrow('is from a restore that did not finish');
+    await expect(openAt(dataDir)).rejects.toThrow('member.restore is from a restore or a recovery');
     expect(await restoreTo(dataDir)).toMatchObject({ revision: 301 });
+    expect(fs.existsSync(join(dataDir, 'member.restore'))).toBe(false);
     await (await openAt(dataDir)).close();
   });
 
@@ -240,12 +241,11 @@ describe('restoreBackup', () => {
 });
 
 describe('importing an etcd data directory', () => {
-  it('completes at the next start if it was interrupted between the two renames', async () => {
+  it('completes at the next start if 0.11.0 was interrupted between the two renames', async () => {
     const dataDir = join(dir, 'cut-off');
     await restoreTo(dataDir);
     fs.renameSync(join(dataDir, 'member'), join(dataDir, 'member.new'));
     fs.mkdirSync(join(dataDir, 'member.etcd'));
-    expect(await migrateEtcdDataDir(dataDir)).toBeUndefined();
     const member = await openAt(dataDir);
     expect((await member.maintenance.hashKv(0)).hash).toBe(hash);
     await member.close();

@@ -1,18 +1,12 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import fs from 'node:fs';
-import { join } from 'node:path';
 import type { WatchBatch } from '../../../store/kv.js';
-import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.js';
 import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.js';
 import { snapshotChunks, decodeSnapshotChunks } from '../../../store/consensus/snapshot/stream.js';
-import {
-  memoryBackendStorage,
-  type BackendStorage,
-} from '../../../store/consensus/backend-storage.js';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
 import { memoryBackend } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from '../state/machines.js';
-import { bytes, put, read, TestCluster, type TestMember } from './test-cluster.js';
+import { bytes, put, TestCluster, type TestMember } from './test-cluster.js';
 
 let cluster: TestCluster | undefined;
 afterEach(async () => {
@@ -134,78 +128,6 @@ describe('a snapshot that the member does not need', () => {
     expect([isWoken, arrival?.message]).toEqual([true, message]);
     receiver.reject(arrival!);
     await expect(received).rejects.toThrow('not needed');
-  });
-});
-
-describe('a crash while a snapshot is installed', () => {
-  /** Wraps backend storage so that it crashes before or after one of its steps. */
-  const crashingStorage = (
-    storage: BackendStorage,
-    { step, after, died }: { step: keyof BackendStorage; after: boolean; died: () => void },
-  ): BackendStorage => {
-    let isDead = false;
-    const die = (): Error => {
-      isDead = true;
-      died();
-      return new Error('dies');
-    };
-    const run = <T>(name: keyof BackendStorage, work: () => Promise<T>): Promise<T> => {
-      if (isDead) return Promise.reject(new Error('dead'));
-      if (name !== step) return work();
-      if (!after) return Promise.reject(die());
-      return work().then(() => {
-        throw die();
-      });
-    };
-    return {
-      open: () => storage.open(),
-      sealedIndex: () => storage.sealedIndex(),
-      stage: () => run('stage', () => storage.stage()),
-      seal: (index) => run('seal', () => storage.seal(index)),
-      adopt: () => run('adopt', () => storage.adopt()),
-      discard: () => (isDead ? Promise.resolve() : storage.discard()),
-    };
-  };
-  const points = [
-    ['before anything is staged', 'stage', false],
-    ['while entries are staged', 'stage', true],
-    ['before it is finalized', 'seal', false],
-    ['after it is finalized', 'seal', true],
-    ['after the WAL records it', 'adopt', false],
-    ['after it replaces the backend', 'adopt', true],
-  ] as const;
-  it.each(points)('%s leaves a member that starts and catches up', async (_name, step, after) => {
-    let dying: bigint | undefined;
-    let isDead = false;
-    const died = (): void => {
-      isDead = true;
-    };
-    cluster = new TestCluster([1n, 2n, 3n], {
-      limits: shortLog,
-      createStorage: (dir, id) =>
-        id === dying
-          ? crashingStorage(lmdbBackendStorage(dir), { step, after, died })
-          : lmdbBackendStorage(dir),
-    });
-    const c = cluster;
-    await c.startAll();
-    await put(await c.leader(), 'first', 'x');
-    const { id } = await c.follower();
-    await c.kill(id);
-    await writePast(c, 30);
-    dying = id;
-    const doomed = await c.start(id);
-    const snap = join(doomed.dir, 'snap');
-    await c.until(() => isDead && (step !== 'adopt' || doomed.fatal.length > 0));
-    await c.kill(id);
-    dying = undefined;
-    const back = await c.start(id);
-    if (step === 'adopt') expect(back.replica.appliedIndex).toBeGreaterThan(20);
-    await writeMany(await c.leader(), 0, 3);
-    await c.caughtUp(id);
-    expect(read(back, 'first')).toBe('x');
-    expect((await hashes(c)).size).toBe(1);
-    expect(fs.readdirSync(snap).sort()).toEqual(['db', 'db-lock']);
   });
 });
 

@@ -1,0 +1,139 @@
+// The one protocol that puts a new `member` into a data directory, for a restore, a recovery and
+// the conversion of etcd's data:
+//
+// 1. `member.recover-TIME` is filled and synced.
+// 2. `member`, if there is one, is renamed to `member.old-TIME`.
+// 3. `member.recover-TIME` is renamed to `member`.
+//
+// The name from step 2 proves that step 1 is complete, so the next start can take step 3. Nothing
+// outside the data directory is written, because that may be a volume.
+import fs from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { Clock } from '../runtime/clock.js';
+import { ignoreInGit } from '../runtime/git-ignore.js';
+import { syncIfPossible, syncPath, syncTree } from '../runtime/sync-path.js';
+import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-dir.js';
+
+const stagingPrefix = 'member.recover-';
+const replacedPrefix = 'member.old-';
+
+/** A restore by 0.11.0 or earlier may have left this directory, which is not known to be complete. */
+const earlierRestoreName = 'member.restore';
+/** A conversion by 0.11.0 or earlier may have left this one. It is complete if `member` is gone. */
+export const earlierConversionName = 'member.new';
+
+export const isStagingName = (name: string): boolean =>
+  name.startsWith(stagingPrefix) || name === earlierRestoreName;
+
+const listPaths = (dataDir: string, matches: (name: string) => boolean): readonly string[] =>
+  fs
+    .readdirSync(dataDir)
+    .filter(matches)
+    .sort()
+    .map((name) => join(dataDir, name));
+
+/** Lists the directories of replacements that have not finished. */
+export const listStagedData = (dataDir: string): readonly string[] =>
+  listPaths(dataDir, isStagingName);
+
+/** Lists what replacements have moved aside, oldest first. */
+export const listReplacedData = (dataDir: string): readonly string[] =>
+  listPaths(dataDir, (name) => name.startsWith(replacedPrefix));
+
+const replacedPathOf = (staging: string): string =>
+  join(dirname(staging), replacedPrefix + basename(staging).slice(stagingPrefix.length));
+
+export interface Replacement<T> {
+  readonly result: T;
+  /** The new path of the old `member`, if there was one. */
+  readonly replacedPath: string | undefined;
+}
+
+/**
+ * The caller holds the lock of the data directory.
+ * @param populate fills the directory that becomes `member`. If it fails, `member` is unchanged.
+ */
+export async function replaceMemberDir<T>(
+  dataDir: string,
+  clock: Clock,
+  populate: (staging: string) => Promise<T>,
+): Promise<Replacement<T>> {
+  finishReplacement(dataDir);
+  for (const path of listStagedData(dataDir)) fs.rmSync(path, { recursive: true });
+  const staging = chooseStagingPath(dataDir, clock.now());
+  const result = await fillStaging(staging, populate);
+  const member = join(dataDir, 'member');
+  const replacedPath = fs.existsSync(member) ? replacedPathOf(staging) : undefined;
+  if (replacedPath !== undefined) {
+    fs.renameSync(member, replacedPath);
+    syncPath(dataDir);
+  }
+  fs.renameSync(staging, member);
+  syncPath(dataDir);
+  ignoreInGit(dataDir);
+  return { result, replacedPath };
+}
+
+/** Takes step 3 of a replacement that was interrupted after step 2. The caller holds the lock. */
+export function finishReplacement(dataDir: string): void {
+  const member = join(dataDir, 'member');
+  if (fs.existsSync(member)) return;
+  const [complete] = [
+    ...listPaths(dataDir, (name) => name.startsWith(stagingPrefix)).filter((staging) =>
+      fs.existsSync(replacedPathOf(staging)),
+    ),
+    ...listPaths(dataDir, (name) => name === earlierConversionName),
+  ];
+  if (complete === undefined) return;
+  fs.renameSync(complete, member);
+  syncIfPossible(dataDir);
+}
+
+/** @throws DataDirError if a member would start empty because a replacement was interrupted. */
+export function rejectUnfinishedReplacement(dataDir: string): void {
+  if (fs.existsSync(join(dataDir, 'member'))) return;
+  const [staging] = listStagedData(dataDir);
+  if (staging !== undefined)
+    throw new DataDirError(
+      `${staging} is from a restore or a recovery that did not finish: run the same frontdesk snapshot restore or frontdesk recover again, or delete it to start without data`,
+    );
+}
+
+/**
+ * Holds the lock during `work`. A data directory that this creates is removed if it stays empty.
+ * @throws DataDirError if the data directory is in use.
+ */
+export async function withDataDirLock<T>(dataDir: string, work: () => Promise<T>): Promise<T> {
+  const isNew = !fs.existsSync(dataDir);
+  const unlock = await lockDataDir(dataDir);
+  try {
+    return await work();
+  } finally {
+    // Windows cannot delete the lock file while it is held.
+    unlock();
+    if (isNew && fs.readdirSync(dataDir).every(isLockFile)) fs.rmSync(dataDir, { recursive: true });
+  }
+}
+
+/** Names the directory after the time in UTC, as in `member.recover-20260131T120000`. */
+function chooseStagingPath(dataDir: string, nowMs: number): string {
+  const time = new Date(nowMs).toISOString().replace(/[-:]|\..*/g, '');
+  const path = join(dataDir, stagingPrefix + time);
+  return fs.existsSync(replacedPathOf(path)) ? chooseStagingPath(dataDir, nowMs + 1000) : path;
+}
+
+/** Leaves the directory complete and durable, or removes it. */
+async function fillStaging<T>(
+  staging: string,
+  populate: (staging: string) => Promise<T>,
+): Promise<T> {
+  try {
+    ensureDirectory(staging);
+    const result = await populate(staging);
+    syncTree(staging);
+    return result;
+  } catch (error) {
+    fs.rmSync(staging, { recursive: true, force: true });
+    throw error;
+  }
+}

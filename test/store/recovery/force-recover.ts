@@ -1,0 +1,20 @@
+import { systemClock } from '../../../runtime/clock.js';
+import { recoverDataDir } from '../../../store/index.js';
+import { Random } from '../../store-simulation/random.js';
+
+/** Each recovery in a process chooses other IDs. */
+let seed = process.pid;
+
+/** Works like `frontdesk recover --force`, without any output. */
+export const forceRecover = (dataDir: string, from?: string) =>
+  recoverDataDir(
+    {
+      dataDir,
+      from,
+      isForced: true,
+      readClusterUid: () => undefined,
+      onProgress: () => undefined,
+      onWarning: () => undefined,
+    },
+    { clock: systemClock, random: new Random(seed++).next },
+  );
