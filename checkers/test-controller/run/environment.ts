@@ -100,8 +100,7 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     );
     const paths = { kubeconfig, 'cert-dir': certDir };
     const { command, previousCommand } = completeCommands(settings, ports, paths);
-    const home = sandbox === undefined ? await hideHomeKubeconfig(directory) : {};
-    const env = { ...defaultVariables(settings, kubeconfig, directory), ...home, ...launch.env };
+    const env = { ...(await baseEnv(settings, kubeconfig, directory, sandbox)), ...launch.env };
     return {
       cluster,
       controls,
@@ -155,12 +154,14 @@ function completeCommands(settings: Settings, ports: Ports, paths: Record<string
   };
 }
 
-const defaultVariables = (
+const baseEnv = async (
   { scenario }: Settings,
   kubeconfig: string,
   directory: string,
-): NodeJS.ProcessEnv => ({
+  sandbox: ControllerSandbox | undefined,
+): Promise<NodeJS.ProcessEnv> => ({
   ...isolatedEnvironment(kubeconfig),
+  ...(sandbox === undefined && (await hideHomeKubeconfig(directory))),
   // The network of --pod-program has no route to a proxy, so Pods must be dialed directly.
   ...(scenario.podPrograms.length > 0 && { NO_PROXY: '*', no_proxy: '*' }),
   // A killed controller cannot remove its temporary files, such as the binary of `go run`.
