@@ -56,6 +56,7 @@ const nodeOnlyFiles = [
   'store/import-etcd/',
   'store/member/member-storage',
   'store/recovery/',
+  'store/replace-member-dir',
   // The package's files, and those that flags name.
   'apiserver/paths',
   'apiserver/kubeconfig/',

@@ -101,7 +101,7 @@ function faultInjectingHandlers(
     messages: receive,
     forwarded(payload, term, from) {
       const outcome = faults.blocks(from) ? 'dropped' : 'accepted';
-      observer.onReceived(from, { type: 'forward', term: term ?? 0 }, outcome);
+      observer.onReceived(from, { type: 'forward', term }, outcome);
       return faults.blocks(from) ? 'not-sent' : handlers.forwarded(payload, term, from);
     },
     async snapshot(message, chunks) {
