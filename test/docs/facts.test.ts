@@ -32,6 +32,7 @@ it('each flag that a page mentions exists', () => {
     'enable-source-maps',
     'force',
     'help',
+    'install-links',
     'leader-elect',
     'listTests',
     'master',
