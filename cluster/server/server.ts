@@ -28,7 +28,6 @@ import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
 import type { CaBundle } from './certs/ca-bundle.js';
 import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.js';
 import { Kubeconfigs } from './certs/kubeconfigs.js';
-import { checkReplaceable } from './certs/replaceable-kubeconfig.js';
 import { createApi } from './create-api.js';
 import { createControllerApi } from './create-controller-api.js';
 import { selectControllers } from './enabled-controllers.js';
@@ -82,7 +81,8 @@ export async function startServer(
   if (config.ignoredSettings.length > 0)
     serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });
   // An invalid file is reported before the store is opened.
-  if (config.kubeconfigPath !== undefined) await checkReplaceable(config.kubeconfigPath);
+  if (config.kubeconfigPath !== undefined)
+    await serverDeps.host.checkKubeconfigReplaceable(config.kubeconfigPath);
   const credentials = await serverDeps.host.readCredentials(config);
   const admissionSetup = await loadAdmissionSetup(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);
