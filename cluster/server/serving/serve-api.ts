@@ -69,7 +69,7 @@ export async function serveApi(
   access: AccessControl,
   pki: Pki,
 ): Promise<ServedApi> {
-  const { host, clock, credentials, lifetime } = context;
+  const { host, clock, memory, credentials, lifetime } = context;
   const state = new ServerState();
   const metrics = new RequestMetrics(deps.resources);
   const localIp = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
@@ -79,7 +79,6 @@ export async function serveApi(
   const bound: { listener?: ApiListener } = {};
   const addressOf = (host: string): string =>
     `${host.includes(':') ? `[${host}]` : host}:${bound.listener?.port ?? 0}`;
-  const logFailure = createFailureLog(context);
   const checks = healthChecks({ ...context, caches: deps.caches }, config, state);
   const handlerDeps: HandlerDeps = {
     ...context,
@@ -91,24 +90,24 @@ export async function serveApi(
     certificateMetrics: () => [certificateExpirationMetric(config, credentials, pki)],
     discloseCa: (request) => discloseCa(request, config, access.authenticator, pki),
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
-    protobuf: new ProtobufRenderer(context.memory),
+    protobuf: new ProtobufRenderer(memory),
     proxy: proxyDeps(config, context, pki),
     health: withFailureLog(checks, context.log),
-    failures: logFailure,
+    failures: createFailureLog(context),
     address: () => addressOf(ip),
     testHooks: {},
   };
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
   const listenOptions = {
     ...config,
-    memory: context.memory,
+    memory,
     connectionLimits: chooseConnectionLimits(config, context),
     isAggregated: context.aggregator?.serves,
     serving: credentials.serving ?? pki.serving,
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
   };
   const listener = await host
-    .listen(listenOptions, handler, clock, logFailure)
+    .listen(listenOptions, handler, clock, handlerDeps.failures)
     .catch((error: unknown) => {
       throw withListenFlags(error, 'secure-port', 'bind-address');
     });
