@@ -35,7 +35,7 @@ inputs:
   kubernetes-version:
     description: The Kubernetes release to check against, in quotes, such as '1.30'.
   fail-on-warning:
-    description: Whether a warning fails the step, true or false.
+    description: Whether a warning fails the step, true or false. For try, it does by default, unless it is about what you have not asked to check.
   all-templates:
     description: Whether validate also renders charts with generated values, true or false.
   fail-on-unchecked:
@@ -107,7 +107,6 @@ runs:
         # A path must not be read as a flag.
         args=("${args[@]/#-/./-}")
         if [[ $TRY_COMMAND == try ]]; then
-          args+=(--confine-to-repository)
           TRY_CHART_CACHE=${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}
         elif [[ $TRY_COMMAND == validate ]]; then
           if ((${#args[@]} == 0)); then args=(.); fi

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import { fromRoot } from './project.mjs';
 
-/** @typedef {{ name: string, severity: string, summary: string, example: string, fix: string, needsPhases?: boolean }} Rule */
+/** @typedef {{ name: string, severity: string, summary: string, example: string, fix: string }} Rule */
 
 /**
  * @type {(url: string) => Promise<{
@@ -54,9 +54,7 @@ async function referencePage() {
   return [
     page.slice(0, start) + startMarker,
     '### Installation',
-    rulesTable(installationRules.filter(({ needsPhases }) => needsPhases !== true)),
-    'These rules give warnings in a run with phases, and otherwise notes:',
-    rulesTable(installationRules.filter(({ needsPhases }) => needsPhases === true)),
+    rulesTable(installationRules),
     '### After installation',
     rulesTable(laterPhaseRules),
     '## Assumptions',

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asClusterError } from '../../cluster/cluster-error.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
+import { confineInputs } from './input/confinement.js';
 import { requireOldVersion, resolveOptions, type TrySettings } from './input/options.js';
 import { listUnusedSources } from '../repository/flux/flux-sources.js';
 import { loadPlan } from './installers/plan.js';
@@ -32,6 +33,7 @@ export async function tryInstall(options: TryOptions): Promise<TryReport> {
     const nameInErrors = (option: string): string => option;
     const settings = resolveOptions(options, nameInErrors);
     requireOldVersion(options, nameInErrors, 'upgradeFrom');
+    await confineInputs([options], 'confineToRepository');
     return await runTry(settings);
   } catch (error) {
     throw asClusterError(error);

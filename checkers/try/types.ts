@@ -43,6 +43,8 @@ export interface TryOptions extends FailOptions {
   readonly command?: readonly string[] | undefined;
   /** A namespace to create first, and to make the default. */
   readonly namespace?: string | undefined;
+  /** Whether a warning fails the run. By default, each one does unless it is `unrequested`. */
+  readonly failOnWarning?: boolean | undefined;
   /** The findings and notes to accept, each as `RULE[:KIND/[NAMESPACE/]NAME]`. */
   readonly ignore?: readonly string[] | undefined;
   /** Whether a finding that the old version has too is accepted. Default: false. */
@@ -61,7 +63,12 @@ export interface TryOptions extends FailOptions {
   readonly featureGates?: string | readonly string[] | undefined;
   /** A file of rules that choose the behavior of simulated Pods. */
   readonly podBehaviorFile?: string | undefined;
-  /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
+  /** Whether to refuse a link, a base or a dependency that leads out of the repository. Default: true. */
+  readonly confineToRepository?: boolean | undefined;
+  /**
+   * Whether to pull the remote charts and dependencies that the cache lacks, and to fetch remote
+   * bases and the remote parts of a chart's schema. Default: false.
+   */
   readonly download?: boolean | undefined;
   /** Like `download`, but only for the URLs with one of these prefixes. */
   readonly downloadFrom?: string | readonly string[] | undefined;
@@ -78,7 +85,7 @@ export interface TryOptions extends FailOptions {
 export interface TryFinding {
   readonly rule: RuleName;
   readonly severity: 'warning' | 'error';
-  /** The phase that found it. It is absent if the run has only the installation of `-f` or a command. */
+  /** The phase that found it. */
   readonly phase?: TryPhase | undefined;
   /** Undefined if the finding concerns the whole run. */
   readonly object?: ObjectName | undefined;
@@ -88,6 +95,11 @@ export interface TryFinding {
   /** Whether `ignore`, the annotation `frontdesk.test/ignore` or `onlyNewFindings` has accepted it. */
   readonly ignored: boolean;
   readonly ignoredByAnnotation?: true;
+  /**
+   * Set if it is a warning about what the caller has not asked to check, such as a remote chart
+   * without `download`. It fails the run only if `failOnWarning` or `failOnNote` is true.
+   */
+  readonly unrequested?: true;
   /** Set if `onlyNewFindings` has accepted it. */
   readonly inOldVersion?: true;
   /** Findings with one cause, such as a missing Secret, have the same text here. Others have none. */
@@ -190,6 +202,8 @@ export interface TryReport extends CheckerReport {
   readonly notes: readonly TryNote[];
   /** The Flux and Argo CD sources that were not checked. It is absent if there are none. */
   readonly notRendered?: readonly UnrenderedSource[];
+  /** The custom resources that no CRD has validated. It is absent if there are none. */
+  readonly notValidated?: readonly ObjectName[];
   /** The HelmReleases that `onlyChanged` has not installed. It is absent if there are none. */
   readonly leftOut?: readonly ObjectName[];
   /**

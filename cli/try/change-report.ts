@@ -10,6 +10,7 @@ import type { NamedReport } from './diagnostics.js';
 import {
   countWarnings,
   describeFailedRun,
+  describeNotChecked,
   describeToleratedWarnings,
   describeUpgrade,
   formatProblems,
@@ -68,7 +69,9 @@ function formatVerdict(
       cases.length === 1
         ? describeFailedRun(failed[0], options)
         : `Failed: ${failed.length} of ${cases.length} cases.`;
-  return [...lines, `${verdict} ${reports[0]?.note ?? ''}`].map(printable);
+  return [...lines, `${verdict}${describeNotChecked(reports)} ${reports[0]?.note ?? ''}`].map(
+    printable,
+  );
 }
 
 export function formatChangeReport(

@@ -9,7 +9,8 @@ KUBECONFIG set, the installation alone is checked. No container runs.
 Several PATHs, or the projects of .frontdesk.yaml, run in parallel and get one summary. Each project
 and each file of --each-values is a case, with a cluster of its own.
 
-The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
+An error or a warning fails the run. A note, which depends on your cluster, does not. The exit code
+is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
   examples: [
     ['Run the five default phases on manifests.', 'frontdesk try manifests/examples/web.yaml'],
     [

@@ -6,10 +6,13 @@ import {
   pathOf,
   type FailOptions,
   type ObjectName,
-  type Severity,
 } from '../../checkers/report.js';
 import { workloadNotReadyRule } from '../../checkers/try/rules/installation/statuses.js';
-import { rolloutStuckRule } from '../../checkers/try/rules/later-phases/rollout-stuck.js';
+import {
+  clusterHasSpareNode,
+  rolloutStuckRule,
+} from '../../checkers/try/rules/later-phases/rollout-stuck.js';
+import { failsRun } from '../../checkers/try/trial/verdict.js';
 import type {
   TryCommand,
   TryFinding,
@@ -54,12 +57,10 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
   return [`Created ${pluralize(objects.length, 'object')}:`, ...lines.map(printable)];
 }
 
-/** The table of workloads shows these findings, though not their phase. */
 const isReadiness = ({ rule }: TryFinding): boolean => rule === workloadNotReadyRule.name;
 
-/** A simulated Pod starts without its ConfigMap, so with phases, warnings qualify "ready". */
-const isDoubtful = ({ ready, warnings }: TryWorkload, { phases }: TryReport): boolean =>
-  ready && phases.length > 1 && warnings.length > 0;
+/** A simulated Pod starts without its ConfigMap, so warnings qualify "ready". */
+const isDoubtful = ({ ready, warnings }: TryWorkload): boolean => ready && warnings.length > 0;
 
 const findReadinessError = (workload: TryWorkload, { findings }: TryReport) =>
   findings
@@ -67,7 +68,7 @@ const findReadinessError = (workload: TryWorkload, { findings }: TryReport) =>
     .find(({ object }) => describeObject(object) === describeObject(workload));
 
 function formatMark(workload: TryWorkload, report: TryReport): string {
-  if (workload.ready && !isDoubtful(workload, report)) return colorize('create', 'ok  ');
+  if (workload.ready && !isDoubtful(workload)) return colorize('create', 'ok  ');
   const error = findReadinessError(workload, report);
   // A workload whose rollout is stuck is not ready, but has only a warning.
   if (workload.ready || error === undefined) return colorize('update', 'warn');
@@ -80,17 +81,12 @@ function formatWorkloads(report: TryReport): string[] {
   const lines = report.workloads.map((workload) => {
     const { status, reasons, warnings } = workload;
     const label = describeObject(workload).padEnd(width);
-    const doubt = isDoubtful(workload, report)
-      ? `, with ${pluralize(warnings.length, 'warning')}`
-      : '';
+    const doubt = isDoubtful(workload) ? `, with ${pluralize(warnings.length, 'warning')}` : '';
     const indent = ' '.repeat(10);
-    const text = [
+    return [
       `  ${formatMark(workload, report)}  ${label}  ${status}${doubt}`,
       ...reasons.map((reason) => indent + printable(reason)),
     ].join('\n');
-    // With phases, "Findings" repeats the error, and gives its source.
-    const error = findReadinessError(workload, report);
-    return error?.phase === undefined ? text + formatSource(error?.source, indent) : text;
   });
   return ['Workloads:', ...lines];
 }
@@ -198,12 +194,14 @@ export const countWarnings = ({ findings }: TryReport): number =>
 export const describeToleratedWarnings = (count: number): string =>
   `Found ${pluralize(count, 'warning')}. With --fail-on-warning, this run would fail.`;
 
-export function describePass({ workloads, findings }: TryReport): string {
+export function describePass({ workloads, findings, notes }: TryReport): string {
   if (workloads.length === 0) return 'Passed, with no workloads.';
   const readyCount = workloads.filter(({ ready }) => ready).length;
   const passed = `Passed: ${pluralize(readyCount, 'workload')} ready.`;
-  // Whether a rollout hangs in a real cluster depends on its Nodes, so this is only a warning.
-  const stuck = findings.filter(({ rule, ignored }) => rule === rolloutStuckRule.name && !ignored);
+  const stuck = [
+    ...findings.filter(({ rule }) => rule === rolloutStuckRule.name),
+    ...notes.filter(({ assumption }) => assumption === clusterHasSpareNode.name),
+  ].filter(({ ignored }) => ignored !== true);
   const hanging = workloads
     .filter(({ ready }) => !ready)
     .map(describeObject)
@@ -221,13 +219,15 @@ export function describeFailedRun(report: TryReport, options: FailOptions): stri
   );
   const unreadyCount = errorFindings.filter(isReadiness).length;
   const errorCount = errors.length + errorFindings.length - unreadyCount;
-  const warningCount = countWarnings(report);
+  const warningCount = findings.filter(
+    (it) => it.severity === 'warning' && !it.ignored && failsRun(it, options),
+  ).length;
   const noteCount = notes.filter(({ ignored }) => ignored !== true).length;
   const reasons = [
     errorCount > 0 && pluralize(errorCount, 'error'),
     command !== undefined && command.exitCode !== 0 && describeExit(command),
     unreadyCount > 0 && `${unreadyCount} of ${pluralize(workloads.length, 'workload')} not ready`,
-    causesFailure('warning', options) && warningCount > 0 && pluralize(warningCount, 'warning'),
+    warningCount > 0 && pluralize(warningCount, 'warning'),
     causesFailure('note', options) && noteCount > 0 && pluralize(noteCount, 'note'),
   ].filter((reason) => reason !== false);
   const failed = phases.filter(({ result }) => result === 'failed').map(({ name }) => name);
@@ -238,10 +238,17 @@ export function describeFailedRun(report: TryReport, options: FailOptions): stri
 const maxNamedSources = 2;
 
 /** Returns sentences for the last line, each with a space before it. */
-export function describeNotRendered(reports: readonly TryReport[]): string {
+export function describeNotChecked(reports: readonly TryReport[]): string {
   const count = reports.flatMap(({ leftOut = [] }) => leftOut).length;
   const leftOut = count === 0 ? '' : ` Left out ${pluralize(count, 'unchanged release')}.`;
-  return describeUnrenderedSources(reports) + leftOut;
+  return describeUnrenderedSources(reports) + describeNotValidated(reports) + leftOut;
+}
+
+function describeNotValidated(reports: readonly TryReport[]): string {
+  const objects = reports.flatMap(({ notValidated = [] }) => notValidated);
+  const count = new Set(objects.map(describeObject)).size;
+  if (count === 0) return '';
+  return ` ${pluralize(count, 'custom resource')} ${count === 1 ? 'was' : 'were'} not validated, for lack of a CRD.`;
 }
 
 function describeUnrenderedSources(reports: readonly TryReport[]): string {
@@ -270,7 +277,7 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
   if (report.ok && warnings > 0) lines.push(describeToleratedWarnings(warnings));
   if (hasCheckedNothing(report)) lines.push(nothingCheckedNotice);
   const verdict = report.ok ? describePass(report) : describeFailedRun(report, options);
-  return [...lines, `${verdict}${describeNotRendered([report])} ${report.note}`];
+  return [...lines, `${verdict}${describeNotChecked([report])} ${report.note}`];
 }
 
 /** Scripts parse the messages, so only a terminal gets excerpts in their place. */
@@ -284,10 +291,14 @@ function formatErrors({ errors, errorDiagnostics }: TryReport): string[] {
   return lines.length === 0 ? [] : ['Errors:', ...lines.map((line) => `  ${line}`)];
 }
 
+/** A run with a single phase need not name it. */
+const findingsToShow = ({ findings, phases }: TryReport): readonly TryFinding[] =>
+  phases.length === 1 ? findings.map((it) => ({ ...it, phase: undefined })) : findings;
+
 /** Returns the sections of the findings, the errors and the notes. */
 export function formatProblems(report: TryReport): string[][] {
   return [
-    formatFindings(report.findings.filter((it) => !isReadiness(it) || it.phase !== undefined)),
+    formatFindings(findingsToShow(report)),
     formatAwaited(report.command),
     formatErrors(report),
     formatNotes(foldRepeats(report.notes, ({ assumption }) => assumption)),
@@ -313,15 +324,12 @@ function formatText(report: TryReport, options: FailOptions): string {
 
 function toTestCase(
   name: string,
-  {
-    severity,
-    message,
-    ignored,
-  }: { severity: Severity; message: string; ignored?: boolean | undefined },
+  entry: TryFinding | (TryNote & { severity: 'note' }),
   options: FailOptions,
 ): JUnitCase {
+  const { severity, message, ignored } = entry;
   if (ignored === true) return { name, outcome: { type: 'skipped', message } };
-  if (causesFailure(severity, options)) return { name, outcome: { type: 'failure', message } };
+  if (failsRun(entry, options)) return { name, outcome: { type: 'failure', message } };
   return { name, output: `${severity}: ${message}` };
 }
 
@@ -330,10 +338,9 @@ const caseNameOf = (finding: TryFinding): string =>
   (isReadiness(finding) ? '' : `: ${finding.rule}`) +
   (finding.phase === undefined ? '' : ` in ${finding.phase}`);
 
-export function toJUnitSuites(
-  { command, errors, workloads, findings, notes }: TryReport,
-  options: FailOptions,
-): JUnitSuite[] {
+export function toJUnitSuites(report: TryReport, options: FailOptions): JUnitSuite[] {
+  const { command, errors, workloads, notes } = report;
+  const findings = findingsToShow(report);
   const step = (name: string, message: string, details = message): JUnitCase => ({
     name,
     outcome: message === '' ? undefined : { type: 'failure', message, details },

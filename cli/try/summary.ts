@@ -15,7 +15,7 @@ import { defuseCommands, formatGithub } from './github.js';
 import {
   countWarnings,
   describeFailedRun,
-  describeNotRendered,
+  describeNotChecked,
   describePass,
   describeToleratedWarnings,
   formatProblems,
@@ -132,8 +132,8 @@ function formatVerdict(summary: TryRepositoryReport): string[] {
   const total = pluralize(cases.length, 'case');
   const verdict = summary.ok ? `Passed: ${total}.` : `Failed: ${failedCount} of ${total}.`;
   const rest = skipped.length > 0 ? ` Skipped ${pluralize(skipped.length, 'project')}.` : '';
-  const notRendered = describeNotRendered(cases.map(({ report }) => report));
-  return [...lines, `${verdict}${rest}${notRendered} ${cases[0].report.note}`];
+  const notChecked = describeNotChecked(cases.map(({ report }) => report));
+  return [...lines, `${verdict}${rest}${notChecked} ${cases[0].report.note}`];
 }
 
 function formatText(summary: TryRepositoryReport, options: FailOptions): string {

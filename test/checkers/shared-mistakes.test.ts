@@ -63,11 +63,20 @@ async function listCodes(ignore) {
   return (await validateManifests(options)).diagnostics.map(({ code }) => code);
 }
 
-/** Returns, for each finding of a rule, whether the pattern has accepted it. */
+const assumptionsByRule = {
+  'too-large-for-apply': 'applied-server-side',
+  'missing-secret': 'object-already-exists',
+};
+
+/** Returns, for each finding or note of a rule, whether the pattern has accepted it. */
 async function tryIgnoring(pattern, rule) {
   const flags = ['--phases=install', '--kubernetes-version=1.34', '-o=json', '--ignore', pattern];
-  const { findings } = JSON.parse((await runCli(['try', 'prod', ...flags])).stdout);
-  return findings.filter((it) => it.rule === rule).map((it) => it.ignored === true);
+  const { findings, notes } = JSON.parse((await runCli(['try', 'prod', ...flags])).stdout);
+  const found = [
+    ...findings.filter((it) => it.rule === rule),
+    ...notes.filter((it) => it.assumption === assumptionsByRule[rule]),
+  ];
+  return found.map((it) => it.ignored === true);
 }
 
 describe.each(sharedMistakes)('the mistake that try calls $rule', ({ rule, code }) => {

@@ -184,12 +184,7 @@ describe('try', options, () => {
   }
 
   it('finds a Pod that names a missing ConfigMap', async () => {
-    const { stdout } = await run(1, [
-      'try',
-      resolve('projects/misspelled'),
-      '--fail-on-warning',
-      '-o=json',
-    ]);
+    const { stdout } = await run(1, ['try', resolve('projects/misspelled'), '-o=json']);
     const { findings } = JSON.parse(stdout);
     assert.deepEqual(
       findings.map(({ rule }) => rule),
@@ -198,7 +193,7 @@ describe('try', options, () => {
   });
 
   it('checks two projects in parallel', async () => {
-    const args = ['try', 'projects/*', '--parallel=2', '--fail-on-warning', '-o=json'];
+    const args = ['try', 'projects/*', '--parallel=2', '-o=json'];
     const { cases } = JSON.parse((await run(1, args)).stdout);
     assert.deepEqual(
       cases.map(({ name, report }) => [basename(name), report.ok]),

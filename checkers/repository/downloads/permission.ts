@@ -46,3 +46,16 @@ export function findPermission(
     : `pass --download, or --download-from ${quoteArgument(repository)}`;
   return { type: 'denied', advice };
 }
+
+/** Whether kustomize may fetch a remote base or file, such as `github.com/acme/shop//base?ref=v1`. */
+export function mayFetch(
+  reference: string,
+  { download, downloadPrefixes }: Pick<DownloadSettings, 'download' | 'downloadPrefixes'>,
+): boolean {
+  const [address = ''] = reference.replace(/^git::/i, '').split('?');
+  if (download === true && !/^http:/i.test(address)) return true;
+  const text = address.replace(/^(?=github\.com\/)/i, 'https://');
+  const url = fallBackOnError(undefined, () => parseUrlPrefix(text));
+  if (url === undefined || ambiguousPart.test(text)) return false;
+  return downloadPrefixes.some((prefix) => covers(prefix, url));
+}

@@ -66,7 +66,7 @@ interface ListOptions {
   readonly beforeRead?: (path: string) => Promise<void>;
   /** Whether a Flux or Argo CD object makes the whole repository an input. Default: true. */
   readonly followsGitOps?: boolean;
-  /** The absolute paths of subdirectories that are not searched. */
+  /** The absolute paths of the subdirectories and links that are not searched. */
   readonly ignored?: ReadonlySet<string>;
 }
 
@@ -100,7 +100,8 @@ export async function listInputs(
     const files = statSync(path).isDirectory()
       ? listFiles(path, isSkipped)
       : [{ path, isLink: false }];
-    for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
+    for (const file of files)
+      if (file.isLink && ignored?.has(file.path) !== true) inputs.add(file.path);
     for (const name of namesIn(path)) inputs.add(resolve(path, name));
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
     needsWholeRepository ||=

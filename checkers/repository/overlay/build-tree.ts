@@ -118,12 +118,12 @@ async function buildInPlace(tree: Tree, context: BuildContext): Promise<BuildOut
   const { index, signal, timeoutMs, isPlain = false } = context;
   const { directory, isComponent } = tree.top;
   // Without build blockers, each path has been checked.
-  const isOffline = !isPlain && tree.buildBlockers.length === 0;
+  const isOffline = tree.buildBlockers.length === 0;
   const options = {
     signal,
     timeoutMs,
     isOffline,
-    readsAnyFile: isOffline && tree.restricted.length > 0,
+    readsAnyFile: isOffline && !isPlain && tree.restricted.length > 0,
   };
   const { namedAs = pathNameOf(directory) || '.' } = context;
   const buildPlain = (): Promise<BuildOutput[]> => run(namedAs, directory, options);

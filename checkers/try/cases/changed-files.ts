@@ -6,6 +6,7 @@ import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-ob
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { ChartFile } from '../../repository/helm/chart-file.js';
+import { listInputs, locationOf } from '../../repository/helm/project-inputs.js';
 import { listNamedFiles } from '../../repository/kustomize/kustomization-index.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import { toSource } from '../../repository/model/rendering.js';
@@ -34,6 +35,8 @@ interface ChangedFile {
   readonly inChart?: ChartFile | undefined;
   /** Whether the file is a kustomization, or is named in a kustomization. */
   readonly isForKustomize?: boolean;
+  /** Whether it lies outside the projects that the caller has named, and outside all that they use. */
+  readonly isUnrequested?: boolean;
 }
 
 const notRead: UncheckedReason = {
@@ -127,7 +130,18 @@ export class ChangedFiles {
     git: GitRepository,
     selection: Selection,
   ): Promise<ChangedFiles> {
-    const files = new ChangedFiles(git.root, await listDeployableChanges(git, commit), selection);
+    const changes = await listDeployableChanges(git, commit);
+    const projects = selection.cases.flatMap(({ path }) => path ?? []).map(locationOf);
+    const scope =
+      selection.hasNamedProjects === true ? await listInputs(projects, git.root) : [git.root];
+    const files = new ChangedFiles(
+      git.root,
+      changes.map((it) => ({
+        ...it,
+        isUnrequested: !scope.some((input) => isInside(input, it.path)),
+      })),
+      selection,
+    );
     // The files of -f and --values count as read, because each case loads them.
     for (const planned of selection.cases)
       for (const path of await pathsReadBy(planned))
@@ -172,7 +186,6 @@ export class ChangedFiles {
       unread.flatMap((file) => this.#describe(file)),
       {
         ...cases[0]?.options,
-        switches: { reportsPhases: true, appliesAllRules: true },
         patterns: cases
           .flatMap(({ options }) => options.ignore ?? [])
           // A pattern without a path is about one project's own findings, unless all have it.
@@ -207,13 +220,14 @@ export class ChangedFiles {
   #describe(file: ChangedFile): RuleProblem | [] {
     const unchecked = this.#explainUnchecked(file);
     if (unchecked === undefined) return [];
-    const { path } = file;
+    const { path, isUnrequested = false } = file;
     const changedFile = portablePath(this.#root, path);
     return {
       ...problemOf(upgradeNotCheckedRule, {
         message: `${changedFile} ${existsSync(path) ? 'has changed' : 'was deleted'}, but ${unchecked.reason}`,
         advice: `; ${unchecked.advice}, or ignore its path`,
         source: toSource({ file: path }),
+        isUnrequested,
       }),
       phase: 'upgrade',
       changedFile,

@@ -13,7 +13,7 @@ import { isInside } from '../../repository/files/root.js';
 import { isStandardInput, listOf } from '../input/values-files.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
-import { Confinement } from './confinement.js';
+import { Confinement } from '../input/confinement.js';
 import {
   findValuesFiles,
   isGlob,

@@ -18,7 +18,7 @@ import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js
 import type { TryOptions } from '../types.js';
 import { settingsFileName } from '../../repository/files/settings-file.js';
 import { isOnlyForValidate, loadConfig, type Config } from './config-file.js';
-import { confineCases } from './confinement.js';
+import { confineInputs, rejectComma } from '../input/confinement.js';
 import {
   expandProject,
   findSkipped,
@@ -40,6 +40,8 @@ export interface Selection {
   readonly cases: readonly PlannedCase[];
   readonly skipped: readonly SkippedProject[];
   readonly config: Config | undefined;
+  /** Whether the caller has named the projects, so that the repository may have others. */
+  readonly hasNamedProjects?: boolean;
   /** The value of --base, which `upgradeFromRef` and `changedSince` then have too. */
   readonly base?: string | undefined;
   /** The git ref that has the old version of each project, from which it is upgraded. */
@@ -91,12 +93,13 @@ export async function selectCases(
   const nameOfGiven: OptionNamer = (option) =>
     nameOf(base !== undefined && option === 'upgradeFromRef' ? 'base' : option);
   const selection = await planSelection(withImpliedOptions(request, nameOf), nameOfGiven);
-  const hasConfig = selection.config !== undefined;
-  const confinesArguments =
-    request.confineToRepository ?? (base !== undefined || (hasConfig && hasPathOrCommand(request)));
-  // The paths of the configuration file were checked when it was read.
-  if (confinesArguments) await confineCases(selection.cases);
-  const settings = { isConfined: confinesArguments || hasConfig, base };
+  for (const { valuesFile = '' } of selection.cases) rejectComma(valuesFile);
+  await confineInputs(
+    selection.cases.map(({ options }) => options),
+    nameOf('confineToRepository'),
+    selection.skipped.map(({ path }) => path),
+  );
+  const settings = { base };
   return { ...selection, base, cases: selection.cases.map((it) => ({ ...it, settings })) };
 }
 
@@ -141,6 +144,7 @@ async function planSelection(request: RepositoryRequest, nameOf: OptionNamer): P
   return {
     ...(await planProjects(entries, request, config, nameOf)),
     config,
+    hasNamedProjects: hasPathOrCommand(request),
     upgradeFromRef,
     changedSince,
     onlyChanged,

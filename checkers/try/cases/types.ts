@@ -25,11 +25,6 @@ export interface TryRepositoryOptions extends Omit<TryOptions, 'path' | 'kustomi
   readonly changedSince?: string | undefined;
   /** With `changedSince`, installs only the HelmReleases that the change concerns. Default: false. */
   readonly onlyChanged?: boolean | undefined;
-  /**
-   * Whether to refuse a link, a base or a dependency that leads out of the repository. The projects
-   * of a configuration file are always confined. Default: true with `base` or `config`.
-   */
-  readonly confineToRepository?: boolean | undefined;
   /** How many cases run at a time. Default: the number of cores, but at most 8. */
   readonly parallel?: number | undefined;
 }

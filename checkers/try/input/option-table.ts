@@ -106,7 +106,9 @@ export const tryOptionTable = {
     'COMMAND',
     'Shell command that installs the old version. The command after -- is then the upgrade.',
   ),
-  failOnWarning: onOrOff('Exit with code 1 if there is a warning that --ignore does not accept.'),
+  failOnWarning: onOrOff(
+    'Whether a warning fails the run. By default, each one does, unless it is about what you have not asked to check, such as a remote chart without --download.',
+  ),
   failOnNote: onOrOff(
     'Exit with code 1 if there is a note or a warning that --ignore does not accept.',
   ),
@@ -167,6 +169,9 @@ export const tryOptionTable = {
   },
   simulationStrict: { type: aBoolean, flag: serverFlags['simulation-strict'] },
   podBehaviorFile: { type: aString, flag: serverFlags['pod-behavior-file'] },
+  confineToRepository: onOrOff(
+    'Refuse a link, a base or a dependency that leads out of the repository. It is on by default. Turn it off only for a project that you trust.',
+  ),
   ...downloadOptionTable,
   onProgress: { type: aFunction },
   signal: { type: aSignal },
@@ -199,9 +204,6 @@ export const repositoryOptionTable = {
     'With --changed-since, install only the HelmReleases that the change concerns.',
   ),
   upgradeFromRef: text('REF', 'Like --upgrade-from, with the version in this git commit.'),
-  confineToRepository: onOrOff(
-    'Refuse a link, a base or a dependency that leads out of the repository. It is the default with --base, --config and the action.',
-  ),
   parallel: {
     type: {
       description: 'an integer of at least 1',

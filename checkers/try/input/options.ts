@@ -18,14 +18,11 @@ import type { TryOptions, TryPhase } from '../types.js';
 import { parseApi, type Api } from '../../repository/helm/api-versions.js';
 import { allPhases, defaultPhases, tryOptionTable } from './option-table.js';
 import { requireLocalProject } from './sources.js';
-import { chooseSwitches, type Switches } from './switches.js';
 import type { UrlPrefix } from '../../repository/downloads/url-prefix.js';
 import { isStandardInput, listOf, valuesFilesOf } from './values-files.js';
 
 /** The settings that a run over a repository adds to the options of a case. */
 export interface CaseSettings {
-  /** Whether the project's files may come from an untrusted pull request. */
-  readonly isConfined?: boolean;
   /** The value of --base. */
   readonly base?: string | undefined;
   /** Whether no release is left out despite `changedFrom`, as after a change to a file of `-f`. */
@@ -39,7 +36,11 @@ export interface TrySettings extends TryOptions, CaseSettings {
   /** The value of `-f`, in which commas separate the paths. */
   readonly filename: string | undefined;
   readonly command: readonly string[];
-  readonly switches: Switches;
+  /**
+   * Whether Pods start at once, and the command runs in real time and may share the terminal.
+   * Otherwise Pods take a realistic time to start, which is skipped while a program waits for it.
+   */
+  readonly runsInRealTime: boolean;
   /** All trials of a run share it. */
   readonly secrets: KnownSecrets;
   readonly phases: readonly TryPhase[];
@@ -106,7 +107,7 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     secrets,
     filename,
     command,
-    switches: chooseSwitches(hasPath, hasPhases),
+    runsInRealTime: command.length > 0 && !hasPhases,
     phases,
     namedPhases: options.phases,
     localSources: new Map(parsed.source.map(({ name, directory }) => [name, directory])),
@@ -124,6 +125,13 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     log: (line) => options.onProgress?.(secrets.redact(line)),
   };
 }
+
+/** With --base, the caller has asked about a change, and so about each chart that it concerns. */
+export const asksForCharts = ({ download, downloadPrefixes, base }: TrySettings): boolean =>
+  download === true || downloadPrefixes.length > 0 || base !== undefined;
+
+/** A project must not make the server connect to a URL. A user's command may serve its own webhook. */
+export const skipsWebhooks = ({ command }: TrySettings): boolean => command.length === 0;
 
 /** @throws UsageError for a gate that the release lacks, or a value that frontdesk does not support. */
 export function parseGates(

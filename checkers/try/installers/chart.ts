@@ -9,6 +9,7 @@ import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { addDependencies, MissingDependency } from '../../repository/helm/dependencies.js';
 import { describeUnsafeChart } from '../../repository/helm/prepare-release.js';
 import { ChartUnavailable } from '../../repository/helm/remote-chart.js';
+import { hasRemoteReference } from '../../repository/helm/schema-references.js';
 import { findAskedApis } from '../../repository/helm/asked-apis.js';
 import {
   copyChart,
@@ -46,12 +47,17 @@ export async function loadChart(
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
   const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
-  const charts = await listCharts(complete.path, settings, workspace);
-  const chart = settings.isConfined ? await confineChart(complete.path, workspace) : complete.path;
+  const isConfined = settings.confineToRepository !== false;
+  const charts = await listCharts(complete.path, isConfined, workspace);
+  const chart = isConfined ? await confineChart(complete.path, workspace) : complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = findAskedApis(charts);
+  const hasRemoteSchema = hasRemoteReference(charts);
   const releaseWith = (helmName: string): HelmRelease =>
-    new HelmRelease(helmName, source, workspace, askedApis, { downloads: complete });
+    new HelmRelease(helmName, source, workspace, askedApis, {
+      downloads: complete,
+      hasRemoteSchema,
+    });
   const release = releaseWith(releaseName);
   const { installValues, upgradeValues } = valuesOf(settings);
 
@@ -114,7 +120,7 @@ function completeChart(
 }
 
 /** Resolves to the directories of a chart and of its subcharts. @throws UsageError if one is unsafe. */
-async function listCharts(chart: string, { isConfined }: TrySettings, { directory }: Workspace) {
+async function listCharts(chart: string, isConfined: boolean, { directory }: Workspace) {
   // Helm reports an archive that cannot be read.
   if (!isConfined) return unpackWithSubcharts(chart, directory).catch(() => [chart]);
   const charts = await unpackWithSubcharts(chart, directory);

@@ -36,14 +36,14 @@ function chooseOutput(
   program: string,
   onLine: (line: string) => void,
 ): CommandOutput {
-  const { terminal: terminalFd, onTerminalLine, switches, log } = settings;
+  const { terminal: terminalFd, onTerminalLine, runsInRealTime, log } = settings;
   const captureAndForwardTo = (listener: (line: string) => void) => (line: string) => {
     onLine(line);
     listener(line);
   };
   // A run that skips time may have to stop a stuck command together with
   // its children, which works only if the command does not share the terminal.
-  if (terminalFd === undefined || switches.simulatesTime)
+  if (terminalFd === undefined || !runsInRealTime)
     return { type: 'lines', onLine: captureAndForwardTo(log) };
   const inTerminal = { type: 'terminal', stdout: terminalFd } as const;
   // With `readsStdout`, `onErrorLine` gets the lines of both streams.

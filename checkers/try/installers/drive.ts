@@ -1,4 +1,4 @@
-// Runs a program such as `helm install --wait`. With the switch `simulatesTime`, simulated Pods
+// Runs a program such as `helm install --wait`. Unless it runs in real time, simulated Pods
 // take a realistic time to start. This file therefore moves the simulation's clock forward whenever
 // the program is waiting for them, and ends a Helm command that can never finish.
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
@@ -25,7 +25,6 @@ export function commandEnvironment({ kubeconfigPath, settings }: Trial): NodeJS.
   const env = isolatedEnvironment(kubeconfigPath);
   // Helm prefers this variable to the kubeconfig's namespace.
   if (settings.namespace !== undefined) delete env['HELM_NAMESPACE'];
-  if (!settings.switches.simulatesTime) return env;
   // With another driver, Helm would keep its releases outside the cluster.
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^HELM_DRIVER/i.test(name)));
 }
@@ -38,10 +37,10 @@ export async function drive(
   args: readonly string[],
   options: { readonly env: NodeJS.ProcessEnv; readonly output: CommandOutput },
 ): Promise<{ end: CommandEnd; isStuck: boolean }> {
-  const { signal, switches } = trial.settings;
+  const { signal, runsInRealTime } = trial.settings;
   const command = new Command(args, { ...options, signal });
   let isStuck = false;
-  if (switches.simulatesTime) {
+  if (!runsInRealTime) {
     try {
       isStuck = (await skipWaits(trial, command)) === 'stuck';
     } finally {

@@ -27,7 +27,7 @@ import {
   capabilitiesOfCrd,
   isCustomApi,
 } from '../../repository/helm/api-versions.js';
-import type { TrySettings } from '../input/options.js';
+import { asksForCharts, type TrySettings } from '../input/options.js';
 import { reportReading } from '../../repository/files/readings.js';
 import { servedCapabilities } from '../prerequisites/capabilities.js';
 import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
@@ -120,6 +120,14 @@ export function recordPulledCharts(
   }
 }
 
+interface ReleaseOptions {
+  /** Default: the namespace of the run. */
+  readonly namespace?: string;
+  readonly downloads: Downloads;
+  /** Whether a values.schema.json refers to a URL, which Helm would request. */
+  readonly hasRemoteSchema: boolean;
+}
+
 export class HelmRelease {
   /** The APIs that the templates ask for, and that the cluster lacked at the last deployment. */
   absentApis: readonly string[] = [];
@@ -135,17 +143,18 @@ export class HelmRelease {
   readonly #askedApis: AskedApis;
   readonly #namespace: string | undefined;
   readonly #downloads: Downloads;
+  readonly #hasRemoteSchema: boolean;
 
-  /** `namespace` defaults to the namespace of the run. */
   constructor(
     name: string,
     userChartPath: string,
     workspace: ReleaseWorkspace,
     askedApis: AskedApis,
-    { namespace, downloads }: { readonly namespace?: string; readonly downloads: Downloads },
+    { namespace, downloads, hasRemoteSchema }: ReleaseOptions,
   ) {
     this.#downloads = downloads;
     this.#namespace = namespace;
+    this.#hasRemoteSchema = hasRemoteSchema;
     this.#name = name;
     this.#userChartPath = userChartPath;
     this.#workspace = workspace;
@@ -158,7 +167,7 @@ export class HelmRelease {
     // Letting Helm fail on what is missing and then retrying would run the chart's hooks twice.
     await this.#provideMissing(trial, operation);
     const { verb, values, deployFlags = [] } = operation;
-    return this.run(trial, [verb, ...this.#argumentsOf(operation), ...deployFlags], values);
+    return this.run(trial, [verb, ...this.#argumentsOf(trial, operation), ...deployFlags], values);
   }
 
   /** Returns the numbers of a version such as `v3.19.0+g3d8990f`. */
@@ -179,7 +188,12 @@ export class HelmRelease {
       return undefined;
     }
     // Only a dry run on the server lets `lookup` find objects.
-    const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
+    const args = [
+      'upgrade',
+      ...this.#argumentsOf(trial, operation),
+      '--reuse-values',
+      '--dry-run=server',
+    ];
     const { exitCode, stderr } = await this.#spawnHelm(trial, args);
     const error = errorOf(stderr).replace(/^UPGRADE FAILED: /, '');
     if (exitCode === 0 || !renderingError.test(error)) return undefined;
@@ -254,9 +268,14 @@ export class HelmRelease {
     ];
   }
 
-  #argumentsOf({ chart, values, flags = [] }: HelmOperation): string[] {
+  #argumentsOf(trial: Trial, { chart, values, flags = [] }: HelmOperation): string[] {
     const files = values.files.map((file) => this.#workspace.valuesCopies.get(file) ?? file);
-    return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags];
+    const schemaFlags = this.#skipsSchema(trial) ? ['--skip-schema-validation'] : [];
+    return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags, ...schemaFlags];
+  }
+
+  #skipsSchema({ settings }: Trial): boolean {
+    return this.#hasRemoteSchema && settings.download !== true;
   }
 
   /**
@@ -298,6 +317,7 @@ export class HelmRelease {
         source: toSource(position),
         severity: isUnpublished ? 'error' : 'warning',
         needsDownload: true,
+        isUnrequested: !asksForCharts(trial.settings),
       });
     }
     recordPulledCharts(trial, dependencies, declaration);
@@ -307,11 +327,15 @@ export class HelmRelease {
   /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
     this.#recordDownloads(trial);
+    if (this.#skipsSchema(trial))
+      trial.stepLog.notChecked.push(
+        `the values of ${this.#userChartPath} against its schema, which refers to a URL; pass --download`,
+      );
     const { verb, chart, values, flags = [], digest, deployer = 'helm' } = operation;
     const { signal, secrets } = trial.settings;
     const input = {
       chart: this.#userChartPath,
-      prepared: { path: chart, askedApis: this.#askedApis, hasRemoteSchema: false },
+      prepared: { path: chart, askedApis: this.#askedApis, hasRemoteSchema: this.#hasRemoteSchema },
       name: this.#name,
       namespace: this.#namespaceIn(trial),
       values: readValuesCopies(values, this.#workspace),
@@ -329,6 +353,7 @@ export class HelmRelease {
       ...this.#workspace,
       signal,
       secrets,
+      isOffline: trial.settings.download !== true,
       env: this.#environmentOf(trial),
       capabilities: { kubeVersion: await readGitVersion(trial), apiVersions: [...capabilities] },
     }).catch((error: unknown) => {

@@ -105,16 +105,13 @@ export async function applyManifests(
   manifests: readonly SourceManifest[],
   applyOne: ApplyHook = (object, send) => send(object),
 ): Promise<ApplyResult> {
-  const { switches, namespace } = trial.settings;
-  const named = switches.generatesNames
-    ? manifests.map((it) => ({ ...it, object: withGeneratedName(it.object) }))
-    : manifests;
+  const { namespace } = trial.settings;
+  const named = manifests.map((it) => ({ ...it, object: withGeneratedName(it.object) }));
   for (const { object, position } of named) trial.origins.add(object, position, namespace);
   const objects = named.map(({ object }) => object);
   trial.settings.secrets.addObjects(objects);
   await provideStandIns(trial, objects);
-  const served = switches.providesStandIns ? withoutUnservedApis(named, trial) : named;
-  return applyAll(trial, served, applyOne);
+  return applyAll(trial, withoutUnservedApis(named, trial), applyOne);
 }
 
 async function applyAll(
@@ -125,10 +122,8 @@ async function applyAll(
   const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
   const options: ApplierOptions = {
-    // Otherwise, the rule `server-warning` makes it a finding.
-    onWarning: (text) => {
-      if (!settings.switches.appliesAllRules) settings.log(`Warning: ${text}`);
-    },
+    // The rule `server-warning` reports each warning.
+    onWarning: () => undefined,
     // Calling the server in process is faster, but only requests over HTTP reach the request log.
     endpointOf: logsRequests
       ? undefined

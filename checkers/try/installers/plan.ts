@@ -14,13 +14,15 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { mayBeDirectory } from '../../repository/kustomize/fields.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { findKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
-import { requireReadable, type Tree } from '../../repository/kustomize/tree.js';
+import { requireReadable, type BuildBlocker, type Tree } from '../../repository/kustomize/tree.js';
+import { NotRendered } from '../../repository/model/not-rendered.js';
 import type { Rendering } from '../../repository/model/rendering.js';
 import { buildTree } from '../../repository/overlay/build-tree.js';
 import { formatOf, isFile } from '../../repository/model/project-format.js';
 import { findSourceRoot, isInside, isInWorkTree } from '../../repository/files/root.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import { ChartStore } from '../../repository/downloads/chart-store.js';
+import { mayFetch } from '../../repository/downloads/permission.js';
 import type { TrySettings } from '../input/options.js';
 import { locationOf } from '../../repository/helm/project-inputs.js';
 import { rejectProjectRoot, rejectRawSources } from '../input/sources.js';
@@ -36,7 +38,7 @@ import type { RenderContext } from '../../repository/model/delivery.js';
 import { SourceResolver } from '../../repository/model/source-resolver.js';
 import { markChartRead } from '../../repository/helm/prepare-release.js';
 import type { Workspace } from './helm.js';
-import { compareOmittedParts, loadKustomizedCharts } from './gitops/kustomized-charts.js';
+import { compareOmittedParts, loadPartialKustomization } from './gitops/kustomized-charts.js';
 import { manifestProject, renderedProject } from './manifests.js';
 import { RenderCache } from '../../repository/model/render-cache.js';
 import type { Project, ProjectStep } from './step.js';
@@ -145,7 +147,17 @@ async function loadVersion(
   });
   const { directory, charts, cache } = workspace;
   const { signal, secrets } = settings;
-  const context = { repository, directory, charts, cache, signal, secrets };
+  const isOffline = settings.download !== true;
+  const context = {
+    repository,
+    directory,
+    charts,
+    cache,
+    signal,
+    secrets,
+    isOffline,
+    requireBuildable: requireVisiblePaths,
+  };
   return { project: await loadByFormat(path, settings, workspace, context), context };
 }
 
@@ -181,7 +193,7 @@ async function loadKustomization(
   context: RenderContext,
 ): Promise<Project> {
   const { repository } = context;
-  // `confineCases` has checked the bases of a project that the user does not trust.
+  // `confineInputs` has checked the bases.
   const index = new KustomizationIndex(
     { root: repository.root, trustsBases: true },
     [],
@@ -193,11 +205,34 @@ async function loadKustomization(
   const files = listKustomizationFiles(tree, index);
   if (entry !== undefined) return renderedProject(entry, files);
   if (files.some(({ content }) => isSet(content, 'helmCharts')))
-    return loadKustomizedCharts(path, files, settings, context);
-  if (settings.isConfined === true) requireConfined(tree, index);
+    return loadPartialKustomization(path, files, settings, context);
+  if (settings.confineToRepository !== false) requireConfined(tree, index);
+  const remote = tree.references.filter(({ target }) => target.type === 'remote');
+  if (!remote.every(({ name }) => mayFetch(name, settings)))
+    return loadPartialKustomization(path, files, settings, context, downloadAdvice);
+  const hidden = findHiddenPaths(tree);
+  if (hidden !== undefined && settings.download !== true)
+    throw new UsageError(
+      `${path} was not rendered, because ${hidden.reason}, which can then name any URL; pass --download`,
+    );
   const built = await buildTree(tree, { ...context, index, isPlain: true, namedAs });
   repository.markRead(tree.roles.keys());
   return renderedProject(built, files);
+}
+
+const downloadAdvice = '; pass --download, or --download-from with a prefix of its URL';
+
+/** Finds a kustomization that patches a plugin's configuration, whose paths only a build shows. */
+const findHiddenPaths = ({ buildBlockers, references }: Tree): BuildBlocker | undefined =>
+  buildBlockers.find(({ at }) =>
+    references.some(
+      (it) => it.at === at && it.role === 'plugin' && it.target.type === 'kustomization',
+    ),
+  );
+
+function requireVisiblePaths(tree: Tree): void {
+  const hidden = findHiddenPaths(tree);
+  if (hidden !== undefined) throw new NotRendered(hidden.reason);
 }
 
 /** @throws ManifestError if the paths of a tree cannot be checked, or if it reads `.git`. */

@@ -39,12 +39,8 @@ const looseIdentityOf = ({
   ]);
 
 /** Returns the identity of each problem that is a note in the trial's present state. */
-export function findDowngraded(
-  { settings, gitOps }: Trial,
-  problems: readonly RuleProblem[],
-): Set<string> {
+export function findDowngraded({ gitOps }: Trial, problems: readonly RuleProblem[]): Set<string> {
   const { downgraded } = separateDowngraded(problems, {
-    ...settings,
     notRendered: gitOps.incomplete,
   });
   return new Set(downgraded.map(identityOf));

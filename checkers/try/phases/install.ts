@@ -33,8 +33,9 @@ async function prepare(trial: Trial, plan: Plan): Promise<StepEnd> {
 }
 
 async function stopAtFailure(trial: Trial, inputs: readonly StepInput[]): Promise<PhaseResult> {
-  if (!trial.settings.switches.checksFailedInstallation)
-    return stoppedAtFailure('the installation');
+  // A partly installed project would give false findings. A command, however, may have failed
+  // while it waited for a workload, which the findings then explain.
+  if (trial.settings.command.length === 0) return stoppedAtFailure('the installation');
   return { ...(await checkInstallation(trial, inputs)), next: 'stopped' };
 }
 

@@ -75,8 +75,8 @@ async function runPhase(
   earlier: RunResults,
   run: () => Promise<PhaseResult>,
 ): Promise<{ results: RunResults; next: PhaseResult['next'] }> {
-  const { phases, switches, log } = trial.settings;
-  if (switches.reportsPhases)
+  const { phases, log } = trial.settings;
+  if (phases.length > 1)
     log(`frontdesk: ${name} (${earlier.phases.length + 1} of ${phases.length})`);
   const { next, problems = [], checked = [], notChecked = [], ...others } = await run();
   const steps = trial.takeStepLog();
@@ -109,9 +109,7 @@ async function runPhase(
   );
   if (!isStopped) return { results, next };
   const failure = {
-    notChecked: switches.reportsPhases
-      ? [`the state after ${name}, because that phase failed`]
-      : [],
+    notChecked: [`the state after ${name}, because that phase failed`],
     // The report lists what a failed installation has created.
     installed: results.installed ?? { snapshot: await trial.observe(), readiness: new Map() },
   };

@@ -150,12 +150,10 @@ export async function runStep(
   const { input = {} } = result;
   if (result.ok) return { hasFailed: false, input };
 
-  const { stepLog, settings } = trial;
+  const { stepLog } = trial;
   const snapshot = await trial.observe();
   const run = await objectRunContext(trial, snapshot, sinceMs);
-  const failedHooks = settings.switches.appliesAllRules
-    ? applyRules('failedStep', snapshot, run)
-    : [];
+  const failedHooks = applyRules('failedStep', snapshot, run);
   // In an installation, the tool's error names the file, and says as much as a finding would.
   const allRejections = phase === 'upgrade' ? findRejectedWrites(snapshot, sinceMs) : [];
   const { isPartial = false } = result;

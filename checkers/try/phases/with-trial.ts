@@ -3,7 +3,7 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js';
 import { startCheckedCluster } from '../../live/checked-cluster.js';
-import type { TrySettings } from '../input/options.js';
+import { skipsWebhooks, type TrySettings } from '../input/options.js';
 import { listOf } from '../input/values-files.js';
 import { provideStubs } from '../prerequisites/stubs.js';
 import { serviceRange } from '../prerequisites/provide-addresses.js';
@@ -27,10 +27,10 @@ export async function withTrial<T>(
       featureGates:
         settings.kubernetesVersion === undefined ? listOf(settings.featureGates) : undefined,
       // Pods that start at once would hide outages.
-      simulationTiming: settings.switches.simulatesTime ? 'realistic' : 'instant',
+      simulationTiming: settings.runsInRealTime ? 'instant' : 'realistic',
       serviceClusterIpRange: [serviceRange],
-      // `provideAddresses` reports a port outside the default range.
-      ...(settings.switches.providesStandIns &&
+      // `provideAddresses` reports a port outside the default range, but cannot see a command's objects.
+      ...(settings.command.length === 0 &&
         simulationStrict !== true && { serviceNodePortRange: '1-65535' }),
       // On an overloaded machine, the default of a minute would fail a correct chart's installation.
       requestTimeout: '10m',
@@ -38,7 +38,7 @@ export async function withTrial<T>(
     {
       // This is the version of Kubernetes that clients such as Helm see.
       reportedRelease: reportedRelease(settings),
-      skipsWebhooks: settings.switches.skipsWebhooks,
+      skipsWebhooks: skipsWebhooks(settings),
     },
   );
   const kubeconfig = new KubeconfigFile(() => cluster.kubeconfigs.forAdmin(namespace));

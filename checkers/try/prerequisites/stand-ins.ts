@@ -2,10 +2,6 @@
 // to find in the user's real cluster. For example, a chart with a ServiceMonitor gets a generated
 // CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
 // the trial.
-//
-// Stand-ins are created automatically only for a PATH or a kustomization (`providesStandIns`). A
-// run of only -f or a command gets just the CRDs that the user has asked for, with --api-versions
-// or `--ignore unknown-kind`.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -36,16 +32,12 @@ async function addStandIns(trial: Trial, objects: readonly KubeObject[]): Promis
   // `findUnknownKinds` skips every API group that is served. Stand-ins are hidden from it, or one for
   // ServiceMonitor would keep it from finding a later PodMonitor, which has the same group.
   const realResources = cluster.resources().filter((it) => !hasStandInCrd(trial, it));
-  let hasAdded = settings.switches.providesStandIns && (await provideNamespaces(trial, objects));
+  let hasAdded = await provideNamespaces(trial, objects);
   // Classes, such as a StorageClass, and Nodes are added only for the project itself, not for the
   // manifests of -f, which describe the user's cluster. With --simulation-strict, the user has
   // asked that missing objects block Pods, so none are added.
   const hasProjectStarted = trial.projectStartMs > 0;
-  if (
-    settings.switches.providesStandIns &&
-    hasProjectStarted &&
-    settings.simulationStrict !== true
-  ) {
+  if (hasProjectStarted && settings.simulationStrict !== true) {
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
     await provideDevices(trial, objects);
@@ -84,7 +76,9 @@ async function provideCrd(
     (api) => api.group === group && (api.kind === undefined || api.kind === kind),
   );
   const isRequestedByUser = isInApiVersions || trial.isIgnored({ rule: unknownKindRule, target });
-  if (!settings.switches.providesStandIns && !isRequestedByUser) {
+  // A command names an unknown kind only by failing, and it must not run a second time unasked.
+  const isFromCommand = settings.command.length > 0 && trial.projectStartMs > 0;
+  if (isFromCommand && !isRequestedByUser) {
     const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
     trial.report(unknownKindRule, { target, message, advice, hasStandIn: false });
     return false;

@@ -1,11 +1,13 @@
 // Puts the results and the verdict of a run into the public form of its report.
 import { append } from '../../../runtime/collections.js';
+import { groupKindOf } from '../../group-kind.js';
 import { addClusterSecrets } from '../../live/cluster-secrets.js';
 import { describeObject, type Source } from '../../report.js';
 import { hideSecrets } from '../../repository/secrets/hide-secrets.js';
 import { defaultPhases } from '../input/option-table.js';
 import type { Plan } from '../installers/plan.js';
 import { judgePhases } from '../phases/run-phases.js';
+import { hasStandInCrd } from '../prerequisites/stand-ins.js';
 import type { ComparedResults } from '../side-installations/side-installations.js';
 import type { ClusterState } from '../snapshot/readiness.js';
 import { nameOf } from '../snapshot/snapshot.js';
@@ -32,6 +34,8 @@ export function buildReport(
     reason,
     ...(keepsOldVersion && { keepsOldVersion }),
   }));
+  const objects = installed?.snapshot.installed ?? [];
+  const notValidated = objects.filter(({ object }) => hasStandInCrd(trial, groupKindOf(object)));
   const errorDiagnostics = errors.map((error) => error.diagnostics ?? []);
   const report = {
     ok: ok && phases.every(({ result }) => result !== 'failed'),
@@ -47,11 +51,12 @@ export function buildReport(
     ...(errors.length > 0 && { errorSources: errors.map((error) => error.source ?? null) }),
     ...(errorDiagnostics.flat().length > 0 && { errorDiagnostics }),
     ...(source && { source }),
-    objects: installed?.snapshot.installed.map(nameOf) ?? [],
+    objects: objects.map(nameOf),
     workloads: installed ? listWorkloads(installed, findings) : [],
     findings: findings.map(namingTemplate),
     notes: notes.map(namingTemplate),
     ...(notRendered.length > 0 && { notRendered }),
+    ...(notValidated.length > 0 && { notValidated: notValidated.map(nameOf) }),
     ...(trial.gitOps.leftOut.length > 0 && {
       leftOut: trial.gitOps.leftOut.map((it) => it.object),
     }),

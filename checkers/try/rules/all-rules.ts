@@ -91,7 +91,7 @@ import { rolloutStuckRule } from './later-phases/rollout-stuck.js';
 import { serviceOutageRule } from './later-phases/service-outage.js';
 import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.js';
 import type { IgnorableNames } from './moments.js';
-import type { AnyRule, RuleAssumption, RuleProblem } from './rule.js';
+import type { AnyRule } from './rule.js';
 import { unknownValueIsValid } from './shared/hidden-values.js';
 
 export const installationRules: readonly AnyRule[] = [
@@ -178,18 +178,9 @@ export const laterPhaseRules: readonly AnyRule[] = [
 
 export const allRules = [...installationRules, ...laterPhaseRules];
 
-/** It belongs to no rule, and applies last, and only without phases. */
-export const ruleNeedsPhases: RuleAssumption<RuleProblem> = {
-  name: 'rule-needs-phases',
-  summary: 'The finding is intended. Its rule gives warnings only in a run with phases.',
-  explain: ({ rule }) =>
-    rule.needsPhases && `this is intended (with PATH or --phases, it is the warning ${rule.name})`,
-};
-
 const allAssumptions = [
   ...allRules.flatMap(({ assumptions = [] }) => assumptions),
   unknownValueIsValid,
-  ruleNeedsPhases,
 ];
 
 /** Maps the name of each assumption to the summaries of all rules that have it. */

@@ -84,6 +84,8 @@ export interface RunContext {
   /** The minor Kubernetes version that the server behaves as, such as 36. */
   readonly newestMinor: number;
   readonly skipsWebhooks: boolean;
+  /** Whether the caller expects remote charts to be checked. */
+  readonly asksForCharts: boolean;
   /** The rules for how simulated Pods behave, such as that a container fails. */
   readonly behaviors: BehaviorSources;
   /** The names that --ignore and its annotation accept. */

@@ -30,11 +30,6 @@ export interface Rule<Facts = object> {
   readonly blocksPods?: boolean;
   /** Whether all its problems of one object are the same, although their messages name other Pods. */
   readonly isOnePerObject?: boolean;
-  /**
-   * Whether it gives only notes in a run of just `-f` or a command. Published versions do so, and
-   * warnings would break CI jobs that use --fail-on-warning. A new rule does not set this.
-   */
-  readonly needsPhases?: boolean;
 }
 
 // Safe because the engine gives a rule's assumptions only the problems of that rule.
@@ -77,6 +72,8 @@ export type Problem<Facts = object> = Facts & {
   readonly causes?: readonly string[];
   /** Whether the old version has it too, so that --only-new-findings accepts it. */
   readonly isInOldVersion?: boolean;
+  /** Whether it only says that something was not checked, which the caller has not asked for. */
+  readonly isUnrequested?: boolean;
 };
 
 /** A problem, as the engine passes it on. */

@@ -7,7 +7,7 @@ import type { Plan } from '../installers/plan.js';
 import type { Results } from '../phases/phase.js';
 import { inPhase } from '../phases/run-phases.js';
 import { freshInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
-import { problemOf } from '../rules/rule.js';
+import { problemOf, type RuleProblem } from '../rules/rule.js';
 import { compareWithOldVersion } from '../trial/verdict.js';
 import { findNewProblems } from './new-problems.js';
 import { Renaming } from '../rules/shared/renaming.js';
@@ -32,7 +32,16 @@ export function compareWithFresh(
   fresh: Installed,
 ): Pick<Results, 'problems' | 'checked'> {
   // Both installations use the same names, so their problems are compared without renaming.
-  const { findings } = findNewProblems(main.problems, fresh.problems, Renaming.none);
+  const added = findNewProblems(main.problems, fresh.problems, Renaming.none);
+  // An object that only the old version has created does not come with the user's cluster.
+  const isLeftover = ({ target }: RuleProblem): boolean =>
+    target !== undefined &&
+    main.installed?.snapshot.latest(target.kind, target.namespace, target.name)?.isUserCreated ===
+      true;
+  const findings = [
+    ...added.findings,
+    ...added.clusterNotes.filter(isLeftover).map((it) => ({ ...it, isCertain: true })),
+  ];
   // The main run has reported a delivery that fails in both.
   const isNew = (object: ObjectName | undefined): boolean =>
     main.failedObjects?.has(describeObject(object)) !== true;

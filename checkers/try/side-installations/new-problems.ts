@@ -2,7 +2,7 @@
 // problems that only the second installation has. Names are compared without the parts that differ,
 // so a problem of `alt-db` is not new if `shop-db` had it too.
 import type { RuleProblem } from '../rules/rule.js';
-import { clusterProvides } from '../rules/shared/absence-assumptions.js';
+import { clusterProvides, objectAlreadyExists } from '../rules/shared/absence-assumptions.js';
 import { distinct, separateDowngraded } from '../trial/verdict.js';
 import type { Renaming } from '../rules/shared/renaming.js';
 
@@ -10,34 +10,29 @@ export interface NewProblems {
   /** The findings, including those that were only notes in the first installation. */
   readonly findings: RuleProblem[];
   /**
-   * The new notes of the assumption `cluster-provides`: the user's cluster must have something that
+   * The new notes which assume that the user's cluster has something that
    * the first installation did not need from it.
    */
   readonly clusterNotes: RuleProblem[];
   readonly otherNotes: RuleProblem[];
 }
 
-/** A project with a side installation is always tried in phases. */
-const switches = { reportsPhases: true, appliesAllRules: true };
+const clusterAssumptions = [clusterProvides.name, objectAlreadyExists.name];
 
 export function findNewProblems(
   first: readonly RuleProblem[],
   second: readonly RuleProblem[],
   renaming: Renaming,
 ): NewProblems {
-  const inSecond = separateDowngraded(second, { switches });
+  const inSecond = separateDowngraded(second);
   // A finding is new even if the first installation had the same problem as a note.
-  const findings = subtract(
-    inSecond.standing,
-    separateDowngraded(first, { switches }).standing,
-    renaming,
-  );
+  const findings = subtract(inSecond.standing, separateDowngraded(first).standing, renaming);
   // A note is new only if the first installation had it neither as a note nor as a finding.
   const notes = subtract(inSecond.downgraded, distinct(first), renaming);
   return {
     findings,
-    clusterNotes: notes.filter(({ assumption }) => assumption === clusterProvides.name),
-    otherNotes: notes.filter(({ assumption }) => assumption !== clusterProvides.name),
+    clusterNotes: notes.filter(({ assumption }) => clusterAssumptions.includes(assumption)),
+    otherNotes: notes.filter(({ assumption }) => !clusterAssumptions.includes(assumption)),
   };
 }
 

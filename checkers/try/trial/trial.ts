@@ -13,7 +13,7 @@ import type { CheckedCluster } from '../../live/checked-cluster.js';
 import { listAliases } from '../../ignore-pattern.js';
 import type { ObjectName } from '../../report.js';
 import type { UnknownKind } from '../../live/unknown-kinds.js';
-import type { TrySettings } from '../input/options.js';
+import { asksForCharts, skipsWebhooks, type TrySettings } from '../input/options.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { kubernetesVersionRule } from '../rules/installation/cluster-apis.js';
 import type { RunContext } from '../rules/moments.js';
@@ -100,11 +100,10 @@ export class Trial {
     this.client = cluster.adminClient('system:apiserver');
     this.origins = new Origins(cluster.recorder);
     this.versions = new VersionCheck(cluster, settings, ({ requiredGate, ...problem }) => {
-      // A run of only -f or a command keeps the messages of published versions.
-      const namesGate = requiredGate !== undefined && settings.switches.appliesAllRules;
-      const advice = namesGate
-        ? `; if your cluster has the gate, pass --feature-gates=${requiredGate}=true`
-        : '';
+      const advice =
+        requiredGate === undefined
+          ? ''
+          : `; if your cluster has the gate, pass --feature-gates=${requiredGate}=true`;
       this.report(kubernetesVersionRule, { ...problem, advice });
     });
   }
@@ -141,7 +140,8 @@ export class Trial {
       settledTimesMs: this.settledTimesMs,
       resources: this.cluster.resources(),
       newestMinor: this.versions.newestMinor,
-      skipsWebhooks: this.settings.switches.skipsWebhooks,
+      skipsWebhooks: skipsWebhooks(this.settings),
+      asksForCharts: asksForCharts(this.settings),
       behaviors: this.cluster.simulation?.settings.behaviors ?? { rules: [] },
       ignorableNames,
       notRendered: this.gitOps.notRendered,

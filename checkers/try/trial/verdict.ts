@@ -2,10 +2,8 @@
 // otherwise a finding. Findings and notes that --ignore or an annotation accepts stay in the
 // report, but do not fail the run.
 import { findDowngrade, type Downgrade } from '../../live/assumptions.js';
-import { causesFailure, type FailOptions, type Source } from '../../report.js';
-import type { Switches } from '../input/switches.js';
+import { causesFailure, type FailOptions, type Severity, type Source } from '../../report.js';
 import type { RuleName } from '../rule-names.js';
-import { ruleNeedsPhases } from '../rules/all-rules.js';
 import type { Omission } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
 import { unknownValueIsValid } from '../rules/shared/hidden-values.js';
@@ -17,7 +15,6 @@ import {
 import type { TryFinding, TryNote } from '../types.js';
 
 export interface VerdictOptions extends FailOptions {
-  readonly switches: Pick<Switches, 'reportsPhases' | 'appliesAllRules'>;
   readonly notRendered?: readonly Omission[];
   readonly onlyNewFindings?: boolean | undefined;
   readonly base?: string | undefined;
@@ -43,14 +40,18 @@ type CommonFields = Pick<
   'ignored' | 'ignoredByAnnotation' | 'inOldVersion' | 'group' | 'source'
 >;
 
+/** Unlike in the other checkers, a warning means that the project is almost certainly broken. */
+export const failsRun = (
+  { severity, unrequested }: { readonly severity: Severity; readonly unrequested?: true },
+  { failOnWarning = unrequested !== true, failOnNote }: FailOptions,
+): boolean => causesFailure(severity, { failOnWarning, failOnNote });
+
 export function judge(problems: readonly RuleProblem[], options: VerdictOptions): TryVerdict {
   const sharedGroups = findSharedGroups(distinct(problems));
   const { standing, downgraded } = separateDowngraded(problems, options);
   const findings = standing.map((problem) => toFinding(problem, sharedGroups, options));
   const notes = downgraded.map((problem) => toNote(problem, sharedGroups, options));
-  const hasFailingFinding = findings.some(
-    ({ severity, ignored }) => !ignored && causesFailure(severity, options),
-  );
+  const hasFailingFinding = findings.some((it) => !it.ignored && failsRun(it, options));
   const hasFailingNote = causesFailure('note', options) && notes.some(({ ignored }) => !ignored);
 
   const candidates = [...standing, ...downgraded];
@@ -67,7 +68,7 @@ type DowngradedProblem = RuleProblem & Downgrade;
 /** Merges equal problems, and applies to each the assumptions of its rule. */
 export function separateDowngraded(
   problems: readonly RuleProblem[],
-  { switches, notRendered = [] }: Pick<VerdictOptions, 'switches' | 'notRendered'>,
+  { notRendered = [] }: Pick<VerdictOptions, 'notRendered'> = {},
 ): { standing: RuleProblem[]; downgraded: DowngradedProblem[] } {
   const standing: RuleProblem[] = [];
   const downgraded: DowngradedProblem[] = [];
@@ -75,7 +76,6 @@ export function separateDowngraded(
     const assumptions = [
       ...(problem.isCertain === true ? [] : (problem.rule.assumptions ?? [])),
       unknownValueIsValid,
-      ...(switches.appliesAllRules ? [] : [ruleNeedsPhases]),
     ];
     const downgrade = findDowngrade(problem, assumptions, { problems, notRendered });
     if (downgrade === undefined) standing.push(problem);
@@ -94,10 +94,11 @@ function toFinding(
     // Safe because `RuleName` is generated from the rules.
     rule: rule.name as RuleName,
     severity,
-    ...(options.switches.reportsPhases && { phase }),
+    phase,
     object,
     target,
     message: `${message}${advice}`,
+    ...(severity === 'warning' && problem.isUnrequested === true && { unrequested: true }),
     ...commonFieldsOf(problem, sharedGroups, options),
   };
 }
@@ -108,13 +109,11 @@ function toNote(
   options: VerdictOptions,
 ): TryNote {
   const { assumption, reason, object, message } = problem;
-  // An assumption says that there is no mistake, so advice would contradict it. The exception is
-  // `rule-needs-phases`, whose notes are likely mistakes: a run with phases warns about them.
-  const advice = assumption === ruleNeedsPhases.name ? (problem.advice ?? '') : '';
   return {
     assumption,
     object,
-    message: `${message}${advice}; assuming that ${reason}`,
+    // An assumption says that there is no mistake, so advice would contradict it.
+    message: `${message}; assuming that ${reason}`,
     // A note that cannot fail the run need not be accepted, unless the report is only about a change.
     ...commonFieldsOf(
       causesFailure('note', options) || options.base !== undefined

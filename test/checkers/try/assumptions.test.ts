@@ -5,6 +5,7 @@ import { objectRunContext } from '../../../checkers/try/phases/check-installed.j
 import { ignorableNames } from '../../../checkers/try/rules/all-rules.js';
 import { applyRules, checkObjects } from '../../../checkers/try/rules/apply-rules.js';
 import { isPinnedToOneNode } from '../../../checkers/try/rules/later-phases/rollout-stuck.js';
+import { objectAlreadyExists } from '../../../checkers/try/rules/shared/absence-assumptions.js';
 import { parseIgnorePattern } from '../../../checkers/try/rules/shared/ignore-pattern.js';
 import { findRejectedWrites } from '../../../checkers/try/snapshot/rejected-writes.js';
 import { judge } from '../../../checkers/try/trial/verdict.js';
@@ -19,9 +20,11 @@ import {
 } from '../../support/objects/workloads.js';
 import { snapshotOf } from './fake-snapshot.js';
 import {
+  account,
   accountWith,
   app,
   binding,
+  configMap,
   crd,
   ingress,
   networkPolicy,
@@ -149,11 +152,24 @@ async function problemsOf(input) {
 
 const verdictOf = async (input, options = {}) =>
   judge(await problemsOf(input), {
-    switches: { reportsPhases: true, appliesAllRules: true },
     patterns: [],
     aliasesOf: () => [],
     ...options,
   });
+
+/** Leaves out the last resort for a missing object, so that a test shows what the others excuse. */
+const verdictInEmptyCluster = (input) =>
+  problemsOf(input).then((problems) =>
+    verdictOf(() =>
+      problems.map(({ rule, ...problem }) => ({
+        ...problem,
+        rule: {
+          ...rule,
+          assumptions: rule.assumptions?.filter((it) => it !== objectAlreadyExists),
+        },
+      })),
+    ),
+  );
 
 const listens = (port) => ({ ports: [{ name: 'http', containerPort: port }] });
 const sharing = (targetPort, container) => {
@@ -308,11 +324,14 @@ const testedElsewhere = [
   'values-are-not-reused',
   'operator-adds-no-finalizer',
   'same-without-field',
-  'rule-needs-phases',
   'namespace-is-exclusive',
   'one-release-per-cluster',
   'crds-applied-separately',
   'other-overlay-uses-image',
+  'applied-server-side',
+  'cluster-has-spare-node',
+  'kubelets-allow-sysctl',
+  'subdirectory-is-separate',
 ];
 
 const unmounted = (annotations) => {
@@ -325,7 +344,50 @@ const upgradeHook = (kind, name = 'db') => ({
   by: { userAgent: 'Helm' },
 });
 
+const usesConfig = (name) => ({ envFrom: [{ configMapRef: { name } }] });
+const needsDb = (...others) => [app('web', usesSecret('db')), ...others];
+const workflowAccount = { kind: 'ServiceAccount', name: 'workflow' };
+const emptyRole = object('rbac.authorization.k8s.io/v1', 'Role')('a');
+const labeled = { labels: { dashboard: 'true' } };
+
 const cases = [
+  ...[
+    // Each pair has a project that expects an existing Secret, and a similar one with a mistake.
+    [needsDb(secret('cache')), needsDb(secret('bd'))],
+    [needsDb(secret('db-2')).concat(app('api', usesSecret('db-2'))), needsDb(secret('db-2'))],
+    [needsDb(), needsDb(secret('shop-db'), app('api', usesSecret('shop-db')))],
+    [needsDb(), needsDb(secret('db-7k2m9f4hc8'), app('api', usesSecret('db-7k2m9f4hc8')))],
+    [needsDb(inSystem(secret('other'))), needsDb(inSystem(secret('db')))],
+    [needsDb(configMap('db'), app('api', usesConfig('db'))), needsDb(configMap('db'))],
+    [needsDb(gone(secret('other'))), needsDb(gone(secret('db')))],
+    [needsDb(gone(certificate)), [app('web', usesSecret('web-tls')), gone(certificate)]],
+  ].map((pair) => ['object-already-exists', 'missing-secret', ...pair]),
+  ...[
+    [configMap('settings', {}, labeled), configMap('settings')],
+    [configMap('other', {}, labeled), configMap('comfig', {}, labeled)],
+  ].map((pair) => [
+    'object-already-exists',
+    'missing-configmap',
+    ...pair.map((it) => [it, app('web', usesConfig('config'))]),
+  ]),
+  [
+    'object-already-exists',
+    'missing-service',
+    [toWeb({ number: 80 })],
+    [toWeb({ number: 80 }), app('web')],
+  ],
+  [
+    'object-already-exists',
+    'missing-service-account',
+    [app('web'), binding('a', 'Role', 'a', workflowAccount), emptyRole],
+    [account('web'), binding('a', 'Role', 'a', workflowAccount), emptyRole],
+  ],
+  [
+    'server-warning-is-harmless',
+    'server-warning',
+    warned('spec.SessionAffinity is ignored for headless services'),
+    warned('unknown field "spec.prots"'),
+  ],
   [
     'tool-uses-volume',
     'claim-not-mounted',
@@ -657,7 +719,8 @@ describe('the assumptions of try', () => {
     '%s excuses a true case of %s, but no mistake',
     async (name, rule, right, wrong) => {
       expect(await verdictOf(right)).toMatchObject({ findings: [], notes: [{ assumption: name }] });
-      expect(await verdictOf(wrong)).toMatchObject({ findings: [{ rule }], notes: [] });
+      const judgeMistake = name === objectAlreadyExists.name ? verdictOf : verdictInEmptyCluster;
+      expect(await judgeMistake(wrong)).toMatchObject({ findings: [{ rule }], notes: [] });
     },
   );
 
@@ -677,7 +740,7 @@ describe('the assumptions of try', () => {
   ])('follow a binding of the %s %s only to its own Pods', async (kind, name, rules) => {
     const objects = generator('admission');
     objects.find((it) => it.kind === 'RoleBinding').subjects = [{ kind, name }];
-    expect((await verdictOf(objects)).findings.map(({ rule }) => rule)).toEqual(rules);
+    expect((await verdictInEmptyCluster(objects)).findings.map(({ rule }) => rule)).toEqual(rules);
   });
 
   it('take no ServiceMonitor of another namespace as a sign that a port is used', async () => {
@@ -749,7 +812,7 @@ describe('the checks that have no assumption', () => {
 
 describe('judge', () => {
   const note = [certificate, app('web', usesSecret('web-tls'))];
-  const warning = [app('web', usesSecret('db'))];
+  const warning = needsDb(secret('shop-db'));
 
   it.each([
     [note, {}, [], true],
@@ -758,7 +821,8 @@ describe('judge', () => {
     [note, { failOnNote: true }, ['controller-creates-object'], true],
     [note, { failOnNote: true }, ['missing-secret:Secret/web-tls'], true],
     [note, { failOnNote: true }, ['controller-creates-object:Secret/other'], false],
-    [warning, {}, [], true],
+    [warning, {}, [], false],
+    [warning, { failOnWarning: false }, [], true],
     [warning, { failOnWarning: true }, [], false],
     [warning, { failOnNote: true }, [], false],
     [warning, { failOnNote: true }, ['controller-creates-object'], false],

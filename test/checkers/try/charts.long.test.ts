@@ -77,7 +77,7 @@ describe('the second installation of a chart', () => {
       expect.stringContaining(`missing-secret Deployment/alt-shop: ${prefix}secret "alt-db" not`),
     ]);
     expect(findings[0].source.file).toMatch(/release-name\/templates\/all.yaml$/);
-    expect(code).toBe(0);
+    expect(code).toBe(1);
   });
 
   it('changes only what the user has not given', async () => {
@@ -111,15 +111,14 @@ describe('the second installation of a chart', () => {
     const summary = findings.map((it) => [it.rule, it.object.name, it.message.startsWith(prefix)]);
     expect(summary.sort()).toEqual([
       ['missing-class', 'class', true],
-      ['missing-secret', 'shop-both', false],
       ['missing-service', 'by-name', true],
       ['missing-service', 'by-namespace', true],
       ['missing-service-account', 'account', true],
       ['selector-matches-nothing', 'selector', true],
     ]);
     expect({ code, notes }).toMatchObject({
-      code: 0,
-      notes: [{ assumption: 'one-release-per-cluster' }],
+      code: 1,
+      notes: [{ assumption: 'object-already-exists' }, { assumption: 'one-release-per-cluster' }],
     });
   });
 
@@ -159,7 +158,7 @@ describe('the second installation of a chart', () => {
     workload.spec.template.metadata.labels.release = '{{ .Release.Name }}';
     workload.spec.selector.matchLabels.release = 'shop';
     expect(await runTry(chart(workload), '--phases=install')).toMatchObject({
-      code: 0,
+      code: 1,
       lines: [expect.stringMatching(/^second-installation-fails: installed as "alt".*selector/s)],
     });
   });

@@ -58,7 +58,8 @@ describe('the checks of frontdesk try', () => {
         app('keys', { env: [key('password'), key('pasword'), key('extra', true)] }),
         app('optional', { envFrom: [{ configMapRef: { name: 'absent', optional: true } }] }),
         app('elsewhere', usesSecret('remote')),
-        app('kind', usesSecret('conf')),
+        configMap('flags'),
+        app('kind', usesSecret('flags')),
         app('paths', mounts('etc', 'etc/b.conf', './etc/', 'a.conf'), {
           volumes: [{ name: 'v', configMap: { name: 'conf', items } }],
         }),
@@ -74,8 +75,7 @@ describe('the checks of frontdesk try', () => {
           { securityContext: { sysctls: [{ name: 'net.ipv4.tcp_syncookies', value: '1' }] } },
         ),
         nightly('refs', mounts(''), {
-          priorityClassName: 'high',
-          volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }],
+          volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'sttaic' } }],
         }),
         nightly('image', { image: 'Shop:1', command: ['echo hello'] }),
         claim('unbound', { storageClassName: '', volumeName: 'statc' }),
@@ -83,7 +83,7 @@ describe('the checks of frontdesk try', () => {
           spec: { policyName: 'absent', validationActions: ['Deny'] },
         }),
         nightly('settings', { envFrom: [{ configMapRef: { name: 'cnof' } }] }),
-        account('puller', { imagePullSecrets: [{ name: 'registry' }] }),
+        account('puller', { imagePullSecrets: [{ name: 'remote' }] }),
         volume('static', '1Gi', { storageClassName: 'manual' }),
         claim('static', { storageClassName: 'manual' }),
         statefulSet('set', {
@@ -95,17 +95,16 @@ describe('the checks of frontdesk try', () => {
     ).toEqual([
       'missing-key Deployment/keys: secret "db" has no key "pasword" (environment of container app); did you mean "password"?',
       'missing-secret Deployment/elsewhere: secret "remote" not found (environment of container app); it is in namespace kube-public',
-      'missing-secret Deployment/kind: secret "conf" not found (environment of container app); there is a ConfigMap of that name',
+      'missing-secret Deployment/kind: secret "flags" not found (environment of container app); there is a ConfigMap of that name',
       'missing-key Deployment/paths: volume v has no key "a.conf" (subPath in container app), so an empty directory is mounted at /3; it has etc/b.conf',
       'missing-port Deployment/probe: container app has no port named "htpp" (livenessProbe); did you mean "http"?',
-      'missing-claim CronJob/refs: persistentvolumeclaim "data" not found (volume v)',
-      expect.stringContaining('missing-class CronJob/refs: priorityclass "high" not found'),
+      'missing-claim CronJob/refs: persistentvolumeclaim "sttaic" not found (volume v); did you mean "static"?',
       'container-cannot-start CronJob/image: container app: "Shop:1" is not a valid image reference',
       'container-cannot-start CronJob/image: container app: "echo hello" is not a program; make each argument an item of the list',
       'missing-volume PersistentVolumeClaim/unbound: persistentvolume "statc" not found (volumeName); did you mean "static"?',
       'missing-policy ValidatingAdmissionPolicyBinding/b: validatingadmissionpolicy "absent" not found (policyName)',
       'missing-configmap CronJob/settings: configmap "cnof" not found (environment of container app); did you mean "conf"?',
-      'missing-secret ServiceAccount/puller: secret "registry" not found (imagePullSecrets)',
+      'missing-secret ServiceAccount/puller: secret "remote" not found (imagePullSecrets); it is in namespace kube-public',
       expect.stringMatching(/^missing-class StatefulSet\/set: .*did you mean "standard"\?$/),
       'missing-service StatefulSet/set: service "headless" not found (serviceName)',
       expect.stringContaining('claim-not-mounted StatefulSet/set: '),
@@ -135,7 +134,7 @@ describe('the checks of frontdesk try', () => {
         ingress('number', { spec: backend({ number: 8080 }) }),
         ingress('name', { spec: backend({ name: 'http' }) }),
         ingress('alb', { spec: backend({ name: 'use-annotation' }) }),
-        ingress('tls', { spec: { ...tls, tls: [{ secretName: 'cert' }, {}] } }),
+        ingress('tls', { spec: { ...tls, tls: [{ secretName: 'tsl' }, {}] } }),
         ingress(
           'managed',
           { spec: tls },
@@ -190,9 +189,8 @@ describe('the checks of frontdesk try', () => {
     ).toEqual([
       'missing-port Ingress/number: service "web" has no port 8080 (defaultBackend); it has 80',
       'missing-port Ingress/name: service "web" has no port "http" (defaultBackend); it has public',
-      'missing-secret Ingress/tls: secret "cert" not found (tls)',
+      'missing-secret Ingress/tls: secret "tsl" not found (tls); did you mean "tls"?',
       'missing-role RoleBinding/kind: role "view" not found (roleRef); there is a ClusterRole of that name',
-      'missing-service-account RoleBinding/kind: serviceaccount "default" not found in namespace prod (subjects); that namespace does not exist',
       'missing-scale-target HorizontalPodAutoscaler/sized: Deployment "sized" has no container "main" (metrics); it has app',
       'missing-scale-target HorizontalPodAutoscaler/kind: no scalable StatefulSet "web" (scaleTargetRef); did you mean kind Deployment with apiVersion apps/v1?',
       'missing-service Service/alias: service "wbe" not found (externalName); did you mean "web"?',
@@ -244,7 +242,6 @@ describe('the checks of frontdesk try', () => {
       'selector-matches-nothing Service/web: selector app=web matches no Pod; it matches Pods in namespace default',
       'selector-matches-nothing PodDisruptionBudget/wbe: selector app=wbe matches no Pod; Deployment web has app=web',
       'selector-matches-nothing NetworkPolicy/peers: peer selector app=wbe matches no Pod; Deployment web has app=web',
-      'no-matching-node DaemonSet/pool: nodeSelector pool=gpu matches no Node; node-1 has no label pool',
     ]);
   });
 
@@ -276,7 +273,6 @@ describe('the checks of frontdesk try', () => {
       ),
     ).toEqual([
       'missing-secret Deployment/typo: secret "serving-crt" not found (environment of container app); did you mean "serving-cert"?',
-      'missing-secret Deployment/unknown: secret "token" not found (environment of container app); Job certgen may create it at run time',
     ]);
   });
 
@@ -313,9 +309,7 @@ describe('the checks of frontdesk try', () => {
         service('manager', { selector: { 'control-plane': 'manager' } }),
       ),
     ).toEqual([
-      expect.stringMatching(/^missing-secret Deployment\/web: secret "web-db" not found/),
       expect.stringMatching(/^selector-matches-nothing Service\/backend: .* api has app=api$/),
-      'missing-secret Deployment/mounts: secret "serving" not found (volume v); Deployment prepared may create it at run time',
       expect.stringMatching(/^missing-secret Deployment\/typo: .*did you mean "admission"\?$/),
       expect.stringMatching(/^selector-matches-nothing Service\/manager: /),
     ]);
@@ -581,14 +575,19 @@ describe('the checks of frontdesk try', () => {
       '--pod-behavior-file',
       join(directory, 'rules.txt'),
     );
+    expect(report.notes).toMatchObject([
+      { assumption: 'applied-server-side', message: expect.stringContaining('--server-side') },
+      {
+        assumption: 'subdirectory-is-separate',
+        message: expect.stringMatching(/extra were not read; add -R/),
+      },
+    ]);
     expect(report.lines).toEqual([
-      expect.stringMatching(/^too-large-for-apply CustomResourceDefinition\/larges.*--server-side/),
-      expect.stringMatching(/^skipped-directory: the manifests in .*extra were not read; add -R/),
       'unused-behavior-rule: behavior rule 2 (image "ngnix") matched no Pod; did you mean "nginx"?',
       'unused-behavior-rule: behavior rule 3 (namespace "My_Shop") matched no Pod, because "My_Shop" is not a valid namespace name',
       'unused-behavior-rule: behavior rule 4 matched no container named "ap"; there are app',
     ]);
-    expect(report.code).toBe(0);
+    expect(report.code).toBe(1);
   });
 
   it('fail if all workloads are in a subdirectory that was not read', async () => {

@@ -234,7 +234,7 @@ describe('try with Flux', () => {
       });
       const report = await runTry('cluster');
       expect(report).toMatchObject({
-        code: 0,
+        code: 1,
         errors: [],
         workloads: [{ namespace: 'prod', name: 'web', status: '2/2 ready' }],
         findings: [{ object: { name: 'api' }, source: { file: 'apps/web/web.yaml' } }],
@@ -295,14 +295,12 @@ describe('try with Flux', () => {
         ],
       });
       const { code, lines, notes } = await install('cluster.yaml');
-      expect(lines).toEqual([
-        expect.stringContaining('missing-secret Deployment/b'),
-        expect.stringContaining('missing-secret Deployment/c'),
-      ]);
-      expect(notes).toContainEqual(
-        expect.objectContaining({ assumption: 'unrendered-source-provides' }),
-      );
-      expect(code).toBe(0);
+      expect(lines).toEqual([expect.stringContaining('missing-secret Deployment/b')]);
+      const assumptionsOf = (name) =>
+        new Set(notes.filter(({ object }) => object?.name === name).map((it) => it.assumption));
+      expect(assumptionsOf('a')).toEqual(new Set(['unrendered-source-provides']));
+      expect(assumptionsOf('c')).toEqual(new Set(['object-already-exists']));
+      expect(code).toBe(1);
     },
     timeoutMs,
   );
@@ -404,7 +402,7 @@ describe('try with Flux', () => {
         ],
       });
       const { code, errors, lines, notes } = await install('cluster.yaml');
-      expect({ code, errors }).toEqual({ code: 0, errors: [] });
+      expect({ code, errors }).toEqual({ code: 1, errors: [] });
       expect(lines).toEqual([
         expect.stringMatching(/^missing-class Deployment\/busines: .*did you mean "business"/),
       ]);

@@ -25,7 +25,7 @@ const namesOf = ({ objects }) => objects.map(({ name }) => name);
 
 /** Resolves to the errors and the findings of the change. */
 async function judge(project: string): Promise<string[]> {
-  const args = ['--base=main', '--phases=upgrade', '--chart-cache=../cache', '--fail-on-warning'];
+  const args = ['--base=main', '--phases=upgrade', '--chart-cache=../cache'];
   const { ok, errors, findings, lines } = await runTry(project, ...args);
   const failures = [...errors, ...lines.filter((_, index) => !findings[index].ignored)];
   expect(ok).toBe(failures.length === 0);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
 import { job } from '../../support/objects/workloads.js';
-import { app, object, usesSecret } from './objects.js';
+import { app, object, secret, usesSecret } from './objects.js';
 import { runTry, write } from './run-try.js';
 
 const ignoring = (patterns: string, manifest) => ({
@@ -16,8 +16,9 @@ describe('the annotation frontdesk.test/ignore', () => {
       ignoring('drain-blocked, missing-secret', app('a', usesSecret('db'))),
       ignoring('missing-secret:Secret/other', app('b', usesSecret('db'))),
       app('c', usesSecret('db')),
+      secret('shop-db'),
     );
-    const { code, stdout } = await runCli(['try', '-f', file, '--fail-on-warning']);
+    const { code, stdout } = await runCli(['try', '-f', file]);
     expect(stdout).toMatch(
       /^Ignored by an annotation:\n {2}Deployment default\/a: secret "db" not found .*\[missing-secret\]\n {4}at .*app\.yaml:1\n\n/m,
     );
@@ -32,22 +33,24 @@ describe('the annotation frontdesk.test/ignore', () => {
     );
     expect(await runTry('-f', file, '--simulation-strict', '--fail-on-note')).toMatchObject({
       code: 0,
-      findings: [{ rule: 'missing-secret', ignored: true, ignoredByAnnotation: true }],
-      notes: [{ assumption: 'crd-is-installed', ignoredByAnnotation: true }],
+      notes: [
+        { assumption: 'crd-is-installed', ignoredByAnnotation: true },
+        { assumption: 'object-already-exists', ignoredByAnnotation: true },
+      ],
     });
   });
 
   it('is also read from the Pod template', async () => {
     const web = app('a', usesSecret('db'));
     web.spec.template = ignoring('missing-secret', web.spec.template);
-    expect(await runTry('-f', write(web), '--fail-on-note')).toMatchObject({
+    expect(await runTry('-f', write(web, secret('shop-db')), '--fail-on-note')).toMatchObject({
       code: 0,
       findings: [{ rule: 'missing-secret', ignored: true }],
     });
   });
 
   it('gives a warning for a misspelled rule, which accepts nothing', async () => {
-    const file = write(ignoring('missing-secrte', app('a', usesSecret('db'))));
+    const file = write(ignoring('missing-secrte', app('a', usesSecret('db'))), secret('shop-db'));
     expect((await runTry('-f', file)).findings).toMatchObject([
       { rule: 'missing-secret', ignored: false },
       { rule: 'invalid-ignore', message: expect.stringMatching(/did you mean "?missing-secret/) },

@@ -45,7 +45,7 @@ describe('frontdesk try -- helm', () => {
     ],
   ])('warns about the chart %s', async (chart, finding) => {
     const report = await runScript(install, fixture(`charts/${chart}`));
-    expect(report).toMatchObject({ code: 0, lines: startingWith(finding) });
+    expect(report).toMatchObject({ code: 1, lines: startingWith(finding) });
   });
 
   it('explains that Helm waits for a status that no operator writes', async () => {
@@ -135,10 +135,10 @@ describe('frontdesk try -- kubectl', () => {
     ]);
   });
 
-  it('only warns if the command reads but creates nothing', async () => {
+  it('warns if the command reads but creates nothing', async () => {
     const report = await runScript('$KUBECTL get nodes', '');
     expect(report).toMatchObject({
-      code: 0,
+      code: 1,
       lines: startingWith('nothing-created: the command created no objects'),
     });
   });

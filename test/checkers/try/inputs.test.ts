@@ -32,72 +32,66 @@ describe('frontdesk try -f', () => {
         'missing-port Deployment/web: container app has no port named "health" (readinessProbe); it has http',
       ],
     ],
-    [
-      'pvc-unknown-class',
-      1,
-      [
-        unready('Unschedulable'),
-        'missing-class PersistentVolumeClaim/data: storageclass "fast-ssd" not found (storageClassName); the classes are standard',
-      ],
-    ],
     ['crd-name-clash', 1, ['crd-not-established CustomResourceDefinition/gadgets.example.com']],
-    ['unsafe-sysctl', 0, ['unsafe-sysctl Deployment/web: a kubelet rejects the Pod']],
     [
       'memory-millibytes',
       1,
       [
         unready('container app: '),
         'the memory limit 512m is too small to start a process; did you mean 512Mi?',
+        'fractional byte value',
       ],
     ],
     [
       'rwo-on-three-nodes',
-      0,
+      1,
       [
         'volume-multi-attach PersistentVolumeClaim/data: the claim is ReadWriteOnce, but Deployment web would use it on 3 Nodes',
       ],
     ],
     [
       'service-selector',
-      0,
+      1,
       [
         'selector-matches-nothing Service/web: selector app=wbe matches no Pod; Deployment web has app=web',
       ],
     ],
     [
       'ingress-missing-service',
-      0,
+      1,
       ['missing-service Ingress/web: service "wbe" not found (backend of /); did you mean "web"?'],
     ],
     [
       'hpa-missing-target',
-      0,
+      1,
       [
         'missing-scale-target HorizontalPodAutoscaler/web: no scalable Deployment "wbe" (scaleTargetRef); did you mean "web"?',
       ],
     ],
-    ['missing-pull-secret', 0, ['missing-secret Deployment/web: secret "regcred" not found']],
-    ['missing-secret', 0, ['missing-secret Deployment/web: secret "db" not found']],
-    ['subpath-typo', 0, ['missing-key Deployment/web: volume c has no key "ngnix.conf"']],
+    ['subpath-typo', 1, ['missing-key Deployment/web: volume c has no key "ngnix.conf"']],
     [
       'daemonset-no-node',
-      0,
+      1,
       [
         'no-matching-node DaemonSet/web: nodeSelector kubernetes.io/os=Linux matches no Node; node-1 has kubernetes.io/os=linux',
       ],
     ],
-    [
-      'cronjob-missing-sa',
-      0,
-      [
-        'missing-secret CronJob/backup: secret "s3"',
-        'missing-service-account CronJob/backup: serviceaccount "backup" not found',
-      ],
-    ],
-    ['duplicate-name', 0, ['duplicate-object Deployment/web: it is defined twice']],
+    ['duplicate-name', 1, ['duplicate-object Deployment/web: it is defined twice']],
   ])('%s.yaml exits with code %i', async (name, code, findings) => {
     const report = await runTry('-f', fixture(`inputs/${name}.yaml`));
     expect(report).toMatchObject({ code, errors: [], lines: startingWith(...findings) });
+  });
+
+  it.each([
+    ['pvc-unknown-class', ['cluster-provides']],
+    ['unsafe-sysctl', ['kubelets-allow-sysctl']],
+    ['missing-pull-secret', ['object-already-exists']],
+    ['missing-secret', ['object-already-exists']],
+    ['cronjob-missing-sa', ['object-already-exists', 'object-already-exists']],
+  ])("%s.yaml depends on the user's cluster, and passes with a note", async (name, assumptions) => {
+    const notes = assumptions.map((assumption) => ({ assumption }));
+    const report = await runTry('-f', fixture(`inputs/${name}.yaml`));
+    expect(report).toMatchObject({ code: 0, errors: [], lines: [], notes });
   });
 
   it('lets Pods wait for a ReadWriteOnce volume in strict mode', async () => {
@@ -118,12 +112,12 @@ describe('frontdesk try -f', () => {
     const args = ['-f', fixture('inputs/missing-secret.yaml'), '--simulation-strict'];
     expect(await runTry(...args)).toMatchObject({
       code: 1,
-      lines: startingWith(unready('container app: CreateContainerConfigError'), 'missing-secret'),
+      lines: startingWith(unready('container app: CreateContainerConfigError')),
     });
     expect(await runTry(...args, '--ignore', 'missing-secret:Secret/db')).toMatchObject({
       code: 0,
       workloads: [{ name: 'web', ready: true }],
-      findings: [{ rule: 'missing-secret', ignored: true }],
+      notes: [{ assumption: 'object-already-exists', ignored: true }],
     });
   });
 });

@@ -7,7 +7,7 @@ import { resolveOptions } from '../../../checkers/try/input/options.js';
 import { runTry as runEngine } from '../../../checkers/try/run.js';
 import { runCli } from '../../cli/in-process.js';
 import { service } from '../../support/objects/workloads.js';
-import { app, configMap, object, usesSecret } from './objects.js';
+import { app, configMap, object } from './objects.js';
 import { putProgramsOnPath } from './programs-on-path.js';
 import { chartFile, enterRepository } from './repository-files.js';
 import { runTry } from './run-try.js';
@@ -83,7 +83,12 @@ describe('the source of a finding', () => {
   it('is the base file of a kustomization, whose objects get no annotation', async () => {
     enterRepository({
       'base/kustomization.yaml': { resources: ['all.yaml'] },
-      'base/all.yaml': [filler, app('web', usesSecret('db')), lonely('api'), lonely('api-2')],
+      'base/all.yaml': [
+        filler,
+        app('web', { command: ['sh -c ls'] }),
+        lonely('api'),
+        lonely('api-2'),
+      ],
       'prod/kustomization.yaml': { resources: ['../base'], namePrefix: 'p-', namespace: 'default' },
     });
     let stored = '';

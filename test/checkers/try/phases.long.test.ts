@@ -117,11 +117,7 @@ describe('try PATH after installation', () => {
       { phases: ['restart'] },
       ['warning restart rollout-stuck Deployment/wiki'],
     ],
-    [
-      'rollout-deadlock/chart',
-      { ...upgrade, upgradeSet: 'tag=2' },
-      ['warning upgrade rollout-stuck Deployment/web'],
-    ],
+    ['rollout-deadlock/chart', { ...upgrade, upgradeSet: 'tag=2' }, ['cluster-has-spare-node']],
     [
       'delete-hook-order/chart',
       { phases: ['uninstall'] },
@@ -263,11 +259,13 @@ describe('frontdesk try PATH', () => {
   it('reads values from a pipe once', async () => {
     const pipe = join(writeFiles({}), 'values');
     execFileSync('mkfifo', [pipe]);
-    const [{ lines }] = await Promise.all([
+    const [{ notes }] = await Promise.all([
       runTry(input('values-from-pipe/chart'), '--values', pipe, '--phases=install'),
       writeFile(pipe, await readFile(input('values-from-pipe/values.yaml'))),
     ]);
-    expect(lines).toEqual([expect.stringContaining('missing-secret Pod/p: secret "typo"')]);
+    expect(notes.map(({ message }) => message)).toContainEqual(
+      expect.stringContaining('secret "typo"'),
+    );
   });
 
   it("names the field of a claim that a chart's upgrade would clear", async () => {
@@ -391,32 +389,26 @@ describe('frontdesk try with commands', () => {
     ]);
   });
 
-  it("reports the server's warning once, as a note unless there are phases", async () => {
+  it("reports the server's warning once", async () => {
     const flags = isHelm4 ? '--server-side=false' : '--disable-openapi-validation';
     const command = [
       '--',
       'sh',
       '-c',
-      `HELM_DRIVER= helm install r ${input('misplaced-field/chart')} ${flags} >/dev/null 2>&1`,
+      `helm install r ${input('misplaced-field/chart')} ${flags} >/dev/null 2>&1`,
     ];
-    expect((await runTry('--phases', 'install', ...command)).lines).toEqual([
+    expect((await runTry(...command)).lines).toEqual([
       expect.stringMatching(
         /^server-warning Deployment\/web: .*unknown field .*initialDelaySeconds/,
       ),
     ]);
-    expect(await runTry('--fail-on-warning', ...command)).toMatchObject({
-      code: 0,
-      notes: [{ assumption: 'rule-needs-phases' }],
-    });
   });
 
-  it.each([
-    ['-f', [input('unknown-kind')]],
-    ['--', ['sh', '-c', `kubectl apply -f ${input('unknown-kind')} >/dev/null`]],
-  ])('fails on an unknown kind with %s, unless --ignore accepts it', async (flag, args) => {
-    const failed = await runTry(flag, ...args);
+  it('fails on an unknown kind, unless --ignore accepts it', async () => {
+    const command = ['--', 'sh', '-c', `kubectl apply -f ${input('unknown-kind')} >/dev/null`];
+    const failed = await runTry(...command);
     expect(failed.findings[0]).toMatchObject({ rule: 'unknown-kind', severity: 'error' });
-    const accepted = await runTry('--ignore', 'unknown-kind', flag, ...args);
+    const accepted = await runTry('--ignore', 'unknown-kind', ...command);
     expect([failed.code, accepted.code, accepted.lines]).toEqual([1, 0, []]);
   });
 });

@@ -8,6 +8,7 @@ import { pod } from '../../support/servers/reconcile.js';
 import { until } from '../../support/until.js';
 import { deployment, podTemplate, service } from '../../support/objects/workloads.js';
 import { input, runCli } from '../../cli/in-process.js';
+import { configMap, secret } from './objects.js';
 import { fixture, runTry } from './run-try.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-try-'));
@@ -32,12 +33,12 @@ describe('frontdesk try', () => {
     const { code, stdout } = await runCli(args);
     expect(stdout).toMatch(/^Created 4 objects:\n {2}CustomResourceDefinition {2}widgets/);
     expect(stdout).toContain('  ok    Deployment shop/web  2/2 ready\n');
-    expect(stdout).toContain('warning: secret "db" not found');
+    expect(stdout).toContain('note: Pod shop/shell: secret "db" not found');
     expect(stdout).toContain('Passed: 2 workloads ready. No container ran');
     expect(code).toBe(0);
   });
 
-  it('explains each workload that is not ready, and each rejected manifest', async () => {
+  it('explains each workload that is not ready', async () => {
     const file = write(
       withTemplate('crash', { behavior: 'crash-loop' }),
       withTemplate('huge', container({ resources: { requests: { cpu: '100' } } })),
@@ -52,7 +53,6 @@ describe('frontdesk try', () => {
           template: podTemplate('migrate', { behavior: 'fail', restartPolicy: 'Never' }),
         },
       },
-      { ...pod('typo'), specc: {} },
     );
     const { code, stdout } = await runCli(['try', '-f', file, '-o', 'json']);
     const { ok, workloads, errors } = JSON.parse(stdout);
@@ -68,15 +68,15 @@ describe('frontdesk try', () => {
         'container app: exit code 1 (Error)',
       ],
     ]);
-    expect(errors).toEqual([expect.stringMatching(/document 6.*unknown field "specc"/)]);
+    expect(errors).toEqual([]);
     expect({ ok, code }).toEqual({ ok: false, code: 1 });
   });
 
   const secretUser = (name) => pod(name, container({ envFrom: [{ secretRef: { name: 'db' } }] }));
 
   it('fails on the warnings that --ignore does not accept, and says so in JUnit', async () => {
-    const file = write(secretUser('a'), secretUser('b'));
-    const args = ['try', '-f', file, '--fail-on-warning', '--ignore', 'missing-secret:pod/a'];
+    const file = write(secretUser('a'), secretUser('b'), secret('shop-db'));
+    const args = ['try', '-f', file, '--ignore', 'missing-secret:pod/a'];
     const { code, stdout } = await runCli([...args, '-o', 'junit']);
     expect(stdout).toContain('<testsuites name="frontdesk try" tests="5" failures="1" errors="0"');
     expect(stdout).toMatch(/name="Pod default\/b: missing-secret".*\n *<failure message="secret /);
@@ -84,18 +84,23 @@ describe('frontdesk try', () => {
   });
 
   it('lists accepted findings in JSON, and mentions a pattern that matches none', async () => {
-    const file = write(secretUser('a'), withTemplate('crash', { behavior: 'crash-loop' }));
+    const file = write(
+      secretUser('a'),
+      withTemplate('crash', { behavior: 'crash-loop' }),
+      secret('shop-db'),
+    );
     const patterns = 'missing-secret:Secret/default/d*,workload-not-ready,missing-role';
-    const args = ['try', '-f', file, '--fail-on-warning', '--ignore', patterns, '-o', 'json'];
+    const args = ['try', '-f', file, '--ignore', patterns, '-o', 'json'];
     const { code, stdout, stderr } = await runCli(args);
     expect(JSON.parse(stdout).findings).toEqual([
       expect.objectContaining({ rule: 'workload-not-ready', severity: 'error', ignored: true }),
       {
         rule: 'missing-secret',
         severity: 'warning',
+        phase: 'install',
         object: { apiVersion: 'v1', kind: 'Pod', namespace: 'default', name: 'a' },
         target: { kind: 'Secret', namespace: 'default', name: 'db' },
-        message: 'secret "db" not found (environment of container app)',
+        message: 'secret "db" not found (environment of container app); did you mean "shop-db"?',
         ignored: true,
         source: { file: expect.stringMatching(/\/app\.yaml$/), line: 1 },
       },
@@ -111,6 +116,8 @@ describe('frontdesk try', () => {
       configured,
       secretUser('a'),
       secretUser('b'),
+      secret('shop-db'),
+      configMap('shop-conf'),
     );
     const patterns =
       'workload-not-ready:deploy/crash,missing-configmap:cm/conf,missing-secret:pods/a,missing-secret:deploy/b';
@@ -131,12 +138,11 @@ describe('frontdesk try', () => {
   it('keeps its warnings beside an unrelated custom resource', async () => {
     const { stdout } = await runCli(['try', ...excuses('app', 'cr-PodMonitoring'), '-o', 'json']);
     const { findings, notes, coverage } = JSON.parse(stdout);
-    expect(findings.map(({ target }) => target.name)).toEqual([
-      'shop-db',
-      'shop-settings',
-      'shop-frontend',
+    expect(findings.map(({ target }) => target.name)).toEqual(['shop-frontend']);
+    expect(notes.map(({ assumption }) => assumption)).toEqual([
+      'object-already-exists',
+      'object-already-exists',
     ]);
-    expect(notes).toEqual([]);
     expect(coverage.notChecked).toContain('what operators do with PodMonitoring');
   });
 
@@ -161,7 +167,7 @@ describe('frontdesk try', () => {
       '-o',
       'junit',
     ]);
-    const cases = stdout.match(/<testcase classname="findings" name="[^"]*"/g);
+    const cases = stdout.match(/<testcase classname="(findings|notes)" name="[^"]*"/g);
     expect([cases.length, new Set(cases).size]).toEqual([4, 4]);
   });
 
@@ -238,9 +244,8 @@ describe('frontdesk try', () => {
     );
     const inProcess = await runTry('-f', file);
     const overHttp = await runTry('-f', file, '--report', join(directory, 'report.html'));
-    expect(inProcess.errors).toHaveLength(3);
-    expect(inProcess.stderr).toMatch(/^Warning: spec.nodeSelector/);
-    expect(inProcess.notes).toMatchObject([{ message: expect.stringContaining('server warned') }]);
+    expect(inProcess.errors).toHaveLength(2);
+    expect(inProcess.notes).toMatchObject([{ assumption: 'cluster-provides' }]);
     expect(overHttp).toEqual({ ...inProcess, stderr: expect.stringContaining(inProcess.stderr) });
   });
 
@@ -248,7 +253,7 @@ describe('frontdesk try', () => {
     const template = container({ envFrom: [{ configMapRef: { name: 'settings' } }] });
     const { stdout } = await runCli([
       'try',
-      write(withTemplate('web', template)),
+      write(withTemplate('web', template), configMap('setings')),
       '--phases=drain',
     ]);
     expect(stdout).toContain('  warn  Deployment default/web  1/1 ready, with 1 warning\n');
@@ -270,7 +275,7 @@ describe('tryInstall', () => {
       service(`s${at}`, { selector: undefined }),
     );
     const filename = [write(...services, service('web'))];
-    const report = await tryInstall({ filename, failOnWarning: true });
+    const report = await tryInstall({ filename });
     expect(report).toMatchObject({
       ok: false,
       errors: [],

@@ -10,7 +10,17 @@ import {
   service,
   statefulSet,
 } from '../../support/objects/workloads.js';
-import { app, binding, crd, nightly, object, secret, template, usesSecret } from './objects.js';
+import {
+  app,
+  binding,
+  configMap,
+  crd,
+  nightly,
+  object,
+  secret,
+  template,
+  usesSecret,
+} from './objects.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';
 
 const input = (name) => fixture(`inputs/${name}`);
@@ -112,12 +122,45 @@ describe('try PATH', () => {
   });
 
   it('labels a warning "in upgrade" only if the old version did not have it', async () => {
-    const old = app('web', usesSecret('db'));
-    const { findings } = await runTry(...upgrade([old], [old, app('api', usesSecret('token'))]));
+    const old = [app('web', usesSecret('db')), secret('shop-db'), secret('shop-token')];
+    const { findings } = await runTry(...upgrade(old, [...old, app('api', usesSecret('token'))]));
     expect(findings.map(({ phase, target }) => [phase, target.name])).toEqual([
       ['install', 'db'],
       ['upgrade', 'token'],
     ]);
+  });
+});
+
+describe('the verdict of try without flags', () => {
+  const needs = (name) => [
+    configMap('settings'),
+    app('web', { envFrom: [{ configMapRef: { name } }] }),
+  ];
+  const rules = [{ apiGroups: [''], resources: ['deployments'], verbs: ['get'] }];
+
+  it.each([
+    ['a misspelled ConfigMap', 1, needs('setings')],
+    ['a misspelled selector', 1, [app('web'), service('wbe')]],
+    [
+      'a Role that grants nothing',
+      1,
+      [object('rbac.authorization.k8s.io/v1', 'Role')('a', { rules })],
+    ],
+    ['an existing Secret', 0, [...needs('settings'), app('api', usesSecret('db'))]],
+  ])('for %s is the exit code %i, with -f and with a path', async (_, code, objects) => {
+    const file = write(...objects);
+    const withFlag = await runTry('-f', file);
+    expect(withFlag).toMatchObject({ code, errors: [] });
+    expect(await runTry(file, '--phases=install')).toEqual(withFlag);
+  });
+
+  it('counts in the last line the custom resources that no CRD has validated', async () => {
+    const widgets = ['a', 'b'].map((name) => object('example.com/v1', 'Widget')(name));
+    const { code, stdout } = await runCli(['try', '-f', write(app('web'), ...widgets)]);
+    expect(stdout).toMatch(
+      /\nPassed: .* 2 custom resources were not validated, for lack of a CRD.*\n$/,
+    );
+    expect(code).toBe(0);
   });
 });
 
@@ -141,6 +184,8 @@ describe('the text report of try', () => {
     const file = write(
       ...['a', 'b', 'c'].map((name) => app(name, usesSecret('db'))),
       app('d', usesSecret('token')),
+      secret('shop-db'),
+      secret('shop-token'),
       deployment('web', { strategy: { type: 'Recreate' } }),
       ...['web', 'web-2'].map((name) => service(name, { selector: { app: 'web' } })),
     );
@@ -150,7 +195,7 @@ describe('the text report of try', () => {
         /"db" .*2 more with this cause, in Deployment default\/b, Deployment default\/c\) \[missing-secret\]$/,
       ),
       expect.stringMatching(
-        /"token" not found \(environment of container app\) \[missing-secret\]$/,
+        /"token" not found \(environment of container app\); did you mean \S+ \[missing-secret\]$/,
       ),
       expect.stringMatching(
         /1 more with this cause, in Service default\/web-2\) \[outage-by-design\]$/,
@@ -214,13 +259,11 @@ describe("a Secret's value", () => {
     const stringData = { password: 'password', url: 'Xk29 fjq/81' };
     const labeled = object('v1', 'ConfigMap')('a', {}, { labels: { a: stringData.url } });
     const env = [{ name: 'A', valueFrom: { secretKeyRef: { name: 'other', key: 'password' } } }];
-    const file = write(
-      secret('db', { stringData, typo: 1 }),
-      labeled,
-      secret('other'),
-      app('web', { env }),
+    const { errors } = await runTry('-f', write(secret('db', { stringData, typo: 1 }), labeled));
+    const { lines } = await runTry(
+      '-f',
+      write(secret('db', { stringData }), secret('other'), app('web', { env })),
     );
-    const { errors, lines } = await runTry('-f', file);
     expect(errors).toEqual([
       expect.stringContaining('typo'),
       expect.stringContaining('"[Secret db/url]"'),

@@ -157,8 +157,8 @@ describe('the job summary of -o github', () => {
       'github',
     ]);
     expect(readFileSync('summary.md', 'utf8').split('\n\n').slice(0, 7)).toEqual([
-      'Before\n### frontdesk try passed',
-      '` Passed: 1 workload ready. No container ran: the Pods were simulated. `',
+      'Before\n### frontdesk try failed',
+      '` Failed in upgrade: 1 warning. No container ran: the Pods were simulated. `',
       '#### Warnings (1)',
       expect.stringContaining(
         '- **selector-matches-nothing** at ` new.yaml:1 `: ` Service default/a:',

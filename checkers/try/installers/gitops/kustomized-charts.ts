@@ -1,5 +1,6 @@
-// The steps for a kustomization that has `helmCharts` and is the project itself. It is built like the
-// source of an Argo CD Application, so a chart that is missing leaves out only its own objects.
+// The steps for a kustomization that is the project itself, and that has `helmCharts` or a remote base
+// which may not be fetched. It is built like the source of an Argo CD Application, so a missing part
+// leaves out only its own objects.
 import { realpathSync } from 'node:fs';
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
@@ -23,12 +24,16 @@ import { recordPulledCharts } from '../helm.js';
 import { renderedProject } from '../manifests.js';
 import type { Project, ProjectStep } from '../step.js';
 
-/** @throws UsageError if nothing of the kustomization can be built. */
-export async function loadKustomizedCharts(
+/**
+ * @param downloadAdvice Set if a flag would allow the remote bases to be fetched.
+ * @throws UsageError if nothing of the kustomization can be built.
+ */
+export async function loadPartialKustomization(
   project: string,
   files: readonly KustomizationFile[],
   settings: TrySettings,
   context: RenderContext,
+  downloadAdvice = '',
 ): Promise<Project> {
   const path = realpathSync.native(locationOf(project));
   const helm = {
@@ -38,10 +43,10 @@ export async function loadKustomizedCharts(
   const overlay = { path, entries: [path], fields: {}, helm, isProject: true };
   const rendering = await renderOverlay(overlay, context).catch((error: unknown) => {
     if (!(error instanceof NotRendered)) throw error;
-    throw new UsageError(`${project} was not rendered, because ${error.message}`);
+    throw new UsageError(`${project} was not rendered, because ${error.message}${downloadAdvice}`);
   });
   const manifests = rendering.manifests.filter(({ object }) => isPartOfSync(object));
-  const omitted = listOmittedParts(rendering, settings);
+  const omitted = listOmittedParts(rendering, settings, downloadAdvice);
   // An entry of `images` or `patches` may be meant for an object that is missing.
   const isComplete = omitted.length === 0 && rendering.errors.length === 0;
   const base = renderedProject(rendering, isComplete ? files : [], isPartOfSync);
@@ -73,6 +78,7 @@ const apiVersion = 'kustomize.config.k8s.io/v1beta1';
 function listOmittedParts(
   { omittedCharts = [], remoteBases }: Rendering,
   { base }: TrySettings,
+  downloadAdvice: string,
 ): OmittedPart[] {
   const charts = omittedCharts.map(({ name, namespace, position, reason, digest }) => ({
     object: { apiVersion, kind: 'HelmChart', namespace: namespace || undefined, name },
@@ -86,7 +92,9 @@ function listOmittedParts(
   }));
   const bases = (remoteBases?.urls ?? []).map((url) => ({
     object: { apiVersion, kind: 'Resource', namespace: undefined, name: hideUrlSecrets(url) },
-    reason: describeRemoteBase(url),
+    reason: describeRemoteBase(url) + downloadAdvice,
+    needsDownload: downloadAdvice !== '',
+    isPartOfChange: base !== undefined,
     targetNamespace: '',
     digest: remoteBases?.editsDigest ?? '',
   }));

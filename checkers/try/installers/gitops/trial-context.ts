@@ -62,6 +62,7 @@ export function helmOf(release: Release, trial: Trial): HelmRelease {
     return new HelmRelease(name, displayPath, workspace, askedApis, {
       namespace,
       downloads: { ...downloads, declaration },
+      hasRemoteSchema: release.hasRemoteSchema,
     });
   });
 }

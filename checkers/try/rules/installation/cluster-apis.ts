@@ -8,7 +8,7 @@ export const unknownKindRule: Rule<{
 }> = {
   name: 'unknown-kind',
   severity: 'error',
-  summary: 'An object has a kind without a CRD. With a project path, it is a note.',
+  summary: 'An object has a kind without a CRD. Unless a command fails on it, it is a note.',
   example: 'A Certificate has no CRD.',
   fix: 'Pass the CRD with `-f`. With `--ignore`, one is made up, and a command runs again.',
   assumptions: [

@@ -38,10 +38,17 @@ export const invalidCommandRule: Rule = {
 export const unsafeSysctlRule: Rule = {
   name: 'unsafe-sysctl',
   severity: 'warning',
-  summary: 'A Pod sets a sysctl that kubelets forbid by default.',
+  summary: 'A Pod sets a sysctl that kubelets forbid by default. It is always a note.',
   example: 'A Pod sets `net.core.somaxconn`.',
   fix: 'Allow it on the kubelets, or remove it.',
   checks: { object: checkSysctls },
+  assumptions: [
+    {
+      name: 'kubelets-allow-sysctl',
+      summary: 'Your kubelets have the sysctl in `--allowed-unsafe-sysctls`.',
+      explain: () => 'your kubelets allow it',
+    },
+  ],
 };
 
 /** Asks the simulated kubelet, and rewords its errors. */

@@ -37,7 +37,6 @@ export const customReferenceRule: Rule<AbsenceFacts> = {
     { phrase: 'the ports that are not given by name in', appliesTo: monitorsUnnamedPort },
     { phrase: 'the references in', appliesTo: isUnfamiliarCustomResource },
   ],
-  needsPhases: true,
 };
 
 function* checkCustomReferences(subject: Subject): Iterable<Problem<AbsenceFacts>> {

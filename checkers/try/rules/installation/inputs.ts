@@ -24,19 +24,35 @@ export const duplicateObjectRule: Rule = {
 export const tooLargeForApplyRule: Rule = {
   name: 'too-large-for-apply',
   severity: 'warning',
-  summary: 'An object is too large for client-side apply.',
+  summary:
+    'An object is too large for client-side apply. It is a note, and an error if Argo CD would apply it that way.',
   example: 'A CRD exceeds the 256 KiB of `kubectl apply`.',
   fix: 'Use `kubectl apply --server-side`.',
   checks: { manifests: checkSizes },
+  assumptions: [
+    {
+      name: 'applied-server-side',
+      summary: 'You install a large object with `kubectl apply --server-side` or `kubectl create`.',
+      explain: ({ severity }) => severity !== 'error' && 'you do so',
+    },
+  ],
 };
 
 export const skippedDirectoryRule: Rule = {
   name: 'skipped-directory',
   severity: 'warning',
   summary: 'The manifests in a subdirectory were not read.',
-  example: '`apps/` has manifests. It is an error if all workloads are there.',
+  example:
+    '`apps/` has manifests. It is an error if all workloads are there, and otherwise a note.',
   fix: 'Add `-R`.',
   checks: { manifests: checkSubdirectories },
+  assumptions: [
+    {
+      name: 'subdirectory-is-separate',
+      summary: 'The manifests in a subdirectory are not installed with the project.',
+      explain: ({ severity }) => severity !== 'error' && 'they are not part of the project',
+    },
+  ],
 };
 
 export const nothingCreatedRule: Rule = {

@@ -14,6 +14,7 @@ import { unknownValue, type AbsenceFacts } from '../shared/absence.js';
 import {
   absenceAssumptions,
   clusterProvides,
+  objectAlreadyExists,
   originAssumptions,
   unrenderedSourceProvides,
 } from '../shared/absence-assumptions.js';
@@ -158,6 +159,7 @@ export const missingServiceRule: Rule<AbsenceFacts> = {
       },
     },
     unrenderedSourceProvides,
+    objectAlreadyExists,
   ],
 };
 

@@ -7,7 +7,7 @@ import { hasPodTemplate } from '../../snapshot/pods.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
-import { unrenderedSourceProvides } from '../shared/absence-assumptions.js';
+import { objectAlreadyExists, unrenderedSourceProvides } from '../shared/absence-assumptions.js';
 import type { AbsenceFacts } from '../shared/absence.js';
 import { suggest } from '../../../suggest-name.js';
 
@@ -18,7 +18,7 @@ export const missingScaleTargetRule: Rule<AbsenceFacts> = {
   example: 'An autoscaler names a Deployment, and the workload is a StatefulSet.',
   fix: 'Correct `scaleTargetRef`.',
   checks: { object: checkScaleTarget },
-  assumptions: [unrenderedSourceProvides],
+  assumptions: [unrenderedSourceProvides, objectAlreadyExists],
 };
 
 type Autoscaler = Objects['HorizontalPodAutoscaler'];

@@ -59,7 +59,6 @@ export const policyBlocksServiceRule: Rule<Facts> = {
       appliesTo: ({ entry }) => entry.type === 'NetworkPolicy',
     },
   ],
-  needsPhases: true,
 };
 
 type PolicyPort = NetworkingV1.NetworkPolicyPort;

@@ -28,7 +28,6 @@ export const ruleGrantsNothingRule: Rule<Facts> = {
       explain: ({ isLeftover }) => isLeftover && 'nothing depends on it',
     },
   ],
-  needsPhases: true,
 };
 
 /** The resources that the group `extensions` served until Kubernetes 1.16 or 1.22. */

@@ -9,6 +9,8 @@ import { withoutValues } from '../shared/complaints.js';
 
 interface Facts {
   readonly isDeprecation: boolean;
+  /** Whether the server has dropped a field, or has read a value in a way that is never meant. */
+  readonly isMistake: boolean;
 }
 
 export const serverWarningRule: Rule<Facts> = {
@@ -24,12 +26,19 @@ export const serverWarningRule: Rule<Facts> = {
       summary: 'Nothing depends on a deprecated field.',
       explain: ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
     },
+    {
+      name: 'server-warning-is-harmless',
+      summary:
+        'The object works despite the warning, as one with a repeated variable does. An unknown or duplicate field, and a fraction of a byte, stay warnings.',
+      explain: ({ isMistake }) => !isMistake && 'the object works as you intend',
+    },
   ],
-  needsPhases: true,
 };
 
 /** A Warning header has only text, and Kubernetes words its deprecations in these ways. */
 const deprecationText = /deprecated|non-functional|no longer supported/i;
+
+const mistakeText = /unknown field|duplicate field|fractional byte/;
 
 /** Captures the list item with which a warning starts, such as `spec.containers[1].ports[0]`. */
 const leadingItem = /^(\S+\[\d+\]): /;
@@ -52,6 +61,7 @@ function* checkServerWarnings(
       evidence: text,
       field: withoutValues(text) + fields,
       isDeprecation: deprecationText.test(text),
+      isMistake: mistakeText.test(text),
     };
   }
 }

@@ -40,7 +40,6 @@ export const serviceSelectsTooMuchRule: Rule<Facts> = {
     },
     { ...containerListens, explain: ({ mayListen }) => mayListen && containerListens.explain() },
   ],
-  needsPhases: true,
 };
 
 export const undeclaredPortRule: Rule = {

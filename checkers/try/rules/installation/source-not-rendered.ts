@@ -10,12 +10,12 @@ const isPartOfFlux = ({ object }: Entry): boolean =>
 export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = {
   name: 'source-not-rendered',
   severity: 'warning',
-  summary: 'A chart, or what a Flux or Argo CD object delivers, was not checked.',
+  summary: 'A chart, a remote base, or what a Flux or Argo CD object delivers, was not checked.',
   example:
     'A HelmRelease has a remote chart. It is an error if the repository lacks that version, or if no workload is left to check.',
   fix: 'Pass `--download` or `--download-from`.',
   checks: {
-    *end(snapshot, { notRendered, projectStartMs, assumesBaseWorks = false }) {
+    *end(snapshot, { notRendered, projectStartMs, assumesBaseWorks = false, asksForCharts }) {
       const hasWorkloads = snapshot.entries
         .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs >= projectStartMs)
         .some((entry) => workloadKinds.includes(entry.type) && !isPartOfFlux(entry));
@@ -40,6 +40,7 @@ export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = 
           needsDownload,
           group: message,
           isInOldVersion: isUnchanged,
+          isUnrequested: !asksForCharts,
         };
       }
     },

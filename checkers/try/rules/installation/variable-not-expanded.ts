@@ -32,7 +32,6 @@ export const variableNotExpandedRule: Rule<Facts> = {
         'a webhook or a missing envFrom source defines it, or the program expands it',
     },
   ],
-  needsPhases: true,
 };
 
 /** A `$(NAME)` in a container's spec. */

@@ -74,7 +74,7 @@ export const webhookNotCalledRule: Rule = {
   severity: 'warning',
   summary: 'A webhook was not called. It is always a note.',
   example: 'A webhook has a URL.',
-  fix: 'To have it called, use `-f` or a command.',
+  fix: 'To have it called, install the project with a command.',
   checks: { object: checkWebhookUrls },
   assumptions: [
     {

@@ -13,10 +13,22 @@ import { livePods, podOf } from '../../snapshot/pods.js';
 import { describeReadiness } from '../../snapshot/readiness.js';
 import { nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Rollout } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import type { Problem, Rule, RuleAssumption } from '../rule.js';
 import { isSingleNodeClaim } from '../shared/volumes.js';
 
-export const rolloutStuckRule: Rule = {
+interface Facts {
+  /** Whether a new Pod has no place, and the old ones are on all Nodes. */
+  readonly fillsAllNodes?: boolean;
+}
+
+export const clusterHasSpareNode: RuleAssumption<Facts> = {
+  name: 'cluster-has-spare-node',
+  summary:
+    'Your cluster has a spare Node for the rollout of a workload that fills the simulated ones.',
+  explain: ({ fillsAllNodes }) => fillsAllNodes && 'your cluster has a spare Node',
+};
+
+export const rolloutStuckRule: Rule<Facts> = {
   name: 'rollout-stuck',
   severity: 'warning',
   summary: 'A rollout cannot finish.',
@@ -24,6 +36,7 @@ export const rolloutStuckRule: Rule = {
     "A rolling update needs the old Pod's `ReadWriteOnce` claim, or its place under anti-affinity.",
   fix: 'Use `Recreate`, or `maxUnavailable: 1`.',
   checks: { rollout: checkRollouts },
+  assumptions: [clusterHasSpareNode],
   isOnePerObject: true,
 };
 
@@ -127,7 +140,7 @@ function* checkRollouts({
   rolledOut,
   stuck,
   after: { snapshot, readiness },
-}: Rollout): Iterable<Problem> {
+}: Rollout): Iterable<Problem<Facts>> {
   for (const workload of rolledOut) {
     const object = nameOf(workload);
     const claim = findHeldClaim(workload, snapshot);
@@ -141,20 +154,18 @@ function* checkRollouts({
       };
     } else if (stuck.includes(workload) && workloadReadiness !== undefined) {
       const message = `the rollout cannot finish: ${describeReadiness(workloadReadiness)}`;
-      yield { object, message, advice: adviseOnPlacement(workload, snapshot) };
+      yield { object, message, ...diagnosePlacement(workload, snapshot) };
     }
   }
 }
 
-/** Returns a message suffix if one of the workload's Pods fits no Node. */
-function adviseOnPlacement(workload: Entry, snapshot: Snapshot): string {
+/** Has advice if one of the workload's Pods fits no Node. */
+function diagnosePlacement(workload: Entry, snapshot: Snapshot): Facts & Pick<Problem, 'advice'> {
   const pods = podsOf(workload, snapshot);
-  if (pods.every(isScheduled)) return '';
-  const nodeCount = snapshot.list('Node').length;
+  if (pods.every(isScheduled)) return {};
   const usedNodes = new Set(pods.flatMap(({ spec }) => spec.nodeName ?? []));
-  const caveat =
-    usedNodes.size === nodeCount
-      ? `; its replicas fill all ${nodeCount} Nodes, so a cluster with a spare Node may have room`
-      : '';
-  return `${caveat}; let an old Pod go first, with maxUnavailable: 1`;
+  return {
+    advice: '; let an old Pod go first, with maxUnavailable: 1',
+    fillsAllNodes: usedNodes.size === snapshot.list('Node').length,
+  };
 }

@@ -13,8 +13,8 @@ import type { Problem, Rule } from '../rule.js';
 import { formatLabels } from '../shared/labels.js';
 
 interface Facts {
-  /** The number of ready endpoints before the outage. */
-  readonly podCount: number;
+  /** Whether each workload of the Service had only one ready Pod before the outage. */
+  readonly hasSingleReplicas: boolean;
   readonly hasNewSelector: boolean;
   /** Whether `try` has restarted several workloads of the Service at once, as the user may not. */
   readonly isJointRestart: boolean;
@@ -29,15 +29,15 @@ export const serviceOutageRule: Rule<Facts> = {
   checks: { rollout: checkOutages },
   assumptions: [
     {
-      name: 'outage-by-design',
-      summary: 'A Service with one Pod may be down while that Pod is replaced.',
-      explain: ({ podCount, hasNewSelector }) =>
-        podCount === 1 && !hasNewSelector && 'a single replica may be down while it is replaced',
-    },
-    {
       name: 'restarted-separately',
       summary: 'You do not restart all workloads of a Service at once.',
       explain: ({ isJointRestart }) => isJointRestart && 'you restart its workloads one at a time',
+    },
+    {
+      name: 'outage-by-design',
+      summary: 'A Service whose workloads have one Pod each may be down while those are replaced.',
+      explain: ({ hasSingleReplicas, hasNewSelector }) =>
+        hasSingleReplicas && !hasNewSelector && 'a single replica may be down while it is replaced',
     },
   ],
 };
@@ -85,7 +85,7 @@ function* checkOutages(
         : `; the rollout of ${workloadNames} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
       // The report groups the Services that lose their endpoints because of the same workloads.
       group: hasNewSelector ? undefined : `${workloadNames} in ${namespace ?? ''} has no ready Pod`,
-      podCount: podUids.length,
+      hasSingleReplicas: podUids.length === Math.max(workloads.size, 1),
       hasNewSelector,
       isJointRestart: during === 'restart' && workloads.size > 1,
     };

@@ -25,7 +25,8 @@ import {
   isSystemObject,
   selectsSystemPods,
 } from './likely-origins.js';
-import { findSimilarName } from '../../../suggest-name.js';
+import { hasSignOfMistake, hasUnboundAccount } from './signs-of-mistake.js';
+import { correctTypo, findSimilarName } from '../../../suggest-name.js';
 
 export const clusterProvides: RuleAssumption<AbsenceFacts> = {
   name: 'cluster-provides',
@@ -149,7 +150,40 @@ export const unrenderedSourceProvides: RuleAssumption<AbsenceFacts> = {
   },
 };
 
-export const absenceAssumptions = [...originAssumptions, unrenderedSourceProvides];
+/** Charts commonly take the name of an existing object of these kinds as a value. */
+const oftenExistingKinds = ['ClusterRole', 'ConfigMap', 'Secret'];
+/** If one of these is missing, the simulated Pod does not start, so the run fails in any case. */
+const podBlockingKinds = ['PersistentVolumeClaim', 'ServiceAccount'];
+/** Another project may install these, as when this one has only an Ingress or an autoscaler. */
+const applicationKinds = ['Deployment', 'Role', 'Service', 'StatefulSet'];
+
+/** It applies last, because each other assumption says more exactly where an object comes from. */
+export const objectAlreadyExists: RuleAssumption<AbsenceFacts> = {
+  name: 'object-already-exists',
+  summary:
+    'Your cluster already has a Secret, ConfigMap or ClusterRole that the project only names, a claim or account of a CronJob, an account of a binding, or what the project needs in a namespace where it has no Pods. It stays a warning if the project has the object under a similar name, as another kind or in another namespace, or has deleted it.',
+  explain: ({ absence }) =>
+    absence?.type === 'missing-object' &&
+    mayAlreadyExist(absence) &&
+    !hasSignOfMistake(absence) &&
+    'your cluster has it',
+};
+
+function mayAlreadyExist({ subject, target: { kind, namespace } }: MissingObject): boolean {
+  if (oftenExistingKinds.includes(kind)) return true;
+  if (subject.entry.type === 'CronJob') return podBlockingKinds.includes(kind);
+  // A binding may grant a role to an account that the user creates, as for the Pods of a workflow.
+  if (kind === 'ServiceAccount' && subject.entry.type.endsWith('RoleBinding'))
+    return !hasUnboundAccount(subject, namespace);
+  const isOfApplication = applicationKinds.includes(kind) && namespace !== undefined;
+  return isOfApplication && subject.pods(namespace).length === 0;
+}
+
+export const absenceAssumptions = [
+  ...originAssumptions,
+  unrenderedSourceProvides,
+  objectAlreadyExists,
+];
 
 /** The kinds that `dependsOn` and a source reference name. Git delivers them, and hardly ever a chart. */
 export const fluxKinds = [
@@ -199,7 +233,9 @@ function findUnrenderedProvider(
     subject.snapshot.named(target.kind, target.namespace, target.name).length > 0;
   const predictedNames = predictObjects(subject, target).map(({ name }) => name);
   const knownNames = [...candidateNames(subject, target), ...predictedNames];
-  const isTypo = findSimilarName(target.name, knownNames) !== undefined;
+  // A built-in role such as `admin` resembles many names, such as `flux-web-admin`.
+  const findIntended = target.kind === 'ClusterRole' ? correctTypo : findSimilarName;
+  const isTypo = findIntended(target.name, knownNames) !== undefined;
   const isProvider = (manifest: KubeObject): boolean =>
     (target.namespace === undefined || manifest.metadata.namespace === target.namespace) &&
     wouldProvideObject(manifest, target);

@@ -54,7 +54,7 @@ function explainWrongTime(
     : `; it was created only after this ${subjectEntry.object.kind} was deleted`;
 }
 
-const confusableKinds: Partial<Record<string, string>> = {
+export const confusableKinds: Partial<Record<string, string>> = {
   Role: 'ClusterRole',
   ClusterRole: 'Role',
   Secret: 'ConfigMap',

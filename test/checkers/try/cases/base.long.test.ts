@@ -55,12 +55,7 @@ function enterCluster(files: Files = {}) {
 /** Resolves to the errors and the findings that fail the change. */
 async function judge(files: Files, ...args: string[]): Promise<string[]> {
   writeFiles(files);
-  const { ok, errors, findings, lines } = await runTry(
-    'cluster',
-    '--base=main',
-    '--fail-on-warning',
-    ...args,
-  );
+  const { ok, errors, findings, lines } = await runTry('cluster', '--base=main', ...args);
   const failures = [...errors, ...lines.filter((_, index) => !findings[index].ignored)];
   expect(ok).toBe(failures.length === 0);
   return failures;
@@ -75,7 +70,7 @@ describe('try --base', () => {
     git('switch', 'change');
     writeFiles(bump);
     expect((await runCli(['try', 'cluster', '--base=main'])).stdout).toBe(
-      'The upgrade restarted Deployment default/web.\n\nPassed: the change since main. No container ran: the Pods were simulated.\n',
+      'The upgrade restarted Deployment default/web.\n\nPassed: the change since main. 2 custom resources were not validated, for lack of a CRD. No container ran: the Pods were simulated.\n',
     );
     expect((await runCli(['try', 'cluster', '--base=main', '--verbose'])).stdout).toContain(
       '  drain, uninstall\n',
@@ -269,7 +264,6 @@ describe('try --base', () => {
     const { ok, cases } = await tryRepository({
       paths: ['a', 'b'],
       base: 'main',
-      failOnWarning: true,
     });
     expect(cases.map(({ report }) => report.findings.map(({ message }) => message))).toEqual([
       [],

@@ -40,6 +40,18 @@ describe("try --base with a chart's files", () => {
     expect(cases.map(({ report }) => report.findings)).toEqual([[], []]);
   });
 
+  it('fails for a template that is not rendered, unless the caller has not named its chart', async () => {
+    enterRepository({ ...files, ...chart('charts/api') });
+    writeFiles({ ...change, 'charts/api/values.yaml': { name: 'api' } });
+    expect(await runTry('charts/web', '--base=main', '--phases=upgrade')).toMatchObject({
+      code: 1,
+    });
+    expect(await runTry('charts/api', '--base=main', '--phases=upgrade')).toMatchObject({
+      code: 0,
+      findings: [{ unrequested: true }, { unrequested: true }],
+    });
+  });
+
   it('reports such a template in the chart of a HelmRelease', async () => {
     const release = helmRelease('web', 'charts/web', { interval: '5m' });
     enterRepository({ ...files, 'cluster/source.yaml': source, 'cluster/web.yaml': release });

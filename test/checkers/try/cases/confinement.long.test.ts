@@ -1,15 +1,22 @@
 import { execFileSync } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
+import { once } from 'node:events';
+import { rmSync, symlinkSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { tryInstall } from '../../../../checkers/index.js';
 import { runCli } from '../../../cli/in-process.js';
+import { onTestFinished } from '../../../support/cleanup.js';
 import { kustomization, source } from '../gitops/flux-objects.js';
+import { app, object } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
+import { runTry, write } from '../run-try.js';
 import { chart, configMap, enterRepository, writeFiles } from './test-repository.js';
 
 putProgramsOnPath();
 
-const run = (path: string) => runCli(['try', path, '--phases=install', '--confine-to-repository']);
+const run = (path: string, ...flags: string[]) =>
+  runCli(['try', path, '--phases=install', ...flags]);
 const dependingOn = (path: string) => ({
   dependencies: [{ name: 'other', version: '1.0.0', repository: `file://${path}` }],
 });
@@ -22,7 +29,7 @@ async function expectRefusal(path: string, reason: string) {
   expect(code).not.toBe(0);
 }
 
-describe('try --confine-to-repository', () => {
+describe('the confinement of try', () => {
   it.each(['../outside', '.git/token'])("refuses a chart's link to %s", async (target) => {
     enterRepository({ ...chart('web'), 'web/templates/x.yaml': '{{ fail (.Files.Get "f") }}' });
     writeFiles({ [target]: 'canary' });
@@ -111,6 +118,41 @@ describe('try --confine-to-repository', () => {
     await expectRefusal('web', 'values.schema.json leads out of the repository');
   });
 
+  it.each([
+    ['in a repository', 'web'],
+    ['without git', 'web'],
+    ['without git, from another directory', '../repository/web'],
+  ])("refuses a chart's link %s, also in the library", async (where, path) => {
+    enterRepository({ ...chart('web'), 'web/templates/x.yaml': '{{ fail (.Files.Get "f") }}' });
+    writeFiles({ '../outside': 'canary', '../other/file': '' });
+    symlinkSync(resolve('../outside'), 'web/f');
+    if (where.startsWith('without git')) rmSync('.git', { recursive: true });
+    if (path !== 'web') process.chdir('../other');
+    await expectRefusal(path, 'set --confine-to-repository=false');
+    await expect(tryInstall({ path })).rejects.toThrow('web/f leads out of the repository');
+  });
+
+  it('reads a dependency and a values file elsewhere if the user names or allows them', async () => {
+    enterRepository(chart('web', dependingOn('../../other')));
+    writeFiles({ ...chart('../other', { type: 'library' }), '../values.yaml': { name: 'given' } });
+    const values = '--values=../values.yaml';
+    await expectRefusal('web', '../other leads out of the repository');
+    expect((await run('web', '../other', values)).stdout).toContain('Passed: 1 case.');
+    expect((await run('web', '--confine-to-repository=false', values)).stdout).toContain(
+      'default/given',
+    );
+  });
+
+  it('follows a dependency of a chart outside any git repository', async () => {
+    enterRepository({
+      ...chart('web', dependingOn('../other')),
+      ...chart('other', { type: 'library' }),
+    });
+    rmSync('.git', { recursive: true });
+    process.chdir('web');
+    expect(await run('.')).toMatchObject({ code: 0 });
+  });
+
   it('follows a link and a dependency inside the repository', async () => {
     enterRepository({
       ...chart('web', dependingOn('../other')),
@@ -124,5 +166,86 @@ describe('try --confine-to-repository', () => {
     // Helm creates the objects of one kind in no fixed order.
     expect(stdout).toContain('default/linked');
     expect(stdout).toContain('default/dependency');
+  });
+});
+
+describe('the connections of try', () => {
+  /** Starts a server that answers each request with `body`, and records the paths. */
+  async function startRecorder(body: object) {
+    const paths: string[] = [];
+    const server = createServer((request, response) => {
+      paths.push(request.url ?? '');
+      response.end(JSON.stringify(body));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    return { paths, url: `http://127.0.0.1:${server.address().port}` };
+  }
+
+  it("include a schema's URL only with --download", async () => {
+    const { paths, url } = await startRecorder({ required: ['absent'] });
+    enterRepository({ ...chart('web'), 'web/values.schema.json': { $ref: `${url}/a.json` } });
+    const { code, stdout } = await run('web', '--phases=upgrade');
+    expect({ code, paths }).toEqual({ code: 0, paths: [] });
+    expect(stdout).toContain('the values of web against its schema, which refers to a URL');
+    expect((await run('web', '--download')).stdout).toContain("missing property 'absent'");
+  });
+
+  it('include a remote base only if a flag covers its URL', async () => {
+    const { paths, url } = await startRecorder(configMap('remote'));
+    enterRepository({
+      'web/kustomization.yaml': { resources: [`${url}/base/a.yaml`, 'web.yaml'] },
+      'web/web.yaml': app('web'),
+    });
+    const { code, stdout } = await run('web');
+    expect(stdout).toMatch(/\nPassed: 1 workload ready. .*a.yaml was not rendered.*\n$/);
+    expect(code).toBe(0);
+    expect(await run('web', '--fail-on-warning')).toMatchObject({ code: 1 });
+    expect(await run('web', `--download-from=${url}/other`)).toMatchObject({ code: 1 });
+    expect(paths).toEqual([]);
+    expect((await run('web', `--download-from=${url}/base`)).stdout).toContain('default/remote');
+  });
+
+  it("do not include a remote patch, or a URL that a patch gives a plugin's configuration", async () => {
+    const { paths, url } = await startRecorder({});
+    const patch = JSON.stringify([{ op: 'add', path: '/path', value: `${url}/b.yaml` }]);
+    enterRepository({
+      'patched/kustomization.yaml': { patches: [{ path: `${url}/a.yaml` }] },
+      'hidden/kustomization.yaml': { transformers: ['plugin'] },
+      'hidden/plugin/kustomization.yaml': {
+        resources: ['a.yaml'],
+        patches: [{ patch, target: { name: 'a' } }],
+      },
+      'hidden/plugin/a.yaml': {
+        apiVersion: 'builtin',
+        kind: 'PatchTransformer',
+        metadata: { name: 'a' },
+      },
+    });
+    await expectRefusal('patched', 'pass --download');
+    await expectRefusal('hidden', 'pass --download');
+    expect(paths).toEqual([]);
+  });
+
+  it('do not include the URL of a webhook in the manifests of -f', async () => {
+    const webhook = {
+      name: 'a.example.com',
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      clientConfig: { url: (await startRecorder({})).url.replace('http:', 'https:') },
+      rules: [
+        { apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['*'] },
+      ],
+    };
+    const configuration = object(
+      'admissionregistration.k8s.io/v1',
+      'ValidatingWebhookConfiguration',
+    );
+    const file = write(configuration('a', { webhooks: [webhook] }), configMap('a'));
+    // A call would fail, because the recorder has no TLS.
+    expect(await runTry('-f', file)).toMatchObject({
+      code: 0,
+      notes: [{ assumption: 'webhook-admits' }],
+    });
   });
 });

@@ -40,7 +40,7 @@ describe('try --upgrade-from-ref', () => {
     expect(coverage.notChecked).not.toContain('a fresh installation of the new version');
   });
 
-  it('warns about a Secret that only the old manifests have, and repeats no warning', async () => {
+  it('warns about a Secret that only the old manifests have, but not about one that neither has', async () => {
     const workloads = {
       'app/web.yaml': app('web', usesSecret('key')),
       'app/other.yaml': app('other', usesSecret('absent')),
@@ -49,7 +49,6 @@ describe('try --upgrade-from-ref', () => {
     commit({ 'app/key.yaml': configMap('settings') });
     const { lines } = await runTry('app', ...fromMain);
     expect(lines).toEqual([
-      expect.stringContaining('missing-secret Deployment/other: secret "absent"'),
       expect.stringContaining(`missing-secret Deployment/web: ${prefix}secret "key"`),
     ]);
   });

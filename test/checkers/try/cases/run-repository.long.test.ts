@@ -46,9 +46,9 @@ describe('frontdesk try with several cases', () => {
   skip  apps/same      Skipped: unchanged since main.
   FAIL  apps/changed   Failed in upgrade: 1 error.
   ok    apps/new       Passed, with no workloads. 1 note.
-  warn  apps/repaired  Passed, with no workloads. 1 warning.
+  FAIL  apps/repaired  Failed in install: 1 warning.
 
-Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulated.
+Failed: 2 of 3 cases. Skipped 1 project. No container ran: the Pods were simulated.
 `);
     expect(stderr).toMatch(/^frontdesk: apps\/changed failed \(\d of 3\)$/m);
     expect(readFileSync('../report.html', 'utf8')).toMatch(/^<!doctype html>/i);

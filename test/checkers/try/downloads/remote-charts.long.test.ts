@@ -198,14 +198,6 @@ describe("a chart's dependency", () => {
   });
 });
 
-it("Helm fetches a schema's $ref even without a flag, as the manual says", async () => {
-  const schema = { properties: { name: { $ref: `${server.plainUrl}/schema.json` } } };
-  enterRepository({ ...chart('shop'), 'shop/values.schema.json': schema });
-  server.intercept = (_, response) => response.end('{ "type": "string" }');
-  expect((await runTry('shop', ...install, '--release-name=a')).ok).toBe(true);
-  expect(server.requests).toContain('/schema.json');
-});
-
 describeWithRegistry('a chart in an OCI registry', () => {
   const registry = useRegistry(server, ['1.0.0', '2.0.0']);
 

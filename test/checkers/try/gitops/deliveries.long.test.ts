@@ -797,7 +797,7 @@ describe('an old version that fails', () => {
     ...cluster(helmRelease('broken', 'broken'), kustomization('web'), kustomization('bad')),
     ...chart('broken', invalid('broken')),
     'bad/a.yaml': invalid('bad'),
-    'web/a.yaml': [selecting('a'), app('user', usesSecret('absent'))],
+    'web/a.yaml': [selecting('a'), app('user', usesSecret('db')), secret('shop-db')],
   };
 
   it('does not hide the upgrade of the other deliveries, and may be repaired', async () => {
@@ -946,7 +946,7 @@ describe('--only-changed', () => {
     ['drops the Secret that another one uses', chart('db', secret('renamed')), 1],
     [
       'starts to use a Secret that no other one has',
-      chart('api', app('api', usesSecret('queue'))),
+      chart('api', app('api', usesSecret('db-queue'))),
       1,
     ],
     [

@@ -4,14 +4,20 @@ import { autoscaler } from '../../../support/objects/workloads.js';
 import { app } from '../objects.js';
 import { runTry, write } from '../run-try.js';
 
-it('a port name that three containers share is one warning', async () => {
+it('a port name that three containers share is one note', async () => {
   const containers = ['a', 'b', 'c'].map((name, index) => ({
     name,
     image: 'nginx',
     ports: [{ name: 'http', containerPort: 80 + index }],
   }));
-  expect((await runTry(write(app('web', {}, { containers })), '--phases=install')).lines).toEqual([
-    expect.stringMatching(/containers\[1\].*duplicate port name.*; also for .*containers\[2\]/),
+  expect(
+    (await runTry(write(app('web', {}, { containers })), '--phases=install')).notes,
+  ).toMatchObject([
+    {
+      message: expect.stringMatching(
+        /containers\[1\].*duplicate port name.*; also for .*containers\[2\]/,
+      ),
+    },
   ]);
 });
 

@@ -20,7 +20,7 @@ it.each([
   ['1.33', []],
 ])('try --kubernetes-version %s warns of the fields that it drops', async (release, lines) => {
   expect(await runTry(...tooNew, '--kubernetes-version', release)).toMatchObject({
-    code: 0,
+    code: lines.length,
     lines,
   });
 });
@@ -149,7 +149,7 @@ it('try names 1.37 for what the default release rejects or drops', async () => {
   const { code, lines } = await runTry('-f', write(...only137, gated));
   expect(lines.toSorted()).toEqual([
     'kubernetes-version DeviceTaintRule/t: 1.36 rejects the kind DeviceTaintRule of resource.k8s.io/v1; it needs 1.37',
-    'kubernetes-version HorizontalPodAutoscaler/web: 1.36 rejects 0 in spec.minReplicas; it needs 1.37',
+    'kubernetes-version HorizontalPodAutoscaler/web: 1.36 rejects 0 in spec.minReplicas; it needs 1.37; if your cluster has the gate, pass --feature-gates=HPAScaleToZero=true',
     'kubernetes-version Pod/ca: 1.36 drops spec.volumes[0].projected.sources[0].clusterTrustBundle; it needs 1.37',
     'kubernetes-version Pod/gated: 1.36 rejects the unknown field spec.volumes[0].emptyDir.mode; it needs 1.37 and a feature gate',
   ]);
