@@ -353,7 +353,7 @@ const labeled = { labels: { dashboard: 'true' } };
 const cases = [
   ...[
     // Each pair has a project that expects an existing Secret, and a similar one with a mistake.
-    [needsDb(secret('cache')), needsDb(secret('bd'))],
+    [needsDb(secret('cache')), [app('web', usesSecret('cahce')), secret('cache')]],
     [needsDb(secret('db-2')).concat(app('api', usesSecret('db-2'))), needsDb(secret('db-2'))],
     [needsDb(), needsDb(secret('shop-db'), app('api', usesSecret('shop-db')))],
     [needsDb(), needsDb(secret('db-7k2m9f4hc8'), app('api', usesSecret('db-7k2m9f4hc8')))],
@@ -379,7 +379,7 @@ const cases = [
   [
     'object-already-exists',
     'missing-service-account',
-    [app('web'), binding('a', 'Role', 'a', workflowAccount), emptyRole],
+    [gone(account('setup')), binding('a', 'Role', 'a', workflowAccount), emptyRole],
     [account('web'), binding('a', 'Role', 'a', workflowAccount), emptyRole],
   ],
   [
@@ -573,7 +573,7 @@ const cases = [
     'restarted-separately',
     'service-outage',
     outage('restart', ['a', 'b']),
-    outage('upgrade', ['a', 'b']),
+    outage('upgrade', ['a', 'b'], ['web', 'api']),
   ],
   ['change-is-intended', 'data-lost', releasing(1), releasing(2)],
   [

@@ -4,7 +4,7 @@
 import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
 import { generatedSuffix } from '../../../repository/flux/flux-sources.js';
 import { correctTypo, findNameToSuggest } from '../../../suggest-name.js';
-import { isVisibleIn, type Entry } from '../../snapshot/snapshot.js';
+import { isVisibleIn, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { MissingObject } from './absence.js';
 import { findCreatingWorkloads, predictObjects, wouldProvideObject } from './creators.js';
@@ -81,17 +81,24 @@ function leavesConfigMapUnused({ subject, target }: MissingObject): boolean {
 
 /** Whether the project has a ServiceAccount without any binding, for which a wrong one may be meant. */
 export function hasUnboundAccount({ snapshot }: Subject, namespace: string | undefined): boolean {
-  const bound = snapshot.installed
+  const own = listProjectEntries(snapshot);
+  const bound = own
     .filter(({ type }) => type.endsWith('RoleBinding'))
     .flatMap((entry) => [...listReferences(entry)])
     .flatMap(({ kind, name }) => (kind === 'ServiceAccount' ? [name] : []));
-  return snapshot
-    .list('ServiceAccount', namespace)
-    .some(({ isUserCreated, object }) => isUserCreated && !bound.includes(object.metadata.name));
+  return own
+    .filter(
+      ({ type, object }) => type === 'ServiceAccount' && object.metadata.namespace === namespace,
+    )
+    .some(({ object }) => !bound.includes(object.metadata.name));
 }
 
+/** A hook belongs to the project even after Helm has deleted it. */
+const listProjectEntries = ({ entries }: Snapshot): Entry[] =>
+  entries.filter(({ isUserCreated, isGone, isHook }) => isUserCreated && (!isGone || isHook));
+
 const listOwnObjects = (subject: Subject): Entry[] =>
-  subject.snapshot.installed.filter(
+  listProjectEntries(subject.snapshot).filter(
     ({ object }) => object.metadata.namespace === subject.namespace,
   );
 
