@@ -35,7 +35,7 @@ interface ChangedFile {
   readonly inChart?: ChartFile | undefined;
   /** Whether the file is a kustomization, or is named in a kustomization. */
   readonly isForKustomize?: boolean;
-  /** Whether it lies outside the projects that the caller has named, and outside all that they use. */
+  /** Whether the caller has named projects, and the file is not among their inputs. */
   readonly isUnrequested?: boolean;
 }
 

@@ -47,9 +47,7 @@ export async function loadChart(
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
   const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
-  const isConfined = settings.confineToRepository !== false;
-  const charts = await listCharts(complete.path, isConfined, workspace);
-  const chart = isConfined ? await confineChart(complete.path, workspace) : complete.path;
+  const { chart, charts } = await openChart(complete.path, settings, workspace);
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = findAskedApis(charts);
   const hasRemoteSchema = hasRemoteReference(charts);
@@ -119,14 +117,23 @@ function completeChart(
   });
 }
 
-/** Resolves to the directories of a chart and of its subcharts. @throws UsageError if one is unsafe. */
-async function listCharts(chart: string, isConfined: boolean, { directory }: Workspace) {
+/**
+ * Resolves to the directory to give to Helm, and to those of the chart and of its subcharts.
+ * @throws UsageError if one is unsafe.
+ */
+async function openChart(
+  path: string,
+  { confineToRepository }: TrySettings,
+  workspace: Workspace,
+): Promise<{ chart: string; charts: string[] }> {
+  const unpacked = unpackWithSubcharts(path, workspace.directory);
   // Helm reports an archive that cannot be read.
-  if (!isConfined) return unpackWithSubcharts(chart, directory).catch(() => [chart]);
-  const charts = await unpackWithSubcharts(chart, directory);
+  if (confineToRepository === false)
+    return { chart: path, charts: await unpacked.catch(() => [path]) };
+  const charts = await unpacked;
   const refusal = describeUnsafeChart(charts);
   if (refusal !== undefined) throw new UsageError(refusal);
-  return charts;
+  return { chart: await confineChart(path, workspace), charts };
 }
 
 /** Resolves to the directory to give to Helm, which would otherwise let a template read `.git`. */

@@ -52,7 +52,7 @@ describe('frontdesk try -o sarif', () => {
   it('gives paths from the root of the repository, and leaves out what is ignored', async () => {
     enterRepository(files, 'k8s');
     const { code, stdout } = await runCli([...args, '-o', 'sarif']);
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(readSarif(stdout)).toEqual([
       [
         'selector-matches-nothing',
@@ -88,7 +88,7 @@ describe('frontdesk try -o github', () => {
   it('prints the text, and then an annotation for each finding and note', async () => {
     enterRepository(files, 'k8s');
     const { stdout } = await runCli([...args, '-o', 'github']);
-    expect(stdout).toContain('Passed, with no workloads.');
+    expect(stdout).toContain('Failed: 1 warning.');
     expect(commandsIn(stdout)).toEqual([
       expect.stringContaining(
         '::warning file=k8s/deploy/a%2C b.yaml,line=1,title=frontdesk try%3A selector-matches-nothing::Service default/web: ',
