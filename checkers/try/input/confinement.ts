@@ -60,10 +60,10 @@ export function rejectComma(path: string): void {
 
 async function listNamedPaths(options: TryOptions): Promise<string[]> {
   const { path, kustomize, upgradeFrom, podBehaviorFile, values, upgradeValues } = options;
-  const manifests = await expandFilename(listOf(options.filename).join());
+  const manifests = await Promise.all(listOf(options.filename).map(expandFilename));
   return [path, kustomize, upgradeFrom, podBehaviorFile]
     .flatMap((it) => it ?? [])
-    .concat(valuesFilesOf(values, upgradeValues), manifests)
+    .concat(valuesFilesOf(values, upgradeValues), manifests.flat())
     .filter((it) => existsSync(it));
 }
 

@@ -6,6 +6,9 @@ import { putProgramsOnPath } from './programs-on-path.js';
 
 putProgramsOnPath();
 
+/** The renderer of `helmCharts` confines its paths itself, as it must for an Argo CD source. */
+const withoutEarlyRefusal = '--confine-to-repository=false';
+
 describe('an entry of helmCharts', () => {
   const inline = { valuesInline: { name: 'inline' } };
   // The results are those of `kustomize build --enable-helm` 5.8.1.
@@ -39,7 +42,7 @@ describe('an entry of helmCharts', () => {
     enterRepository({ ...chart('app/charts/web'), ...kustomization(entry) });
     writeFiles(chart('../outside'));
     symlinkSync('../../../outside', 'app/charts/link');
-    const report = await install();
+    const report = await install(withoutEarlyRefusal);
     expect(report.notRendered).toMatchObject([{ reason: expect.stringContaining(reason) }]);
     expect(report.objects).toEqual([]);
     expect(existsSync('written')).toBe(false);
@@ -50,7 +53,7 @@ describe('an entry of helmCharts', () => {
     enterRepository({ ...chart('app/charts/web'), ...kustomization(entry) });
     writeFiles({ '../outside.yaml': { name: 'private' } });
     symlinkSync('../../outside.yaml', 'app/link.yaml');
-    expect(await install()).toMatchObject({
+    expect(await install(withoutEarlyRefusal)).toMatchObject({
       errors: [expect.stringContaining('app/link.yaml leads out of the repository')],
       objects: [],
     });

@@ -8,4 +8,5 @@ export const kustomization = (entry: object, fields: object = {}) => ({
   },
 });
 
-export const install = () => runTry('app', '--phases=install', '--chart-cache=../cache');
+export const install = (...flags: string[]) =>
+  runTry('app', '--phases=install', '--chart-cache=../cache', ...flags);
