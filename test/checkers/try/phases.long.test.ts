@@ -1,7 +1,6 @@
 // Tests `try PATH` with projects that have one mistake each, and with their corrected versions.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
@@ -259,10 +258,14 @@ describe('frontdesk try PATH', () => {
   it('reads values from a pipe once', async () => {
     const pipe = join(writeFiles({}), 'values');
     execFileSync('mkfifo', [pipe]);
-    const [{ notes }] = await Promise.all([
-      runTry(input('values-from-pipe/chart'), '--values', pipe, '--phases=install'),
-      writeFile(pipe, await readFile(input('values-from-pipe/values.yaml'))),
-    ]);
+    // The pipe is read synchronously, so its writer must be another process.
+    spawn('cp', [input('values-from-pipe/values.yaml'), pipe]);
+    const { notes } = await runTry(
+      input('values-from-pipe/chart'),
+      '--values',
+      pipe,
+      '--phases=install',
+    );
     expect(notes.map(({ message }) => message)).toContainEqual(
       expect.stringContaining('secret "typo"'),
     );
