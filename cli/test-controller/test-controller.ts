@@ -73,7 +73,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       inspectFailedRun: keepMs > 0 ? inspectFailedRun : undefined,
     },
   ).catch((error: unknown) => {
-    // Scripts written for 0.2.0 expect a report in this case.
+    // A CI job reads the report, so a sweep that could not start must appear in it.
     if (error instanceof MissingProgramError && format !== 'text') {
       const message = `the controller could not be started: ${error.message}`;
       process.stdout.write(formatters[format](reportWithoutRuns(message)));

@@ -25,6 +25,7 @@ it('each flag that a page mentions exists', () => {
   const flagsOfOtherPrograms = [
     'against',
     'all',
+    'allowed-unsafe-sysctls',
     'cases',
     'consistency',
     'context',
