@@ -134,7 +134,7 @@ stage_node-versions() {
       test/apiserver/http/{watch,filters/authenticate,transport/http2}. \
       test/apiserver/{apimachinery/json/json,encryption/encryption,pki/pki}. \
       test/client/transport/http-transport. \
-      test/runtime/{memory/,v8-code-cache.} test/cli/envtest/start-node. \
+      test/runtime/{memory/,process/v8-code-cache.} test/cli/envtest/start-node. \
       test/runtime/net/{http1-pipelining,http2-aborted-streams,listen,tls-options}. \
       test/checkers/try/try. \
       test/store/etcd-server/{pipelining,server,unary-call}. \

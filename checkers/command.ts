@@ -6,8 +6,8 @@ import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/programs.js';
-import { InputTooLargeError, maxInputBytes } from '../runtime/read-input.js';
+import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/process/programs.js';
+import { InputTooLargeError, maxInputBytes } from '../runtime/files/read-input.js';
 import { fallBackOnError } from './fall-back-on-error.js';
 
 export type CommandOutput =

@@ -10,9 +10,13 @@
 // gives the library option `timeBudget` and the flag `--time-budget`. A library value is turned into
 // the text of its flag before it is parsed, so that `5000` and `--time-budget 5s` go through the
 // same parser. `--help` loads the table, so its file must not import the engine.
-import { errorMessage } from '../runtime/error-message.js';
-import { UsageError, type Flag, type FlagTable } from '../runtime/flag-parser.js';
-import { checkOptionTypes, oneOfTypes, type OptionType } from '../runtime/option-validation.js';
+import { errorMessage } from '../runtime/text/error-message.js';
+import { UsageError, type Flag, type FlagTable } from '../runtime/options/flag-parser.js';
+import {
+  checkOptionTypes,
+  oneOfTypes,
+  type OptionType,
+} from '../runtime/options/option-validation.js';
 
 export interface Option {
   /** The type that the library accepts. */

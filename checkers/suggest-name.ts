@@ -6,7 +6,7 @@
 //
 // A check may take a match of the first two as evidence of a mistake, and report a finding instead
 // of a note. The last one is meant for the hint "did you mean".
-import { closestTo } from '../runtime/suggest.js';
+import { closestTo } from '../runtime/text/suggest.js';
 
 const maxListedNames = 5;
 

@@ -1,6 +1,6 @@
 // The table of commands, used for dispatch, help and shell completion. A command's module is
 // imported only when it is needed.
-import type { FlagTable } from '../runtime/flag-parser.js';
+import type { FlagTable } from '../runtime/options/flag-parser.js';
 import { clientCommands, type RunClientCommand } from './client-commands.js';
 import type { Command, RunCommand } from './command.js';
 import { helpOf } from './help-of.js';

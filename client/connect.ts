@@ -3,9 +3,9 @@ import type { LocalClient, UntypedObject } from '../apiserver/apimachinery/local
 import { parseKubeconfig, resolveCurrentContext } from '../apiserver/kubeconfig/kubeconfig.js';
 import { ObjectClient } from '../apiserver/object-client/object-client.js';
 import { publicClient } from '../apiserver/object-client/public-client.js';
-import { UsageError } from '../runtime/flag-parser.js';
-import { aSignal, aString, checkOptionTypes } from '../runtime/option-validation.js';
-import { systemTimer } from '../runtime/timer.js';
+import { UsageError } from '../runtime/options/flag-parser.js';
+import { aSignal, aString, checkOptionTypes } from '../runtime/options/option-validation.js';
+import { systemTimer } from '../runtime/time/timer.js';
 import { ApiClient, kubectlMaxRetries } from './api-client.js';
 import { HttpBackend } from './http-backend.js';
 import { HttpTransport } from './transport/http-transport.js';

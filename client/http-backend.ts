@@ -10,7 +10,7 @@ import type {
 } from '../apiserver/apimachinery/local-client-types.js';
 import type { Call, ChangeSteps, ClientBackend } from '../apiserver/object-client/backend.js';
 import { checkScope, unknownKindError, type Target } from '../apiserver/object-client/target.js';
-import { UsageError } from '../runtime/flag-parser.js';
+import { UsageError } from '../runtime/options/flag-parser.js';
 import { parseWatchEvent, ServerError, type ApiClient, type ApiRequest } from './api-client.js';
 import { withJitter } from './jitter.js';
 import { itemsOf } from './list-items.js';

@@ -1,6 +1,6 @@
 // The typed kinds of `frontdesk/client`.
 import { assertKindRef } from '../apiserver/object-client/target.js';
-import { aString, checkOptionTypes } from '../runtime/option-validation.js';
+import { aString, checkOptionTypes } from '../runtime/options/option-validation.js';
 import type {
   AdmissionregistrationV1,
   ApiextensionsV1,

@@ -2,9 +2,9 @@
 import { ServerError, type ApiClient } from './api-client.js';
 import { findResource, hasFullName, type ServedResource } from './resource-names.js';
 import { SharedTask } from './shared-task.js';
-import { deduplicate } from '../runtime/deduplicate.js';
-import { UsageError } from '../runtime/flag-parser.js';
-import { didYouMean } from '../runtime/suggest.js';
+import { deduplicate } from '../runtime/collections/deduplicate.js';
+import { UsageError } from '../runtime/options/flag-parser.js';
+import { didYouMean } from '../runtime/text/suggest.js';
 import { parseApiVersion } from '../apiserver/apimachinery/kube-object.js';
 
 export type { ServedResource };

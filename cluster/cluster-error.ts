@@ -2,7 +2,7 @@
 // option names such as `tlsCertFile`.
 import { isListenError, listenAddressOf, type ListenError } from '../runtime/net/listen-error.js';
 import { DataDirError, EtcdUnreachableError } from '../store/index.js';
-import { UsageError } from '../runtime/flag-parser.js';
+import { UsageError } from '../runtime/options/flag-parser.js';
 import { replaceFlagsWithOptions } from './flags/library-options.js';
 
 /**

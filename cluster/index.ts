@@ -15,13 +15,13 @@ import { printWarning } from './server/print-warning.js';
 import type { ManifestSource } from './server/initial-objects/manifests.js';
 import { admin } from './server/serving/test-controls.js';
 import { debuggingConsole } from './server/serving/console.js';
-import { keepProcessAlive } from '../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../runtime/process/keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
 import { releaseFromEnvironment } from './flags/runtime-config.js';
 import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
 import { publicClient } from '../apiserver/object-client/public-client.js';
-import { deduplicate } from '../runtime/deduplicate.js';
+import { deduplicate } from '../runtime/collections/deduplicate.js';
 import type {
   UntypedObject,
   LocalClient as ClientOf,
@@ -51,7 +51,7 @@ import type {
   TestFailure,
   UnmatchedRule,
 } from '../apiserver/apimachinery/test-control-types.js';
-import { systemClock, type Clock } from '../runtime/clock.js';
+import { systemClock, type Clock } from '../runtime/time/clock.js';
 import {
   aClock,
   aFunction,
@@ -60,7 +60,7 @@ import {
   formatOptionValue,
   strings,
   findInvalidOption,
-} from '../runtime/option-validation.js';
+} from '../runtime/options/option-validation.js';
 
 export { ClusterError };
 export { ApiError } from '../apiserver/apimachinery/api-error.js';

@@ -1,8 +1,8 @@
 // One attempt at a challenge. It checks the requirements against the store, and against the events
 // since the challenge was set up.
 import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
-import type { Clock } from '../runtime/clock.js';
-import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
+import type { Clock } from '../runtime/time/clock.js';
+import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.js';
 import { StoreError } from '../store/index.js';
 import { ConsoleRequestError } from './control-commands.js';
 import {

@@ -4,8 +4,8 @@
 import { basename } from 'node:path';
 import type { ShellName } from '../runtime/shell/shells.js';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { sleep, type Clock } from '../runtime/clock.js';
-import { encodeUtf8 } from '../runtime/utf8.js';
+import { sleep, type Clock } from '../runtime/time/clock.js';
+import { encodeUtf8 } from '../runtime/text/utf8.js';
 import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
 import type { RouteDeps } from './routes.js';
 import { ChallengeAttempt, confirmSolved } from './challenge-attempt.js';

@@ -9,7 +9,7 @@ import { ConsoleBackend, type ConsoleBackendOptions } from './console-backend.js
 import { SessionAuth } from './session-auth.js';
 import type { ConsoleEvent } from './events.js';
 import { withListenFlags } from '../runtime/net/listen-error.js';
-import { closeIfReserved } from '../runtime/file-descriptors.js';
+import { closeIfReserved } from '../runtime/process/file-descriptors.js';
 
 export interface ConsoleOptions extends ConsoleBackendOptions {
   /** The port to listen on, or 0 for any free port. */

@@ -2,8 +2,8 @@
 // paused, request deadlines are suspended on all members. To pause a write before it is
 // acknowledged, the leader first parks its followers' replies. Breakpoints are shared: the latest
 // command wins, and all viewers see the same state.
-import { printable } from '../runtime/sanitize.js';
-import { encodeUtf8 } from '../runtime/utf8.js';
+import { printable } from '../runtime/text/sanitize.js';
+import { encodeUtf8 } from '../runtime/text/utf8.js';
 import { summarizeValue } from './value-summary.js';
 import { CutLinks } from './cut-links.js';
 import type { MemberLink, MemberProcesses } from './member-link.js';

@@ -1,6 +1,6 @@
 // Batches events at about the UI's frame rate, so that a thousand writes per second become thirty
 // messages.
-import type { Clock } from '../runtime/clock.js';
+import type { Clock } from '../runtime/time/clock.js';
 import type { ConsoleEvent } from './events.js';
 
 const flushIntervalMs = 33;

@@ -2,7 +2,7 @@
 // A Secret's value is returned only on explicit request, one key at a time.
 import { cellValueAt } from '../apiserver/kinds/columns/duration.js';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
+import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.js';
 import { StoreError, type KeyValue, type WatchEvent } from '../store/index.js';
 import type { Column } from '../apiserver/kinds/resource.js';
 import { shellQuote } from '../runtime/shell/shell-quote.js';
@@ -18,7 +18,7 @@ import {
 } from './stored-value.js';
 import type { EventOfType, KeyChange } from './events.js';
 import { describeValue, summarizeValue } from './value-summary.js';
-import { loadOnDemand } from '../runtime/file-descriptors.js';
+import { loadOnDemand } from '../runtime/process/file-descriptors.js';
 import type { ListedKey, TableResponse } from './api-types.js';
 
 const loadColumns = loadOnDemand(() => import('./object-columns.js'));

@@ -1,5 +1,5 @@
 // Polls a member's Raft status ten times per second and emits a `status` event whenever it changes.
-import type { Clock } from '../runtime/clock.js';
+import type { Clock } from '../runtime/time/clock.js';
 import type { MemberApi, MemberRaftStatus } from '../store/index.js';
 import type { EventOfType } from './events.js';
 

@@ -1,8 +1,8 @@
 // Builds the tables that a lesson shows below the diagram. They describe the cluster as it is now, so
 // that the learner needs no command to see the result of a step.
 import { getObjects, getString } from '../apiserver/apimachinery/field-accessors.js';
-import { formatBytes } from '../runtime/format-bytes.js';
-import { pluralize } from '../runtime/pluralize.js';
+import { formatBytes } from '../runtime/text/format-bytes.js';
+import { pluralize } from '../runtime/text/pluralize.js';
 import type { MonitorCell, MonitorTable } from './api-types.js';
 import type { ListedMember, MemberSpace, MonitorQuery } from './events.js';
 import type { MemberLink } from './member-link.js';

@@ -2,7 +2,7 @@
 // that a viewer can follow. Trace exporters supply their own filter instead.
 import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
 import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
-import type { Clock } from '../runtime/clock.js';
+import type { Clock } from '../runtime/time/clock.js';
 import type { FaultInjector, MemberApi, Trace, TraceMark } from '../store/index.js';
 import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';

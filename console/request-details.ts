@@ -1,7 +1,7 @@
 // Describes a write for the console: the fields set by defaulting and admission, and the store
 // transaction.
 import { stringifyJson, toJson } from '../apiserver/apimachinery/json/json.js';
-import { decodeUtf8 } from '../runtime/utf8.js';
+import { decodeUtf8 } from '../runtime/text/utf8.js';
 import type { Txn } from '../store/index.js';
 import { changedFields } from '../apiserver/apimachinery/json/diff.js';
 import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.js';

@@ -6,7 +6,7 @@ import { waitForDrain } from '../apiserver/http/response/util.js';
 import { StoreError } from '../store/index.js';
 import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
 import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
-import { ConcurrencyLimiter } from '../runtime/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../runtime/concurrency/concurrency-limiter.js';
 import type { EventBuffer } from './event-buffer.js';
 import type { Viewer } from './session-auth.js';
 import { EventStream, type EventStreamResponse } from './event-stream.js';

@@ -1,7 +1,7 @@
 // Executes the commands of the lessons on a full store and on encryption. Each becomes a task for
 // all running members, and ends when they have confirmed it.
-import type { Clock } from '../runtime/clock.js';
-import { formatBytes } from '../runtime/format-bytes.js';
+import type { Clock } from '../runtime/time/clock.js';
+import { formatBytes } from '../runtime/text/format-bytes.js';
 import { ConsoleRequestError, type ControlCommands } from './control-commands.js';
 import type { ConsoleEvent, EventOfType, MemberSpace, StorageAction } from './events.js';
 import { formatEncryptionConfig } from './lessons/encryption-config.js';

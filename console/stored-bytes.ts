@@ -1,6 +1,6 @@
 // Shows a key's values as the store holds them, for `frontdesk learn bytes` and the monitor.
-import { printable } from '../runtime/sanitize.js';
-import { encodeUtf8 } from '../runtime/utf8.js';
+import { printable } from '../runtime/text/sanitize.js';
+import { encodeUtf8 } from '../runtime/text/utf8.js';
 import { StoreError, type KeyValue } from '../store/index.js';
 import { ConsoleRequestError } from './control-commands.js';
 import type { ConsoleStore } from './stored-value.js';

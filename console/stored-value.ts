@@ -1,5 +1,5 @@
 // Reads stored values, and decodes them for display.
-import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
+import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.js';
 import { jsonToYaml } from '../apiserver/http/response/yaml-body.js';
 import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
 import { largeObjectBytes, yieldIfOverBudget } from '../runtime/scheduler/yield.js';

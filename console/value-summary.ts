@@ -11,7 +11,7 @@ import {
   getStrings,
 } from '../apiserver/apimachinery/field-accessors.js';
 import { isEncrypted } from '../apiserver/storage/decryption-state.js';
-import { formatBytes } from '../runtime/format-bytes.js';
+import { formatBytes } from '../runtime/text/format-bytes.js';
 import { deletionFields, type KeyChange } from './events.js';
 import { isSmallEnoughToParse, parseObject } from './stored-value.js';
 

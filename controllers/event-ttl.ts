@@ -7,7 +7,7 @@ import { parseTime } from '../apiserver/apimachinery/time.js';
 import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
-import { inParallel } from '../runtime/in-parallel.js';
+import { inParallel } from '../runtime/concurrency/in-parallel.js';
 import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
 import { anyVersion } from './framework/controller-api.js';
 import { resourceFor } from './framework/listed-kinds.js';

@@ -14,7 +14,7 @@ import { apiServer } from '../apiserver/apimachinery/user-info.js';
 import { runIncrementally } from '../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
-import { WorkQueue } from '../runtime/work-queue.js';
+import { WorkQueue } from '../runtime/concurrency/work-queue.js';
 import {
   kubeletGroup,
   kubeletRoleBinding,

@@ -5,7 +5,7 @@
 import { getObject, getString } from '../apiserver/apimachinery/field-accessors.js';
 import { listerFor, resourceFor } from './framework/listed-kinds.js';
 import type { ControllerContext } from './framework/types.js';
-import { WorkQueue } from '../runtime/work-queue.js';
+import { WorkQueue } from '../runtime/concurrency/work-queue.js';
 
 /** Resolves when every Service's allocations exist. */
 export async function startServiceAllocationRepair(context: ControllerContext): Promise<void> {

@@ -220,7 +220,7 @@ function writeStoreForBundlers() {
 }
 
 /**
- * Writes a file for runtime/v8-code-cache.ts, with a getter for each module.
+ * Writes a file for runtime/process/v8-code-cache.ts, with a getter for each module.
  *
  * @param {string} file
  * @param {Record<string, string>} pathsByName

@@ -33,7 +33,7 @@ async function buildDeclarations() {
     .filter((name) => name.endsWith('.ts'))
     .map((name) => `${flagsDirectory}/${name}`);
   const inputs = [
-    ...new Set([...sources, ...flagSources, 'runtime/flag-parser.ts', builtInTypesFile]),
+    ...new Set([...sources, ...flagSources, 'runtime/options/flag-parser.ts', builtInTypesFile]),
   ];
   const program = ts.createProgram(
     inputs.map((input) => fromRoot(input)),

@@ -1,6 +1,6 @@
 // The changes that the library makes to simulated Pods and Nodes. Each is an ordinary API write, so
 // it survives a restart and `reset()` undoes it.
-import { InputError } from '../runtime/fields.js';
+import { InputError } from '../runtime/options/fields.js';
 import { badRequest } from '../apiserver/apimachinery/api-error.js';
 import type { LocalClient, ObjectRef } from '../apiserver/apimachinery/local-client-types.js';
 import { formatTime } from '../apiserver/apimachinery/time.js';

@@ -1,7 +1,7 @@
 // Serves metrics.k8s.io from the behaviors of Pods. A request reads the Pods or Nodes through the
 // usual verbs, so selectors and paging work, and a server that does not lead can answer too.
-import { getOrCompute } from '../runtime/collections.js';
-import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
+import { getOrCompute } from '../runtime/collections/collections.js';
+import { encodeUtf8, decodeUtf8 } from '../runtime/text/utf8.js';
 import { notFound } from '../apiserver/apimachinery/api-error.js';
 import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../apiserver/apimachinery/kube-object.js';

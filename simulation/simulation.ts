@@ -6,7 +6,7 @@ import { formatTime } from '../apiserver/apimachinery/time.js';
 import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.js';
 import type { ClusterView } from '../controllers/framework/reconcile/object-cache.js';
 import { SimulatedClock, type Timer } from '../controllers/framework/reconcile/simulated-clock.js';
-import type { Clock } from '../runtime/clock.js';
+import type { Clock } from '../runtime/time/clock.js';
 import { podBehaviorAdmission } from './behaviors/admission.js';
 import { Controls } from './controls.js';
 import { connectToPod, type ExecScriptSource } from './kubelet/connect.js';

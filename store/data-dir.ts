@@ -1,7 +1,7 @@
 // Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { syncIfPossible, syncTreeIfPossible } from '../runtime/sync-path.js';
+import { syncIfPossible, syncTreeIfPossible } from '../runtime/files/sync-path.js';
 import { lockDirectory } from './data-dir-lock.js';
 
 export { isLockFile } from './data-dir-lock.js';

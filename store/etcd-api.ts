@@ -19,8 +19,8 @@ import { lockService } from './etcd-server/services/lock-service.js';
 import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
 import { defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
 import { clusterVersion, etcdVersion } from './etcd-server/version.js';
-import { measureLoopDelay } from '../runtime/event-loop-monitor.js';
-import { metric, type MetricFamily } from '../runtime/metrics.js';
+import { measureLoopDelay } from '../runtime/metrics/event-loop-monitor.js';
+import { metric, type MetricFamily } from '../runtime/metrics/metrics.js';
 import type { MemberApi } from './member-api.js';
 
 export type { EtcdServer } from './etcd-server/server.js';

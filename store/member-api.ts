@@ -13,7 +13,7 @@ import type {
   WatchBatch,
   WatchQuery,
 } from './kv.js';
-import type { MetricFamily } from '../runtime/metrics.js';
+import type { MetricFamily } from '../runtime/metrics/metrics.js';
 
 /** The fields of etcd's ResponseHeader. */
 export interface NodeHeader {

@@ -1,6 +1,6 @@
 // Reports a member's Raft messages and the changes of its Raft state, in the order in which they
 // happen. The console draws its Raft view from these reports.
-import type { Clock } from '../runtime/clock.js';
+import type { Clock } from '../runtime/time/clock.js';
 import type { MemberId, Message } from './consensus/raft/message.js';
 import type { MessageFields, RaftState, Verdict } from './consensus/raft/report.js';
 

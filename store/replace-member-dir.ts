@@ -9,9 +9,9 @@
 // outside the data directory is written, because that may be a volume.
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Clock } from '../runtime/clock.js';
-import { ignoreInGit } from '../runtime/git-ignore.js';
-import { syncIfPossible, syncPath, syncTree } from '../runtime/sync-path.js';
+import type { Clock } from '../runtime/time/clock.js';
+import { ignoreInGit } from '../runtime/files/git-ignore.js';
+import { syncIfPossible, syncPath, syncTree } from '../runtime/files/sync-path.js';
 import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-dir.js';
 
 const stagingPrefix = 'member.recover-';

@@ -1,7 +1,7 @@
 // The `frontdesk/store` entry point: the embedded etcd-compatible store without the API server.
 import { setImmediate } from 'node:timers';
 import { checkedKv } from './kv-argument-checks.js';
-import type { Clock } from '../runtime/clock.js';
+import type { Clock } from '../runtime/time/clock.js';
 import type { EtcdApi } from './etcd-api.js';
 import {
   aClock,
@@ -9,7 +9,7 @@ import {
   aString,
   strings,
   findInvalidOption,
-} from '../runtime/option-validation.js';
+} from '../runtime/options/option-validation.js';
 import type { KeyValueStore } from './kv.js';
 import { openMember } from './member/open-member.js';
 import { startEtcdApi } from './lazy-imports.js';

@@ -1,7 +1,7 @@
 // Evaluates the CEL expressions of webhooks and admission policies. CEL evaluation is synchronous,
 // so an expression that needs an asynchronous authorization decision is run again once the decision
 // is cached.
-import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { serviceAccountGroups } from '../auth/authentication/implied-groups.js';
 import type { Authorizer } from '../auth/authorization/authorizer.js';
 import { createLazySelectors } from '../auth/authorization/request-selectors.js';

@@ -1,7 +1,7 @@
 // Runs the mutating and validating admission plugins in a fixed order. Mutation runs before the
 // kind's own preparation and validation, and validating admission runs after them. Both phases also
 // run for dry-run requests.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { qualifiedName } from '../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
@@ -14,7 +14,7 @@ import type { Tracer } from '../../store/index.js';
 import { dropEmptyMetadata } from './empty-metadata.js';
 import { makeInputsRenewable } from './inputs.js';
 import { ReinvocationContext } from './reinvocation.js';
-import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 

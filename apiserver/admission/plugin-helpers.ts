@@ -1,5 +1,5 @@
 // Helpers with which admission plugins select requests, change objects and build errors.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { forbidden, ApiError, type StatusCause, notFound } from '../apimachinery/api-error.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import { requireInput } from './inputs.js';

@@ -1,6 +1,6 @@
 // Creates required objects that do not exist yet, many per transaction. They are written in their
 // final form, with defaults and status, so that startup does not load any schema.
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { formatTime } from '../apimachinery/time.js';

@@ -4,8 +4,8 @@
 //
 // Any server republishes the `kubernetes` Service when the keys change, because the controllers'
 // leader may be the one that froze. Only the leader also repairs it periodically.
-import { sleep, type Clock } from '../../runtime/clock.js';
-import { decodeUtf8, encodeUtf8 } from '../../runtime/utf8.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
+import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.js';
 import { StoreError, type KeyValueStore } from '../../store/index.js';
 import { ApiError } from '../apimachinery/api-error.js';
 import type { ServerEndpoint } from './kubernetes-service.js';

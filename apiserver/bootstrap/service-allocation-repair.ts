@@ -5,7 +5,7 @@
 // Node ports have two representations: frontdesk stores one key per port, and kube-apiserver stores
 // one bitmap of all ports (see storage/node-port-bitmap.ts). A repair writes and deletes only the
 // keys. It deletes one only if the store has a bitmap, and neither that nor a Service has the port.
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
@@ -20,7 +20,7 @@ import { nodePortKeyPrefix, portsInBitmap } from '../storage/node-port-bitmap.js
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
 import { prefixEnd, type Op } from '../../store/index.js';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { UnreadableValue } from '../storage/decryption-state.js';
 

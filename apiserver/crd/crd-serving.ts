@@ -17,7 +17,7 @@ import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { TypeRegistry } from '../schema/type-registry.js';
 import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import type { WebhookConverter } from '../webhook-client/conversion-review.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 
 interface CrdServerDeps {
   readonly resources: ResourceRegistry;

@@ -1,7 +1,7 @@
 // Encrypts and decrypts stored values. A resource's first key is used for writes, and all of its
 // keys for reads. A value written with another key is stale, so even a no-op update rewrites it.
-import { concatUnpooled } from '../../runtime/unpooled.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { concatUnpooled } from '../../runtime/memory/unpooled.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { isEncrypted, markStale, markUndecryptable } from '../storage/decryption-state.js';
 import type { Cipher } from './ciphers.js';
 

@@ -6,7 +6,7 @@ import type { Status } from '../apimachinery/api-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import { anonymous, type UserInfo } from '../apimachinery/user-info.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { HttpRequest, HttpResponse } from './transport/types.js';
 import type { Ticket } from './flow-control/priority-level.js';
 import type { Rest, RestReply, RestRequest } from '../rest/rest-request.js';

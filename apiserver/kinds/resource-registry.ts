@@ -1,6 +1,6 @@
 // A registry of all resources, indexed by URL path and by kind. CRDs add and remove entries
 // at run time. Every change increments `generation`, which invalidates derived documents.
-import { compareAscending } from '../../runtime/compare.js';
+import { compareAscending } from '../../runtime/collections/compare.js';
 import type { Resource } from './resource.js';
 
 export interface RegisteredGroup {

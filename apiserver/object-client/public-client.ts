@@ -1,8 +1,8 @@
 // The client that library users get from `connect()` and `cluster.client()`. It checks each call's
 // arguments, and rejects unknown fields in whole objects. frontdesk's own code is typed, so it uses
 // an ObjectClient directly.
-import { deduplicate } from '../../runtime/deduplicate.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
+import { deduplicate } from '../../runtime/collections/deduplicate.js';
+import { formatOptionValue } from '../../runtime/options/option-validation.js';
 import { badRequest } from '../apimachinery/api-error.js';
 import type {
   KindRef,

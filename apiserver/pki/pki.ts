@@ -13,14 +13,14 @@ import {
 import { existsSync } from 'node:fs';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { isRecord } from '../../runtime/fields.js';
-import { dayMs } from '../../runtime/time-units.js';
+import { isRecord } from '../../runtime/options/fields.js';
+import { dayMs } from '../../runtime/time/time-units.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
 import { isIpSan } from './serving-sans.js';
-import { loadOnDemand } from '../../runtime/file-descriptors.js';
-import { syncPath } from '../../runtime/sync-path.js';
+import { loadOnDemand } from '../../runtime/process/file-descriptors.js';
+import { syncPath } from '../../runtime/files/sync-path.js';
 
 const loadCertificates = loadOnDemand(() => import('./certificates.js'));
 

@@ -1,6 +1,6 @@
 // The stages that turn the body of a create into the object to store: managedFields, admission,
 // server-managed fields, validation and allocation.
-import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { badRequest, forbidden, noSuchResource } from '../apimachinery/api-error.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';

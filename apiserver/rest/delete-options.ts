@@ -1,5 +1,5 @@
 // Parses DeleteOptions from the body if there is one, otherwise from the query, as upstream does.
-import { isString } from '../../runtime/fields.js';
+import { isString } from '../../runtime/options/fields.js';
 import { badRequest } from '../apimachinery/api-error.js';
 import {
   invalid,

@@ -1,8 +1,8 @@
 // Exposes a watch as an async iterator. A bounded number of events is buffered, and the rest stay
 // in the watch cache's history until the consumer catches up.
 import { setMaxListeners } from 'node:events';
-import { systemTimer } from '../../runtime/timer.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { systemTimer } from '../../runtime/time/timer.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 import { errorFromStatus, type ApiError, type Status } from '../apimachinery/api-error.js';
 import { parseTrustedJson } from '../apimachinery/json/json.js';
 import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';

@@ -19,7 +19,7 @@ import type { RestDeps } from './rest-deps.js';
 import { sizeOf, type RestRequest } from './rest-request.js';
 import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
 import { WriteYielder } from './write-yielder.js';
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { dedupeOwnerReferences } from './metadata-rules.js';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */

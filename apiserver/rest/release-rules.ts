@@ -1,7 +1,7 @@
 // Applies the server's release to a write: which fields are unknown, which are dropped and which
 // values are rejected. As in kube-apiserver, an update keeps a feature that the stored object already
 // uses, so an older release loses nothing that a newer one wrote.
-import { append } from '../../runtime/collections.js';
+import { append } from '../../runtime/collections/collections.js';
 import type { UnknownFields } from '../apimachinery/compiled-type.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';

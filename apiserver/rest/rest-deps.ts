@@ -1,5 +1,5 @@
 // The dependencies of the verb handlers, built once at startup.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { AdmissionChain } from '../admission/chain.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { TokenReviewResult } from '../auth/authentication/authenticator.js';

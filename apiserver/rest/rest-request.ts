@@ -1,7 +1,7 @@
 // The contract between http/, which parses requests and negotiates media types, and rest/, which
 // implements the verbs.
 import type { Annotate } from '../admission/chain.js';
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Resource, Verb } from '../kinds/resource.js';
 import type { Status } from '../apimachinery/api-error.js';

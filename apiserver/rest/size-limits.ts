@@ -1,6 +1,6 @@
 // The store rejects oversized objects last, after validation. An oversized object with very many
 // fields is rejected early, because every pass over it would block the event loop.
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 import { stringifyJson, isNestedTooDeeply } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { maxObjectBytes, objectTooLarge } from '../storage/index.js';

@@ -11,7 +11,7 @@ import { keepStatus } from '../kinds/validation/status.js';
 import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { Outcome, StoredObject } from '../storage/index.js';
-import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { WriteAdmissionRequest } from './admission-request.js';
 import { parseResourceVersion } from './query-options.js';
 import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.js';

@@ -13,7 +13,7 @@ import type { Resource } from '../kinds/resource.js';
 import { runNowOrIncrementally } from '../../runtime/scheduler/yield.js';
 import type { RestDeps } from './rest-deps.js';
 import type { WriteContext } from './write-context.js';
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { metadataRules } from './metadata-rules.js';
 
 /** The old object and the endpoint of an update. */

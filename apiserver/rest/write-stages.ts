@@ -3,7 +3,7 @@ import type { AdmissionRequest } from '../admission/chain.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import type { AllocationContext } from '../kinds/resource.js';
-import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { crdPreconditions } from './crd-precondition.js';
 import type { WriteContext } from './write-context.js';
 import { throwIfInvalid } from './validate.js';

@@ -1,7 +1,7 @@
 // Runs the stages of a write. A small write runs them all synchronously, unless one has to wait. A
 // large write yields to the event loop between them, and stops if the request was aborted.
 import type { Incremental } from '../apimachinery/incremental.js';
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 /**

@@ -3,7 +3,7 @@
 // field and what it accepts, which is the `title` of its schema or follows from the keywords.
 import assert from 'node:assert/strict';
 import { compileFunction } from 'node:vm';
-import { InputError, isRecord, isString, show, within } from '../../runtime/fields.js';
+import { InputError, isRecord, isString, show, within } from '../../runtime/options/fields.js';
 import { parseGoDuration } from '../apimachinery/duration.js';
 import { readDocuments } from '../apimachinery/manifest-reader.js';
 import { parseQuantity } from '../apimachinery/quantity.js';

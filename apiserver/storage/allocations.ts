@@ -1,6 +1,6 @@
 // Exclusive allocations, such as a Service's cluster IPs and node ports. Each is a key that is
 // written and deleted in the transaction of its owner, so it can neither be shared nor leak.
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import { prefixEnd, type KeyValueStore, type Op } from '../../store/index.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';

@@ -13,8 +13,8 @@
 //   decode          stored bytes -> object          before an update
 //   print           object       -> served bytes    for a response that was never stored
 import { printMembers } from '../apimachinery/json/go-json.js';
-import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
-import { concatUnpooled, encodeUnpooled } from '../../runtime/unpooled.js';
+import { encodeUtf8, decodeUtf8 } from '../../runtime/text/utf8.js';
+import { concatUnpooled, encodeUnpooled } from '../../runtime/memory/unpooled.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { metadataSpans, textWithoutManagedFields } from '../apimachinery/json/metadata-offsets.js';

@@ -1,6 +1,6 @@
 // Sends one attempt of a write to the store as a transaction, and builds the result of its success.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
-import { encodeUnpooled } from '../../runtime/unpooled.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
+import { encodeUnpooled } from '../../runtime/memory/unpooled.js';
 import { requestIdKey, type Op, type Txn, type TxnResult } from '../../store/index.js';
 import { supersedeCachedObject } from './cached-object.js';
 import { buildTxn, type WritePrecondition } from './preconditions.js';

@@ -1,6 +1,6 @@
 // The encryption layer records here what the codec needs to know about a stored value. The notes
 // are keyed by the byte array, so the caches in between do not have to carry them.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { ApiError } from '../apimachinery/api-error.js';
 import type { KeyValue, KeyValueStore } from '../../store/index.js';
 

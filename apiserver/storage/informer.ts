@@ -3,7 +3,7 @@
 // contents are compared, so that no change or deletion is missed.
 import type { StoredEntry } from './cache/entry.js';
 import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { UnreadableValue } from './decryption-state.js';
 

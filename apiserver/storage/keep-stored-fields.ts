@@ -1,6 +1,6 @@
 // A write of a custom resource prunes it to the schemas of the requested version and of the storage
 // version. A controller that changes only metadata must not lose data in that way.
-import { encodeUnpooled } from '../../runtime/unpooled.js';
+import { encodeUnpooled } from '../../runtime/memory/unpooled.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { goJson, printMembers } from '../apimachinery/json/go-json.js';
 import { stringifyJson } from '../apimachinery/json/json.js';

@@ -10,7 +10,7 @@
 // Before any of this, each failed precondition can reject the write through its `onFailure`.
 //
 // commit.ts sends the transaction, and cached-object.ts explains an attempt without a read.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import { yieldIfOverBudget } from '../../runtime/scheduler/yield.js';
 import type { KeyValue, TxnResult } from '../../store/index.js';
 import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';

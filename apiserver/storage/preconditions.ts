@@ -1,6 +1,6 @@
 // The preconditions and extra operations that commit in one transaction with an object, on the
 // built-in store and on etcd alike. A cache may reject a write early, but only these can permit it.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import {
   prefixEnd,
   type Compare,

@@ -1,7 +1,7 @@
 // Reads and writes the objects of one resource, like kube-apiserver's storage.Interface. Reads are
 // served from the watch cache. Writes go to the store, with optimistic concurrency.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
-import { encodeUnpooled } from '../../runtime/unpooled.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
+import { encodeUnpooled } from '../../runtime/memory/unpooled.js';
 import type { Op } from '../../store/index.js';
 import { alreadyExists, notFound } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';

@@ -4,7 +4,7 @@
 // One read runs at a time. It fetches a page of revisions, which goes to every watcher that is
 // waiting for one of them. The latest pages are kept briefly for watchers that are slower or
 // arrive later, so no read waits for a watcher.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../../store/index.js';
 import type { Change } from './cache/event-history.js';
 import { ExpiringMap } from './cache/expiring-map.js';

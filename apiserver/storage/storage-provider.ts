@@ -1,5 +1,5 @@
 // Builds the ResourceStorage of each resource on first use, and holds what they all share.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
 import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
 import type { Fence } from './fence.js';

@@ -1,5 +1,5 @@
 // The types of a write: where it goes, what the caller decides, and what the caller gets back.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';

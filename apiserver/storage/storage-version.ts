@@ -1,6 +1,6 @@
 // Converts the objects of a write between the requested version and the stored bytes. The codec
 // does that alone, unless the resource has a conversion webhook.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import {
   largeObjectBytes,
   yieldIfOverBudget,

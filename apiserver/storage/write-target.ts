@@ -1,5 +1,5 @@
 // The object that a write addresses, and what the steps of that write share.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
 import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
 import type { Fence } from './fence.js';

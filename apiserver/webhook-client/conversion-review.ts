@@ -1,6 +1,6 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
 import { goJson } from '../apimachinery/json/go-json.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { ApiError, quote } from '../apimachinery/api-error.js';
 import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
 import { cloneJson, equalJson } from '../apimachinery/json/json.js';

@@ -2,7 +2,7 @@
 // them.
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Readable } from 'node:stream';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { quote } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
 import { isJsonObject, jsonKind, stringOrEmpty, type Json } from '../apimachinery/kube-object.js';

@@ -1,6 +1,6 @@
 // Calls a webhook that all requests depend on, retrying transient failures with exponential
 // backoff.
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { WebhookClient, WebhookEndpoint } from './webhook-client.js';
 

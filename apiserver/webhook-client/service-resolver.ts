@@ -2,7 +2,7 @@
 // or a ready endpoint of that Service. It never returns a simulated address.
 import { posix } from 'node:path';
 import { hostAndPort } from '../../runtime/net/host-and-port.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import {
   getObject,
   getObjects,

@@ -11,12 +11,12 @@ import type { Json } from '../apimachinery/kube-object.js';
 import { markLargeValue } from '../apimachinery/json/large-value-marker.js';
 import { maxResponseBytes, checkResponseBytes } from './response-limits.js';
 import { Http2Fallback, type WebhookRequest } from './http2-fallback.js';
-import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../runtime/concurrency/concurrency-limiter.js';
 import { queueFullError } from './queue-full.js';
 import { parseWebhookResponse, type WebhookResponse } from './response.js';
 import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
 import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
-import { forwardAbort } from '../../runtime/any-signal.js';
+import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
 
 export interface WebhookEndpoint extends WebhookTlsConfig {
   /** The URL for the request line and for error messages. */

@@ -4,7 +4,7 @@
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { authenticatedGroup, mastersGroup } from '../../apiserver/apimachinery/user-info.js';
 import { configFromOptions, type FlagOptions } from '../../cluster/flags/library-options.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
 import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { ClusterRecorder } from './recorder.js';

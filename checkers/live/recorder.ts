@@ -15,8 +15,8 @@ import type { Observed } from '../../apiserver/kinds/objects.js';
 import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
 import type { RestReply, RestRequest } from '../../apiserver/rest/rest-request.js';
 import type { RunningServer } from '../../cluster/server/server.js';
-import { append } from '../../runtime/collections.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { append } from '../../runtime/collections/collections.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 import { groupKindOf, type GroupKind } from '../group-kind.js';
 import { readSentFields } from './request-body.js';
 

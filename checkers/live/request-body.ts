@@ -10,7 +10,7 @@ import {
 import { unescapeSegment } from '../../apiserver/patch/json-pointer.js';
 import type { RestRequest } from '../../apiserver/rest/rest-request.js';
 import { decodeBody, decodeValue } from '../../apiserver/schema/decode.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 
 /**
  * Returns the object or the merge patch of a request. For a JSON patch, it returns one partial object

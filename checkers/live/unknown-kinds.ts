@@ -6,7 +6,7 @@ import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.js';
 import { isCrd } from '../../client/apply/apply-order.js';
-import { closestTo } from '../../runtime/suggest.js';
+import { closestTo } from '../../runtime/text/suggest.js';
 import { groupKindOf, type GroupKind } from '../group-kind.js';
 import { knownProjects } from './known-projects.js';
 

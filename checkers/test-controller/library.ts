@@ -2,7 +2,7 @@
 // the options, performs the sweep, and turns each error into a ClusterError.
 import { asClusterError, ClusterError } from '../../cluster/cluster-error.js';
 import { describeFailure } from '../../client/describe-failure.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
+import { formatOptionValue } from '../../runtime/options/option-validation.js';
 import { resolveOptions } from './input/options.js';
 import { OptionError } from './model/errors.js';
 import type { TestControllerOptions, TestControllerReport } from './model/types.js';

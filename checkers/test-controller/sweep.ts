@@ -1,5 +1,5 @@
 // The entry point of test-controller, for the command and the library. README.md defines the terms.
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import { adviseOnStuckObject } from './clean-runs/stuck-finalizers.js';
 import type { Expectation } from './compare/expectation.js';
 import { performFaultRuns } from './fault-runs.js';

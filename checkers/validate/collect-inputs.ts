@@ -17,7 +17,7 @@ import {
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import { hiddenValue } from '../../client/diagnostics/locator.js';
-import { uniqueBy } from '../../runtime/collections.js';
+import { uniqueBy } from '../../runtime/collections/collections.js';
 import { RenderCache, type BuildCache } from '../repository/model/render-cache.js';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
 import { KnownSecrets } from '../repository/secrets/known-secrets.js';

@@ -8,7 +8,7 @@
 //   counts that object once.
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
-import { groupBy } from '../../runtime/collections.js';
+import { groupBy } from '../../runtime/collections/collections.js';
 import type { Inputs } from './collect-inputs.js';
 import type { Decisions } from './findings/filters.js';
 import type { RunFacts } from './findings/run-facts.js';

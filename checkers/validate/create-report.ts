@@ -5,7 +5,7 @@
 //    because of --ignore or the baseline (the file of accepted findings).
 // 3. Show each reported mistake once, count the objects, and list what was not checked.
 // 4. Hide the values of Secrets.
-import { uniqueBy } from '../../runtime/collections.js';
+import { uniqueBy } from '../../runtime/collections/collections.js';
 import { causesFailure } from '../report.js';
 import { isInside } from '../repository/files/root.js';
 import { hideSecrets } from '../repository/secrets/hide-secrets.js';

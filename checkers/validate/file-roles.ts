@@ -3,7 +3,7 @@
 // template, and checking it as a manifest would report syntax errors.
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { getOrCompute } from '../../runtime/collections.js';
+import { getOrCompute } from '../../runtime/collections/collections.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
 import { isInside } from '../repository/files/root.js';
 import { readText } from '../repository/files/source-files.js';

@@ -10,7 +10,7 @@
 // Instead of a code, a pattern may start with a rule of the command `try`, such as
 // `image-not-matched`. One list of patterns thus serves both commands.
 import { diagnosticCodes } from '../../client/diagnostics/codes.js';
-import { didYouMean } from '../../runtime/suggest.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import {
   compileWildcards,
   isObjectPath,

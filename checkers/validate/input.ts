@@ -21,7 +21,7 @@ import {
   maxInputBytes,
   readInputFile,
   readInputStream,
-} from '../../runtime/read-input.js';
+} from '../../runtime/files/read-input.js';
 import type { Fact, FoundDiagnostic, WithFacts } from './findings/facts.js';
 
 export const stdinName = '<stdin>';

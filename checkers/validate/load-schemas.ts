@@ -25,11 +25,11 @@ import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalo
 import { resemblesManifest } from '../../client/diagnostics/type-fields.js';
 import { isTypoOf } from '../../client/diagnostics/unknown-kind.js';
 import { Subject } from '../../client/diagnostics/wording.js';
-import { errorMessage } from '../../runtime/error-message.js';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import { download, isHttpUrl } from '../../runtime/net/download.js';
-import { hideUrlSecrets } from '../../runtime/sanitize.js';
-import { readInputFile } from '../../runtime/read-input.js';
+import { hideUrlSecrets } from '../../runtime/text/sanitize.js';
+import { readInputFile } from '../../runtime/files/read-input.js';
 import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { leadsOut } from '../repository/files/root.js';
 import {

@@ -1,6 +1,6 @@
 // Turns the programs that a run needed and could not start into errors of the run. A chart that is
 // skipped for lack of Helm may have any mistake, so the run must not pass.
-import { groupBy } from '../../runtime/collections.js';
+import { groupBy } from '../../runtime/collections/collections.js';
 import type { Renderer } from '../repository/model/not-rendered.js';
 
 export interface MissingRenderer {

@@ -6,7 +6,12 @@ import { featureGates } from '../../cluster/flags/feature-gates.js';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
 import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
-import { aSignal, aString, oneOfTypes, stringOrStrings } from '../../runtime/option-validation.js';
+import {
+  aSignal,
+  aString,
+  oneOfTypes,
+  stringOrStrings,
+} from '../../runtime/options/option-validation.js';
 import { separateValues, type Option, type OptionTable } from '../option-table.js';
 import { downloadOptionTable } from '../repository/downloads/download-options.js';
 import { parseIgnorePattern } from './ignore.js';

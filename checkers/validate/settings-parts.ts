@@ -3,7 +3,7 @@
 // itself. For example, `validate shop/a.yaml wiki/b.yaml` may become two parts. A file's verdict
 // then does not depend on which other files are named with it.
 import { basename, dirname, resolve } from 'node:path';
-import { getOrCompute, uniqueBy } from '../../runtime/collections.js';
+import { getOrCompute, uniqueBy } from '../../runtime/collections/collections.js';
 import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/files/root.js';
 import { settingsFileName } from '../repository/files/settings-file.js';

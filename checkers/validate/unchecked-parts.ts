@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
-import { uniqueBy } from '../../runtime/collections.js';
+import { uniqueBy } from '../../runtime/collections/collections.js';
 import { splitPathPattern } from '../repository/files/path-pattern.js';
 import { isInside } from '../repository/files/root.js';
 import type { Inputs } from './collect-inputs.js';

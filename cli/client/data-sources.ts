@@ -1,7 +1,7 @@
 // Builds the data of a ConfigMap or a Secret from --from-literal, --from-file and --from-env-file.
 import { basename, join } from 'node:path';
 import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
-import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import type { ClientHost } from './host.js';
 import type { dataFlags } from './write-flags.js';
 

@@ -3,8 +3,8 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { append } from '../../runtime/collections.js';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { append } from '../../runtime/collections/collections.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import { metadataOnly, readList } from './objects.js';
 
 export interface Dependent {

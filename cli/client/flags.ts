@@ -6,7 +6,7 @@ import {
   UsageError,
   type FlagTable,
   type Parsed,
-} from '../../runtime/flag-parser.js';
+} from '../../runtime/options/flag-parser.js';
 import {
   durationIn,
   integerIn,

@@ -1,8 +1,8 @@
 // The error for a command, flag or format that kubectl has and frontdesk does not.
 import { resolve } from 'node:path';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { printable } from '../../runtime/sanitize.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { printable } from '../../runtime/text/sanitize.js';
 
 /** The message names only the problem. The program that prints it adds what to do. */
 export class KubectlOnlyError extends UsageError {}

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { isWindows } from '../../runtime/programs.js';
-import { readInputFile } from '../../runtime/read-input.js';
+import { isWindows } from '../../runtime/process/programs.js';
+import { readInputFile } from '../../runtime/files/read-input.js';
 import type { TextEditor } from './host.js';
 
 async function writeTemporary(content: string | Uint8Array): Promise<string> {

@@ -13,7 +13,7 @@ import {
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { localInputs } from '../../client/manifests/local-manifests.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { readInputFile } from '../../runtime/read-input.js';
+import { readInputFile } from '../../runtime/files/read-input.js';
 import { screenOf, stdoutScreen } from '../output/screen.js';
 import { markStartupComplete } from '../process/startup-complete.js';
 import { reportWarning, type ClientHost } from './host.js';

@@ -22,7 +22,7 @@ import { Locator } from '../../client/diagnostics/locator.js';
 import { Subject } from '../../client/diagnostics/wording.js';
 import { DiagnosedError } from '../../client/manifests/diagnosed-error.js';
 import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { readObject } from './writer.js';
 
 /** The user may lack the permission for these reads. The check then does without them. */

@@ -16,7 +16,7 @@ import {
   RestMapper,
   type ServedResource,
 } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { readList } from './objects.js';
 import type { AppliedManifest } from './recording-applier.js';
 

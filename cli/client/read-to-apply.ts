@@ -11,8 +11,8 @@ import {
   type ManifestLocations,
   type ManifestSet,
 } from '../../client/manifests/manifests.js';
-import { errorMessage } from '../../runtime/error-message.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import type { ClientHost } from './host.js';
 
 interface InputFlags extends ManifestLocations {

@@ -1,5 +1,5 @@
 // Resolves the arguments of a read command: `pods`, `pod web` or `deploy/web`.
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import type { ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.js';
 import {

@@ -1,6 +1,6 @@
 // Finds the subcommand in the arguments of `config`, `rollout`, `set` and `create secret`.
-import { UsageError } from '../../runtime/flag-parser.js';
-import { didYouMean } from '../../runtime/suggest.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import { splitFirstWord } from '../command-name.js';
 import { KubectlOnlyError } from './kubectl-advice.js';
 

@@ -4,7 +4,7 @@ import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reade
 import type { ApiClient } from '../../client/api-client.js';
 import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
 import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { flagNameOf } from '../kubectl-names.js';
 import { selectorQuery, splitShorthands, type ClientArguments } from './flags.js';
 import { createMapper, reportError, type ClientHost } from './host.js';

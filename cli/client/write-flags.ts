@@ -2,7 +2,7 @@
 // commands from kubectl build their tables from. Names and shorthands are kubectl's.
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { durationIn, integerIn, list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { UsageError, type Flag, type FlagValues } from '../../runtime/flag-parser.js';
+import { UsageError, type Flag, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { clientFlags, maxTimeoutMs, objectOutputFlag } from './flags.js';
 
 const { kubeconfig, context, as, namespace, filename, recursive, selector, all, validate } =

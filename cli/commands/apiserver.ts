@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { apiServer } from '../../apiserver/apimachinery/user-info.js';
 import { parseFlags, UsageError } from '../../cluster/flags/config.js';
 import { keepIdentityLease } from '../../cluster/server/identity-lease.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { logLine } from '../output/stderr-log.js';
 import { run } from './serve.js';
 

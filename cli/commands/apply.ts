@@ -2,7 +2,7 @@
 import type { ApiClient } from '../../client/api-client.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import type { ManifestSet } from '../../client/manifests/manifests.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';

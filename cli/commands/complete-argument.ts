@@ -3,7 +3,7 @@
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import type { ApiClient } from '../../client/api-client.js';
 import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import type { Flag, FlagTable } from '../../runtime/flag-parser.js';
+import type { Flag, FlagTable } from '../../runtime/options/flag-parser.js';
 import { clientFlags } from '../client/flags.js';
 import { connect, type ClientHost } from '../client/host.js';
 import { metadataOnly, readList } from '../client/objects.js';

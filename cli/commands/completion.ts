@@ -1,6 +1,6 @@
 // `frontdesk completion` generates a shell completion script from the command and flag tables.
 import { homedir } from 'node:os';
-import { UsageError, type FlagTable } from '../../runtime/flag-parser.js';
+import { UsageError, type FlagTable } from '../../runtime/options/flag-parser.js';
 import { createLocalHost } from '../client/local-host.js';
 import { argumentsRequest } from '../command-name.js';
 import type { Command } from '../command.js';

@@ -2,7 +2,7 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
 import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { readConfigMapData, readSecretData } from '../client/data-sources.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';

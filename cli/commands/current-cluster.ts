@@ -7,8 +7,8 @@ import {
 } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { checkName } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { printable } from '../../runtime/sanitize.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import { createClient, type ClientHost } from '../client/host.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';

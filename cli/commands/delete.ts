@@ -8,7 +8,7 @@ import {
 } from '../../client/apply/delete-object.js';
 import { dryRunSuffixes } from '../../client/manifests/manifests.js';
 import { formatObjectName } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
 import { deadlineAfter } from '../client/objects.js';

@@ -9,7 +9,7 @@ import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-o
 import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
 import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import type { FlagValues } from '../../runtime/flag-parser.js';
+import type { FlagValues } from '../../runtime/options/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { podSpecOf } from '../client/pod-spec.js';

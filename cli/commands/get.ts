@@ -1,6 +1,6 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, createMapper, reportError, watchLines, type ClientHost } from '../client/host.js';

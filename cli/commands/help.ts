@@ -1,5 +1,5 @@
 // `frontdesk help` lists the commands by group. `help COMMAND` describes one of them.
-import { didYouMean } from '../../runtime/suggest.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import { commandGroups, type Command } from '../command.js';
 import { commands } from '../command-table.js';
 import { adviseKubectl } from '../client/kubectl-advice.js';

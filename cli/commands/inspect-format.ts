@@ -3,7 +3,7 @@ import { withoutManagedFields } from '../../apiserver/apimachinery/without-manag
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import type { ClientArguments } from '../client/flags.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { fitToLine, type Screen } from '../output/screen.js';
 
 export const inspectKeysPath = '/inspect/v1/keys';

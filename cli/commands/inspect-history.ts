@@ -1,7 +1,7 @@
 // `frontdesk inspect --history` shows the revisions of one key that have not been compacted.
 import type { ApiClient } from '../../client/api-client.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { printable } from '../../runtime/sanitize.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import type { ClientArguments } from '../client/flags.js';
 import { reportWarning, type ClientHost } from '../client/host.js';
 import {

@@ -3,7 +3,7 @@ import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import type { KeySummary } from '../../apiserver/storage/key-summary.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { inspectKeysPath, type InspectedKey } from './inspect-format.js';
 
 export interface KeySelection {

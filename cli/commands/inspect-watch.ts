@@ -14,7 +14,7 @@ import {
   type InspectedKey,
 } from './inspect-format.js';
 import { colorize } from '../output/colors.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 import { watchLines, type ClientHost } from '../client/host.js';
 import { fitToLine, remainingColumns, type Screen } from '../output/screen.js';

@@ -11,9 +11,9 @@ import {
   filterKeyFields,
   listValueNotes,
 } from './inspect-format.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { summaryText } from '../output/summary-text.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { connect, type ClientHost } from '../client/host.js';
 import {
   adviseOnPrefix,

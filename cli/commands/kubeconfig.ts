@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../cluster/flags/config.js';
-import { parseArguments, type FlagValues } from '../../runtime/flag-parser.js';
+import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
 import {
   checkLocalKubeconfig,

@@ -1,5 +1,5 @@
 // frontdesk label and annotate.
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { createPlanner } from '../client/targets.js';

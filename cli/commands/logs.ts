@@ -7,7 +7,7 @@ import { checkName, resourcePath, RestMapper } from '../../client/rest-mapper.js
 import { splitResourceAndName } from '../../client/rest-mapper.js';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { durationIn, integerIn } from '../../cluster/flags/parser/value-parsers.js';
-import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import { connect, reportError, type ClientHost } from '../client/host.js';
 import { noteMissingControllers } from '../client/missing-controllers.js';

@@ -1,9 +1,9 @@
 // `frontdesk member list|remove` shows and changes the members of the embedded store's cluster.
 import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
-import { formatBytes } from '../../runtime/format-bytes.js';
-import { printable } from '../../runtime/sanitize.js';
+import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
+import { formatBytes } from '../../runtime/text/format-bytes.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import type { ClusterStatus, MemberStatus } from '../../store/index.js';
 import { clientFlags } from '../client/flags.js';
 import { StoreClient } from '../client/store-client.js';

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { Log } from '../../cluster/server/logger.js';
 import { startBackupServer } from '../../cluster/server/time-travel/backup-server.js';
 import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
-import { requireFlag, parseArguments, UsageError } from '../../runtime/flag-parser.js';
+import { requireFlag, parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';

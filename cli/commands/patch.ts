@@ -3,7 +3,7 @@ import { getObject, getOptionalInt } from '../../apiserver/apimachinery/field-ac
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { readClusterUid } from '../../apiserver/storage/cluster-uid.js';
 import { fileFlag, switchFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
-import { systemClock } from '../../runtime/clock.js';
-import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
-import { printable } from '../../runtime/sanitize.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import {
   dataDirOfDatabase,
   isSameDirectory,

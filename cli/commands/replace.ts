@@ -4,7 +4,7 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
 import type { HttpEndpoint } from '../../client/object-endpoint.js';
 import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import { reportError, reportRejection, type ClientHost } from '../client/host.js';
 import { manifestFlags } from '../client/write-flags.js';

@@ -4,7 +4,7 @@ import { ConnectionLostError } from '../../client/transport/transport.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import type { Config } from '../../cluster/flags/config.js';
 import { createExpiryCheck, receiveCa } from '../../cluster/server/certs/join-credentials.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { olderReleaseAdvice, type JoinTarget, type TargetAnswer } from '../../store/index.js';
 import { StoreClient } from '../client/store-client.js';
 import { logLine } from '../output/stderr-log.js';

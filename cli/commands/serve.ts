@@ -12,7 +12,7 @@ import { ClusterError } from '../../cluster/cluster-error.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
 import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import type { SpanExport } from '../../cluster/tracing/exporter.js';
@@ -23,8 +23,8 @@ import {
   resolveQuotaBytes,
   type JoinTarget,
 } from '../../store/index.js';
-import { sleep, systemClock } from '../../runtime/clock.js';
-import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
+import { sleep, systemClock } from '../../runtime/time/clock.js';
+import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.js';
 import { connectToParent } from '../process/ipc.js';
 import { logLine, logClusterEvent } from '../output/stderr-log.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';

@@ -3,7 +3,7 @@ import { getObjects, getString } from '../../apiserver/apimachinery/field-access
 import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { createApplyPatch } from '../../client/apply/apply-patch.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { podSpecOf } from '../client/pod-spec.js';

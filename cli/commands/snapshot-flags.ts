@@ -1,6 +1,6 @@
 // Flags of `frontdesk snapshot`. The names match etcdctl (save) and etcdutl (status, restore), and
 // `save` also reads ETCDCTL_* variables.
-import type { FlagValues } from '../../runtime/flag-parser.js';
+import type { FlagValues } from '../../runtime/options/flag-parser.js';
 import { integerIn, list, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { initialCluster, nonEmptyUrls } from '../../cluster/flags/parser/url-parsers.js';
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';

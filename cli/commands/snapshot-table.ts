@@ -1,6 +1,6 @@
 // Formats a snapshot's status in etcdutl's four output formats.
-import { measureColumns } from '../../runtime/columns.js';
-import { formatBytes } from '../../runtime/format-bytes.js';
+import { measureColumns } from '../../runtime/text/columns.js';
+import { formatBytes } from '../../runtime/text/format-bytes.js';
 import type { BackupStatus } from '../../store/index.js';
 
 export type StatusFormat = 'simple' | 'table' | 'json' | 'fields';

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../cluster/flags/config.js';
-import { requireFlag, parseArguments } from '../../runtime/flag-parser.js';
+import { requireFlag, parseArguments } from '../../runtime/options/flag-parser.js';
 import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
 import {
   fetchSnapshot,
@@ -13,8 +13,8 @@ import {
   statusOfBackup,
   EtcdUnreachableError,
 } from '../../store/index.js';
-import { formatBytes } from '../../runtime/format-bytes.js';
-import { printable } from '../../runtime/sanitize.js';
+import { formatBytes } from '../../runtime/text/format-bytes.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { ProgressLine } from '../output/progress-line.js';
 import { flagsBySubcommand, type RestoreFlags, type SaveFlags } from './snapshot-flags.js';
 import { describeBackup } from './snapshot-table.js';

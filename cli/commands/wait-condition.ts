@@ -7,7 +7,7 @@ import {
 } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { JsonPathBoundsError } from '../../apiserver/crd/json-path.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { compileFlag, parseFieldPath, type FieldPath } from '../output/json-path-template.js';
 
 export type WaitCondition =

@@ -1,7 +1,7 @@
 // frontdesk wait. All objects share one timeout, and each is checked at least once.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { ApiClient } from '../../client/api-client.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { withControllersNote } from '../client/missing-controllers.js';

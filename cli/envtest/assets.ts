@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { access, chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
-import { parseArguments, UsageError, type FlagTable } from '../../runtime/flag-parser.js';
+import { parseArguments, UsageError, type FlagTable } from '../../runtime/options/flag-parser.js';
 import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import {
   kubernetesVersionFlag,
@@ -18,7 +18,7 @@ import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
 import { packageVersion } from '../../apiserver/paths.js';
 import { frontdeskCommand } from '../process/own-command.js';
-import { userCacheDir } from '../../runtime/user-cache-dir.js';
+import { userCacheDir } from '../../runtime/files/user-cache-dir.js';
 import { embeddedStoreVariable } from './embedded-store.js';
 import { startNodeScript } from './start-node.js';
 

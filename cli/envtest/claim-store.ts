@@ -4,7 +4,7 @@ import { rename, rm } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import type { EtcdConfig } from '../../cluster/flags/etcd-config.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { partSuffix, type Member } from '../../store/index.js';
 import {
   claimedMessage,

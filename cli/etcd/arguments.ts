@@ -1,7 +1,7 @@
 // Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
 import { readFileSync } from 'node:fs';
-import { UsageError, envVariableName, withUsageError } from '../../runtime/flag-parser.js';
+import { UsageError, envVariableName, withUsageError } from '../../runtime/options/flag-parser.js';
 import {
   isJsonObject,
   type Json,

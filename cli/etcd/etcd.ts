@@ -1,7 +1,7 @@
 // `frontdesk etcd` runs only the store, with etcd's flags, readiness line and exit codes. A script
 // named `etcd` that runs `frontdesk etcd "$@"` can replace etcd in test harnesses.
 import { join } from 'node:path';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { memberOptions } from '../../cluster/flags/member-options.js';
 import { isSecure } from '../../cluster/flags/parser/url-parsers.js';
 import {
@@ -11,8 +11,8 @@ import {
 import { logMessages } from '../../cluster/server/logger.js';
 import { openTransport } from '../../cluster/server/storage-backend/peer-transport.js';
 import { openMember, startEtcdApi, type Member } from '../../store/index.js';
-import { systemClock } from '../../runtime/clock.js';
-import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
@@ -21,7 +21,7 @@ import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog, type LogFields } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
-import { createRepeatLimiter } from '../../runtime/repeat-limiter.js';
+import { createRepeatLimiter } from '../../runtime/concurrency/repeat-limiter.js';
 import { monitorMemory } from '../../runtime/memory/memory-monitor.js';
 import type { Memory } from '../../runtime/memory/memory.js';
 

@@ -1,7 +1,7 @@
 // The etcd flags that `frontdesk etcd` implements, with etcd's defaults. The store flags are shared
 // with `serve`. unsupported-flags.ts has the remaining flags of etcd 3.6.
-import { hourMs } from '../../runtime/time-units.js';
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import { hourMs } from '../../runtime/time/time-units.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import {
   durationIn,
   integerIn,

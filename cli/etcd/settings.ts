@@ -7,7 +7,7 @@ import {
   envVariableName,
   type FlagValues,
   type Parsed,
-} from '../../runtime/flag-parser.js';
+} from '../../runtime/options/flag-parser.js';
 import { checkTls, memberConfig, type MemberConfig } from '../../cluster/flags/member-config.js';
 import {
   envPrefix,

@@ -7,7 +7,7 @@ import {
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/flag-parser.js';
+} from '../../runtime/options/flag-parser.js';
 import { list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import type { MemberConfig, TlsLimits } from '../../cluster/flags/member-config.js';
 

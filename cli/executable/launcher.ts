@@ -5,8 +5,8 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getAsset } from 'node:sea';
-import { errorMessage } from '../../runtime/error-message.js';
-import { userCacheDir } from '../../runtime/user-cache-dir.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { userCacheDir } from '../../runtime/files/user-cache-dir.js';
 import { ensureUnpacked } from './unpack.js';
 
 function unpack(): string {

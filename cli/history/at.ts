@@ -2,7 +2,7 @@
 // revision. They select a temporary copy of the current kubeconfig, which has the /at/REVISION URL
 // and records the original $KUBECONFIG.
 import { formatAtCommand, shells, type Shell } from '../../runtime/shell/shells.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import type { ApiClient } from '../../client/api-client.js';
 import type { ClientConfig } from '../../client/transport/kubeconfig-loader.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';

@@ -4,7 +4,7 @@ import { changedFields, type ChangedField } from '../../apiserver/apimachinery/j
 import { describeField } from '../output/field-diff.js';
 import { fitToLine, plainScreen } from '../output/screen.js';
 import { colorize } from '../output/colors.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { formatObjectName } from '../../client/rest-mapper.js';
 import { parseObjectArgs } from '../client/resource-args.js';
 import { readChanges, type HistoryStart, type Change } from './changes.js';

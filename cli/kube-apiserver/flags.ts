@@ -7,7 +7,12 @@ import {
   type Config,
   type ProcessConfig,
 } from '../../cluster/flags/config.js';
-import { parseArguments, valuesOf, type Flag, type FlagTable } from '../../runtime/flag-parser.js';
+import {
+  parseArguments,
+  valuesOf,
+  type Flag,
+  type FlagTable,
+} from '../../runtime/options/flag-parser.js';
 import { admissionPlugins, boolean, list } from '../../cluster/flags/parser/value-parsers.js';
 import { processFlags } from '../../cluster/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';

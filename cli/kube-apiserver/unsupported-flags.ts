@@ -1,7 +1,7 @@
 // The kube-apiserver 1.36 flags that frontdesk does not implement. One is rejected if a test could
 // pass wrongly without it. The others are ignored, with a warning if a client could notice. An
 // implemented flag of the same name overrides its entry here.
-import type { Flag, FlagTable } from '../../runtime/flag-parser.js';
+import type { Flag, FlagTable } from '../../runtime/options/flag-parser.js';
 import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.js';
 
 const ignoredSwitches = `

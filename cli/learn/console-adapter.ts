@@ -4,7 +4,7 @@ import { ConsoleRequestError } from '../../console/control-commands.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 import { restoreAll } from './restore.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 
 function reportFailure(error: unknown): void {
   process.stderr.write(`frontdesk: ${errorMessage(error)}\n`);

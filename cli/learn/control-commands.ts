@@ -1,5 +1,5 @@
 // Subcommands such as `frontdesk learn kill leader`, which send a control command to the console.
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import {
   breakpoints,
   storageActions,

@@ -1,5 +1,5 @@
 // The flags of `frontdesk learn`.
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 
 export const learnFlags = {

@@ -7,9 +7,9 @@ import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../console/console-server.js';
 import { UsageError } from '../../cluster/flags/config.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { parseArguments, requireFlag } from '../../runtime/flag-parser.js';
+import { parseArguments, requireFlag } from '../../runtime/options/flag-parser.js';
 import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.js';
 import { learnFlags } from './flags.js';
 import { createProcessControl } from './console-adapter.js';
@@ -27,7 +27,7 @@ import {
 import { runControlCommand } from './control-commands.js';
 import type { ListedMember, MemberState } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
-import { ignoreInGit } from '../../runtime/git-ignore.js';
+import { ignoreInGit } from '../../runtime/files/git-ignore.js';
 import { checkReplaceable } from '../../cluster/server/certs/replaceable-kubeconfig.js';
 
 const connectTimeoutMs = 60_000;

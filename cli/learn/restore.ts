@@ -2,9 +2,9 @@
 // existing kubeconfigs keep working. docs/guides/back-up-and-restore.md describes `frontdesk recover`.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import { restoreBackup, statusOfBackup, type KeyValueStore } from '../../store/index.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import type { MemberProcess } from './member-process.js';
 import type { RestoreResult } from '../../console/member-link.js';
 

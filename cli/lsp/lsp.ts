@@ -1,5 +1,5 @@
 // `frontdesk lsp` runs the language server on standard input and output.
-import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
+import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
 import { lspFlags } from './flags.js';
 import { LanguageServer } from './language-server.js';
 import { tuneV8 } from '../../runtime/memory/v8-flags.js';

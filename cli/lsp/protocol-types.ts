@@ -15,7 +15,7 @@ import type {
 } from '../../checkers/validate/workspace/file-report.js';
 import { diagnosticCodes } from '../../client/diagnostics/codes.js';
 import { describeDiagnostic } from '../../client/diagnostics/render.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 
 const toRange = (line: number, column: number, endLine: number, endColumn: number): Range =>
   Range.create(line - 1, column - 1, endLine - 1, endColumn - 1);

@@ -8,8 +8,8 @@ import {
 } from 'vscode-languageserver/node';
 import type { Diagnostic } from '../../checkers/validate/types.js';
 import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
-import { append, uniqueBy } from '../../runtime/collections.js';
-import { printable } from '../../runtime/sanitize.js';
+import { append, uniqueBy } from '../../runtime/collections/collections.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { listNotes, toDescribedDiagnostic, toProtocolDiagnostic } from './protocol-types.js';
 
 export interface CheckedDocument {

@@ -8,8 +8,8 @@ import {
   type Severity,
   type Source,
 } from '../../checkers/report.js';
-import { append } from '../../runtime/collections.js';
-import { invisibleCharacters, printable } from '../../runtime/sanitize.js';
+import { append } from '../../runtime/collections/collections.js';
+import { invisibleCharacters, printable } from '../../runtime/text/sanitize.js';
 import { colorize } from './colors.js';
 
 const colors = { error: 'delete', warning: 'update', note: 'quiet' } as const;

@@ -3,7 +3,7 @@ import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-objec
 import { formatResult, JsonPathError } from '../../apiserver/crd/json-path.js';
 import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.js';
 import { parseFieldPath } from './json-path-template.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import type { Table } from './table.js';
 
 export type CustomColumns = (objects: readonly Json[]) => Table;

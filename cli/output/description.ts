@@ -16,8 +16,8 @@ import {
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { formatAge } from '../../apiserver/kinds/columns/duration.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { compareAscending } from '../../runtime/compare.js';
-import { printable } from '../../runtime/sanitize.js';
+import { compareAscending } from '../../runtime/collections/compare.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import type { Dependents } from '../client/dependents.js';
 import type { RelatedTable } from '../client/related-objects.js';
 import { hiddenValue, isSecret } from '../client/secret-mask.js';

@@ -1,6 +1,6 @@
 // Formats findings as annotations of GitHub Actions:
 // https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
-import { printable, showInvisible } from '../../runtime/sanitize.js';
+import { printable, showInvisible } from '../../runtime/text/sanitize.js';
 import type { Annotation } from './annotation.js';
 
 const commands = { error: 'error', warning: 'warning', note: 'notice' } as const;

@@ -9,7 +9,7 @@ import {
   JsonPathError,
   unknownWordError,
 } from '../../apiserver/crd/json-path.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 
 export type FieldPath = (root: Json) => Json[];
 export type Template = (root: Json) => string;

@@ -1,5 +1,5 @@
 // Shows on a terminal what a long run is doing, in one line that is erased at the end.
-import { systemClock, type Clock } from '../../runtime/clock.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.js';
 import { fitToLine, screenOf } from './screen.js';
 
 const delayMs = 1000;

@@ -1,7 +1,7 @@
 // Formats findings as SARIF 2.1.0, in the subset that GitHub's code scanning reads:
 // https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/sarif-v2.1.0-errata01-os-complete.html
 import { createHash } from 'node:crypto';
-import { showInvisible } from '../../runtime/sanitize.js';
+import { showInvisible } from '../../runtime/text/sanitize.js';
 import { formatJson } from './checker-report.js';
 import type { Annotation } from './annotation.js';
 

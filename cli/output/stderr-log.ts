@@ -1,7 +1,7 @@
 // The log of a standalone server, on stderr: JSON lines, and cluster events in plain text.
 import { formatClusterEvent } from '../../cluster/server/raft-event-messages.js';
 import { createLogger, type Log } from '../../cluster/server/logger.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import type { ClusterEvent } from '../../store/index.js';
 
 export const logLine: Log = createLogger((line) => {

@@ -1,7 +1,7 @@
 // Keeps a command that streams a large file small. By itself, V8 lets more than 100 MB of dead
 // buffers and young objects accumulate.
 import { getHeapStatistics } from 'node:v8';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { exposeCollector, tuneV8 } from '../../runtime/memory/v8-flags.js';
 
 const maxGarbageBytes = 8 << 20;

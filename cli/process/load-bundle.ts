@@ -8,7 +8,7 @@ import {
   minWorkMs,
   runScript,
   type ScriptRun,
-} from '../../runtime/v8-code-cache.js';
+} from '../../runtime/process/v8-code-cache.js';
 import type { program, startupComplete } from '../program.js';
 import { chooseBundle, type CommandBundles } from './choose-bundle.js';
 

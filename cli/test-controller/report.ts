@@ -1,8 +1,8 @@
 // The text and JUnit forms of a sweep's report.
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
-import { append, groupBy } from '../../runtime/collections.js';
-import { pluralize } from '../../runtime/pluralize.js';
-import { printable } from '../../runtime/sanitize.js';
+import { append, groupBy } from '../../runtime/collections/collections.js';
+import { pluralize } from '../../runtime/text/pluralize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/run/evidence.js';
 import type { Coverage } from '../../checkers/report.js';
 import { seconds } from '../../checkers/test-controller/run/stopwatch.js';

@@ -9,8 +9,8 @@ import { suggestProjectCommand } from '../../checkers/test-controller/run/setup-
 import { performSweep } from '../../checkers/test-controller/sweep.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
-import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';
-import { printable } from '../../runtime/sanitize.js';
+import { parseArguments, requireFlag, UsageError } from '../../runtime/options/flag-parser.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { defuseCommands } from '../output/github.js';
 import { runInterruptibly } from '../process/interruption.js';
 import { testControllerFlags } from './flags.js';

@@ -2,9 +2,9 @@
 // leaves unchecked. With --verbose, report.ts and summary.ts print everything instead.
 import { pathOf, type FailOptions, type ObjectName } from '../../checkers/report.js';
 import type { TryReport } from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections.js';
-import { pluralize } from '../../runtime/pluralize.js';
-import { printable } from '../../runtime/sanitize.js';
+import { append } from '../../runtime/collections/collections.js';
+import { pluralize } from '../../runtime/text/pluralize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { formatCoverage, joinSections } from '../output/checker-report.js';
 import type { NamedReport } from './diagnostics.js';
 import {

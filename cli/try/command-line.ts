@@ -7,7 +7,7 @@ import type { RepositoryRequest } from '../../checkers/try/cases/select-cases.js
 import type { TryRepositoryOptions } from '../../checkers/try/cases/types.js';
 import type { TryOptions } from '../../checkers/try/types.js';
 import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
-import { parseArguments, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { parseArguments, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { splitShorthands } from '../client/flags.js';
 import { tryFlags } from './flags.js';
 

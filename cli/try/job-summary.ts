@@ -4,9 +4,9 @@
 import { describeObject, type Severity } from '../../checkers/report.js';
 import type { SkippedProject } from '../../checkers/try/cases/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections.js';
-import { printable } from '../../runtime/sanitize.js';
-import { shorten } from '../../runtime/shorten.js';
+import { append } from '../../runtime/collections/collections.js';
+import { printable } from '../../runtime/text/sanitize.js';
+import { shorten } from '../../runtime/text/shorten.js';
 import type { Annotation } from '../output/annotation.js';
 import { listDiagnostics, type NamedReport } from './diagnostics.js';
 import { hasCheckedNothing } from './report.js';

@@ -20,12 +20,12 @@ import type {
   TryReport,
   TryWorkload,
 } from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections.js';
-import { pluralize } from '../../runtime/pluralize.js';
+import { append } from '../../runtime/collections/collections.js';
+import { pluralize } from '../../runtime/text/pluralize.js';
 import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { stdoutScreen } from '../output/screen.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import {
   formatCoverage,
   formatJson,

@@ -10,7 +10,7 @@ import { stdinName } from '../../checkers/validate/input.js';
 import type { Diagnostic, ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
 import { diagnosticCodes, type CodeDescription } from '../../client/diagnostics/codes.js';
 import { describeDiagnostic, renderShort } from '../../client/diagnostics/render.js';
-import { append } from '../../runtime/collections.js';
+import { append } from '../../runtime/collections/collections.js';
 import type { Annotation } from '../output/annotation.js';
 import { formatJson } from '../output/checker-report.js';
 import { defuseCommands, formatAnnotation } from '../output/github.js';

@@ -5,8 +5,8 @@ import type {
   ValidateOptions,
   ValidateReport,
 } from '../../checkers/validate/types.js';
-import { groupBy } from '../../runtime/collections.js';
-import { pluralize } from '../../runtime/pluralize.js';
+import { groupBy } from '../../runtime/collections/collections.js';
+import { pluralize } from '../../runtime/text/pluralize.js';
 
 /** Reasons beyond these are counted together. */
 const maxLines = 8;

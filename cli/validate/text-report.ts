@@ -7,9 +7,9 @@ import type {
 } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
-import { groupBy } from '../../runtime/collections.js';
-import { pluralize } from '../../runtime/pluralize.js';
-import { printable } from '../../runtime/sanitize.js';
+import { groupBy } from '../../runtime/collections/collections.js';
+import { pluralize } from '../../runtime/text/pluralize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import type { Screen } from '../output/screen.js';
 import { countDeliveries, listFirst, summarizeNotRendered } from './not-rendered.js';
 

@@ -2,8 +2,8 @@
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { getOrCompute } from '../../runtime/collections.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { getOrCompute } from '../../runtime/collections/collections.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { isCrd, namesConflictOf } from './apply-order.js';
 import { ServerError, type ApiClient } from '../api-client.js';
 import { applyClientSide, applyServerSide, type ApplyResult } from './apply-object.js';

@@ -9,7 +9,7 @@ import {
 import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
 import { anything, type Field, type Type } from '../../apiserver/apimachinery/compiled-type.js';
 import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
-import { getOrCompute } from '../../runtime/collections.js';
+import { getOrCompute } from '../../runtime/collections/collections.js';
 
 export interface Versions<T> {
   /** The manifest that was applied last. It is empty if there is none. */

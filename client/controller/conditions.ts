@@ -1,13 +1,13 @@
 // Status conditions, as in apimachinery's meta.SetStatusCondition.
 import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { systemClock } from '../../runtime/clock.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import {
   aString,
   checkOptionTypes,
   formatOptionValue,
   oneOfTypes,
-} from '../../runtime/option-validation.js';
+} from '../../runtime/options/option-validation.js';
 import type { MetaV1 } from '../../schemas/built-in-types.js';
 
 /** The fields of a condition that {@link setCondition} takes. */

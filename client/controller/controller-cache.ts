@@ -7,9 +7,14 @@ import {
   checkRef,
 } from '../../apiserver/object-client/check-arguments.js';
 import { nameOf } from '../../apiserver/object-client/target.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { aFunction, aString, formatOptionValue, strings } from '../../runtime/option-validation.js';
-import { didYouMean } from '../../runtime/suggest.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import {
+  aFunction,
+  aString,
+  formatOptionValue,
+  strings,
+} from '../../runtime/options/option-validation.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import { inContext } from '../list-watch/errors.js';
 import { createMatcher, hasSameSelectors, isNarrower } from './cache-selectors.js';
 import { ObjectIndex } from './object-index.js';

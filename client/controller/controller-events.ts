@@ -1,9 +1,9 @@
 // The `recordEvent` of a controller: the recorder, with deadlines and retries for a remote server.
 import { hostname } from 'node:os';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { sleep, type Clock } from '../../runtime/clock.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { Client } from '../connect.js';
 import { withJitter } from '../jitter.js';
 import { withDeadline } from '../list-watch/deadline.js';

@@ -1,9 +1,9 @@
 // Calls the functions of one controller: `onStarted`, and `reconcile` or `onGone` for each queued key.
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { Clock } from '../../runtime/clock.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { formatOptionValue } from '../../runtime/options/option-validation.js';
 import type { Client } from '../connect.js';
 import { inContext } from '../list-watch/errors.js';
 import { ControllerCache } from './controller-cache.js';

@@ -1,8 +1,8 @@
 // Decides which objects a change reconciles, as controller-runtime's For, Owns and Watches do.
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { formatOptionValue } from '../../runtime/options/option-validation.js';
 import { forEachInSlices } from '../../runtime/scheduler/time-slice.js';
 import { inContext } from '../list-watch/errors.js';
 import type { Named } from '../typed-client.js';

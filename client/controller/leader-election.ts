@@ -5,9 +5,13 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { formatMicroTime } from '../../apiserver/apimachinery/time.js';
-import { sleep, type Clock } from '../../runtime/clock.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { aString, checkOptionTypes, type OptionType } from '../../runtime/option-validation.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import {
+  aString,
+  checkOptionTypes,
+  type OptionType,
+} from '../../runtime/options/option-validation.js';
 import type { CoordinationV1 } from '../../schemas/built-in-types.js';
 import type { Client } from '../connect.js';
 import { withJitter } from '../jitter.js';

@@ -1,8 +1,8 @@
 // Starts and stops the controllers of a process, with their Lease, informers and probes.
 import { once, setMaxListeners } from 'node:events';
-import { forwardAbort } from '../../runtime/any-signal.js';
-import { systemClock } from '../../runtime/clock.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { Client } from '../connect.js';
 import { printError } from '../list-watch/errors.js';
 import { Controller } from './controller.js';

@@ -7,8 +7,8 @@ import type {
   Stored,
   UntypedObject,
 } from '../../apiserver/apimachinery/local-client-types.js';
-import type { Clock } from '../../runtime/clock.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import {
   aClock,
   aFunction,
@@ -17,8 +17,8 @@ import {
   checkOptionTypes,
   hasMethods,
   type OptionType,
-} from '../../runtime/option-validation.js';
-import { defaultBackoff, type Backoff } from '../../runtime/work-queue.js';
+} from '../../runtime/options/option-validation.js';
+import { defaultBackoff, type Backoff } from '../../runtime/concurrency/work-queue.js';
 import { kindTypes, type InformerEvent } from '../list-watch/informer.js';
 import type { Kind, Named, OptionallyTyped, Result, TypedCollection } from '../typed-client.js';
 import { aDuration, type LeaderElectionOptions } from './leader-election.js';

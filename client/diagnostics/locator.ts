@@ -9,7 +9,7 @@ import {
   LineCounter,
   YamlSyntaxError,
 } from '../../apiserver/apimachinery/yaml/syntax-error.js';
-import { printable, showInvisible } from '../../runtime/sanitize.js';
+import { printable, showInvisible } from '../../runtime/text/sanitize.js';
 import type { Diagnostic, DiagnosticRange, ExcerptLine, Fix } from './diagnostic.js';
 import { addsNoText, fixField } from './fixes.js';
 import { isSamePath, maxProblems, parentOf, type FieldPath, type Problem } from './problem.js';

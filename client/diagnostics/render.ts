@@ -1,5 +1,5 @@
 // Formats diagnostics as text, in the style of a compiler.
-import { printable, showInvisible } from '../../runtime/sanitize.js';
+import { printable, showInvisible } from '../../runtime/text/sanitize.js';
 import type { Diagnostic } from './diagnostic.js';
 import { listWords } from './wording.js';
 

@@ -6,8 +6,8 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
-import { shorten } from '../../runtime/shorten.js';
-import { closestTo } from '../../runtime/suggest.js';
+import { shorten } from '../../runtime/text/shorten.js';
+import { closestTo } from '../../runtime/text/suggest.js';
 import type { FieldPath } from './problem.js';
 import { isPublicField, maskMalformedKey } from './secrets.js';
 

@@ -8,9 +8,9 @@ import type {
 import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { checkNoMoreArguments } from '../../apiserver/object-client/check-arguments.js';
 import { assertKindRef } from '../../apiserver/object-client/target.js';
-import { forwardAbort } from '../../runtime/any-signal.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import {
   aFunction,
   aSignal,
@@ -19,8 +19,8 @@ import {
   checkOptionTypes,
   hasMethods,
   type OptionType,
-} from '../../runtime/option-validation.js';
-import { systemClock, type Clock } from '../../runtime/clock.js';
+} from '../../runtime/options/option-validation.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.js';
 import { forEachInSlices, yieldIfSliceEnded } from '../../runtime/scheduler/time-slice.js';
 import type { Client } from '../connect.js';
 import type { Result, TypedCollection } from '../typed-client.js';

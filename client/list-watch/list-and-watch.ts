@@ -9,8 +9,8 @@ import type {
   WatchEvent,
   WatchOptions,
 } from '../../apiserver/apimachinery/local-client-types.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { withJitter } from '../jitter.js';
 import { startDeadline, withDeadline } from './deadline.js';
 

@@ -1,7 +1,7 @@
 // Follows one object with a list and a watch, so that no intermediate state is missed. The waits of
 // the library and those of the client commands both use it.
 import type { Stored } from '../../apiserver/apimachinery/local-client-types.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { DeadConnectionError } from './deadline.js';
 import { isOutage, listAndWatch, statusCodeOf, type WatchedCollection } from './list-and-watch.js';
 import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';

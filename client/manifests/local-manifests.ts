@@ -1,10 +1,10 @@
 // Reads the manifests that -f names from this machine's files, standard input or a URL.
 import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { errorMessage } from '../../runtime/error-message.js';
-import { expandGlob, findManifestFiles } from '../../runtime/glob.js';
-import { hideUrlSecrets } from '../../runtime/sanitize.js';
-import { readInputFile, readInputStream } from '../../runtime/read-input.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { expandGlob, findManifestFiles } from '../../runtime/files/glob.js';
+import { hideUrlSecrets } from '../../runtime/text/sanitize.js';
+import { readInputFile, readInputStream } from '../../runtime/files/read-input.js';
 import type { ManifestInputs } from './manifests.js';
 
 export const localInputs: ManifestInputs = {

@@ -36,7 +36,7 @@ import { classifyKind } from '../diagnostics/unknown-kind.js';
 import { resolvePath, toViolation } from '../diagnostics/violation.js';
 import { quote, Subject } from '../diagnostics/wording.js';
 import { UnknownKindError } from '../rest-mapper.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import { DiagnosedError } from './diagnosed-error.js';
 import { findMergeCauses } from './merge-causes.js';
 

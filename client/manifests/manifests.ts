@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path';
 import { checkName, type ServedResource } from '../rest-mapper.js';
 import { inApplyOrder } from '../apply/apply-order.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { ManifestBudget } from '../../apiserver/apimachinery/manifest-budget.js';
 import {

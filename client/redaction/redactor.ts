@@ -6,9 +6,9 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../runtime/collections.js';
+import { append } from '../../runtime/collections/collections.js';
 import { encodingsOf, partsOf } from './secret-forms.js';
-import { escapeRegExp } from '../../runtime/escape-regexp.js';
+import { escapeRegExp } from '../../runtime/text/escape-regexp.js';
 
 /** A shorter value is hidden in its Secret, but cannot be recognized in other text. */
 const minLength = 4;

@@ -1,6 +1,6 @@
 // One connection to an API server, in either version of HTTP.
 import type { RequestHeaders } from '../../apiserver/kubeconfig/connection.js';
-import type { Timer } from '../../runtime/timer.js';
+import type { Timer } from '../../runtime/time/timer.js';
 import { ConnectionLostError, type HttpRequest } from './transport.js';
 
 /** A request with its credentials, and with the full path. */

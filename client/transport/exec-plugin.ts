@@ -10,7 +10,7 @@ import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { toInvocation } from '../../runtime/programs.js';
+import { toInvocation } from '../../runtime/process/programs.js';
 
 const group = 'client.authentication.k8s.io';
 

@@ -11,10 +11,10 @@ import {
   type RequestHeaders,
   type ServerEndpoint,
 } from '../../apiserver/kubeconfig/connection.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import { chooseProxy, parseProxyUrl } from '../../runtime/net/proxy.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
-import { systemTimer, type Timer } from '../../runtime/timer.js';
+import { systemTimer, type Timer } from '../../runtime/time/timer.js';
 import { ApiClient, kubectlMaxRetries } from '../api-client.js';
 import { SharedTask } from '../shared-task.js';
 import { ConnectionPool } from './connection-pool.js';

@@ -10,7 +10,7 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { clearImmediate, setImmediate } from 'node:timers';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import {
   connectionLostError,
   hasTimedOut,

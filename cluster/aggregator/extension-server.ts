@@ -2,7 +2,7 @@
 // no request for discovery or OpenAPI ever waits for it.
 import { Agent } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { mastersGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import type { AggregatedVersion } from '../../apiserver/http/proxy/aggregated-documents.js';
@@ -22,7 +22,7 @@ import {
   tlsOptionsFor,
   type WebhookTlsConfig,
 } from '../../apiserver/webhook-client/webhook-agent.js';
-import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
+import { sleep, systemClock, type Clock } from '../../runtime/time/clock.js';
 import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.js';
 import {
   missingEndpointsReasons,

@@ -1,5 +1,5 @@
 // Flags for the audit log's destination, policy and rotation.
-import { requireFlag, type FlagTable, type FlagValues } from '../../runtime/flag-parser.js';
+import { requireFlag, type FlagTable, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { boolean, integerIn } from './parser/value-parsers.js';
 import { fileFlag } from './parser/flag-builders.js';
 

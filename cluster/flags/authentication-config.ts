@@ -1,6 +1,6 @@
 // Builds the authentication configuration from flags. Conflicting flags cause a UsageError with
 // kube-apiserver's message.
-import { requireFlag, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import type { authenticationFlags } from './authentication-flags.js';
 
 export interface AuthenticationConfig {

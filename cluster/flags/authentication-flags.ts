@@ -1,6 +1,6 @@
 // Flags for external authenticators: OIDC issuers and the TokenReview webhook.
-import { dayMs } from '../../runtime/time-units.js';
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import { dayMs } from '../../runtime/time/time-units.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import { claimValues, durationIn, oneOf, signingAlgorithms } from './parser/value-parsers.js';
 import { fileFlag, textFlag, listFlag } from './parser/flag-builders.js';
 

@@ -1,11 +1,11 @@
 // Flags that select and configure authorizers.
-import { dayMs } from '../../runtime/time-units.js';
+import { dayMs } from '../../runtime/time/time-units.js';
 import {
   requireFlag,
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/flag-parser.js';
+} from '../../runtime/options/flag-parser.js';
 import {
   authorizationModes,
   durationIn,

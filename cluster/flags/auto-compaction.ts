@@ -1,7 +1,7 @@
 // Parses --auto-compaction-mode and --auto-compaction-retention as etcd does. A plain number means
 // hours in periodic mode and revisions in revision mode. 0 disables auto-compaction.
-import { hourMs } from '../../runtime/time-units.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { hourMs } from '../../runtime/time/time-units.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
 

@@ -9,7 +9,7 @@ import {
   parseArguments,
   UsageError,
   type FlagValues,
-} from '../../runtime/flag-parser.js';
+} from '../../runtime/options/flag-parser.js';
 import { auditConfig, type AuditConfig } from './audit-flags.js';
 import { admissionConfig, type AdmissionConfig } from './admission-flags.js';
 import { servesStorageMigration } from './runtime-config.js';
@@ -31,7 +31,7 @@ import type { Release } from '../../apiserver/releases/release.js';
 
 export { flags } from './server-flags.js';
 export type { MemberConfig } from './member-config.js';
-export { UsageError } from '../../runtime/flag-parser.js';
+export { UsageError } from '../../runtime/options/flag-parser.js';
 
 export interface Config {
   readonly bindAddress: string;

@@ -1,5 +1,5 @@
 // Builds the configuration for connecting to an external etcd.
-import { requireFlag, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import type { etcdFlags } from './etcd-flags.js';
 import type { MemberConfig } from './member-config.js';
 

@@ -1,7 +1,7 @@
 // Flags for using an external etcd. Their names and meanings follow kube-apiserver.
-import { dayMs } from '../../runtime/time-units.js';
+import { dayMs } from '../../runtime/time/time-units.js';
 import { etcdServers, durationIn, keyPrefix } from './parser/value-parsers.js';
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import { fileFlag } from './parser/flag-builders.js';
 
 export const etcdFlags = {

@@ -4,7 +4,7 @@
 // validate, only warns of a setting that is safe to ignore.
 import { gates, isGateName, type Gate, type GateName } from '../../apiserver/releases/gates.js';
 import { defaultRelease, minorOf, Release } from '../../apiserver/releases/release.js';
-import { withUsageError } from '../../runtime/flag-parser.js';
+import { withUsageError } from '../../runtime/options/flag-parser.js';
 import { boolean, list } from './parser/value-parsers.js';
 
 const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));

@@ -1,6 +1,6 @@
 // Says for each flag of `serve` whether the members of a cluster compare it.
 // server/storage-backend/shared-settings.ts has the comparison.
-import type { FlagValues } from '../../runtime/flag-parser.js';
+import type { FlagValues } from '../../runtime/options/flag-parser.js';
 import { flags } from './server-flags.js';
 
 type FlagName = keyof typeof flags;

@@ -2,7 +2,7 @@
 // flags are validated in etcd's order and with its messages.
 import type { SecureVersion } from 'node:tls';
 import { autoCompaction } from './auto-compaction.js';
-import { requireFlag, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
+import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import type { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
 import { hostAndPort, isSecure, type NamedPeer } from './parser/url-parsers.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';

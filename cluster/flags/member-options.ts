@@ -1,7 +1,7 @@
 // Converts the flag-derived MemberConfig to the options that open a store member.
 import { join } from 'node:path';
 import { packageVersion } from '../../apiserver/paths.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
 import type { MemberConfig } from './member-config.js';
 import type { MemberOptions } from '../../store/index.js';
 

@@ -1,5 +1,5 @@
 // Flags that apply only when the server runs as its own process. They are not startCluster options.
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import { consoleMode, integerIn, list, oneOf } from './parser/value-parsers.js';
 import { fileFlag, switchFlag, listFlag, textFlag } from './parser/flag-builders.js';
 

@@ -4,7 +4,7 @@ import {
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/flag-parser.js';
+} from '../../runtime/options/flag-parser.js';
 import { boolean, durationIn, list, nonEmpty, oneOf } from './parser/value-parsers.js';
 import { fileFlag } from './parser/flag-builders.js';
 

@@ -1,5 +1,5 @@
 // Flags for an authenticating proxy that passes the user's identity in request headers.
-import type { FlagTable, FlagValues } from '../../runtime/flag-parser.js';
+import type { FlagTable, FlagValues } from '../../runtime/options/flag-parser.js';
 import { headers, list } from './parser/value-parsers.js';
 import { fileFlag, listFlag } from './parser/flag-builders.js';
 

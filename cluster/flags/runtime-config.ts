@@ -7,7 +7,7 @@ import {
   type Release,
 } from '../../apiserver/releases/release.js';
 import { featureGates, lastBooleanSetting } from './feature-gates.js';
-import { withUsageError, type Flag, type FlagTable } from '../../runtime/flag-parser.js';
+import { withUsageError, type Flag, type FlagTable } from '../../runtime/options/flag-parser.js';
 import { boolean, list } from './parser/value-parsers.js';
 import { listFlag } from './parser/flag-builders.js';
 

@@ -1,11 +1,11 @@
 // The server's flag table, which drives parsing, --help and the library's options. Names and
 // meanings follow kube-apiserver and etcd.
-import { dayMs } from '../../runtime/time-units.js';
+import { dayMs } from '../../runtime/time/time-units.js';
 import { serviceAccountFlags } from './service-account-flags.js';
 import { admissionFlags } from './admission-flags.js';
 import { auditFlags } from './audit-flags.js';
 import { authorizationFlags } from './authorization-flags.js';
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import {
   serviceUrls,
   boolean,

@@ -1,5 +1,5 @@
 // Flags for ServiceAccount tokens and bootstrap tokens.
-import type { FlagTable } from '../../runtime/flag-parser.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import { boolean, durationIn, httpsUrl, issuers, list } from './parser/value-parsers.js';
 import { fileFlag, listFlag } from './parser/flag-builders.js';
 

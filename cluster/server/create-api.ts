@@ -20,7 +20,7 @@ import {
   createWebhookConverter,
   findConversionWarning,
 } from '../../apiserver/webhook-client/conversion-review.js';
-import type { MetricSource } from '../../runtime/prometheus.js';
+import type { MetricSource } from '../../runtime/metrics/prometheus.js';
 import { createAdmission } from './admission/setup.js';
 import { createWebhookClients, type WebhookClients } from './webhook-client-setup.js';
 import type { ServerContext } from './server-context.js';

@@ -1,6 +1,6 @@
 // Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one. The
 // simulated controllers also need --simulated-nodes, and are loaded only on demand.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { UsageError, type Config } from '../flags/config.js';
 import type { Controller } from '../../controllers/framework/types.js';
 import { optionalControllers } from '../../controllers/registry.js';

@@ -1,7 +1,7 @@
 // Reloads files while the server runs. It polls, because file system notifications miss the symlink
 // swap that updates a mounted volume.
 import { readFile } from 'node:fs/promises';
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import type { Log } from './logger.js';
 

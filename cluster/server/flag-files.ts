@@ -1,6 +1,6 @@
 // Reads files that flags name, and reports failures as a UsageError that includes the flag.
 import { readFile } from 'node:fs/promises';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { UsageError } from '../flags/config.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 

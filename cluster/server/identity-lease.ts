@@ -2,7 +2,7 @@
 // kube-apiserver, the Lease outlives the process, and any server deletes it once it has expired.
 import { createHash, randomUUID } from 'node:crypto';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import type { Log } from './logger.js';
 
 export interface IdentityLeaseOptions {

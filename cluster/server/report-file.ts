@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 
 /** Returns an absolute path, because a test may change the working directory. */
 export function readReportDirectory(env = process.env): string | undefined {

@@ -1,5 +1,5 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { ClusterEvent, FaultInjector, JoinTarget, Member, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
 import type { Simulation } from '../../simulation/simulation.js';

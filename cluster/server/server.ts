@@ -1,7 +1,7 @@
 // Starts a server. `startServer` reads the configuration files and opens the store, and `serve`
 // builds everything on top of it. Each step registers its cleanup with the ShutdownStack, which runs
 // them in reverse order.
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
 import { Trace } from '../../store/index.js';
 import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';

@@ -1,7 +1,7 @@
 // Reads the durations that the test controls take: milliseconds, or strings as in the flags.
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
-import { didYouMean } from '../../runtime/suggest.js';
+import { formatOptionValue } from '../../runtime/options/option-validation.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import { ClusterError } from '../cluster-error.js';
 
 /** Returns undefined unless the value is a duration of zero or more. */

@@ -1,5 +1,5 @@
 // Decides the output of commands in simulated Pods. Nothing is executed.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { internalError } from '../../apiserver/apimachinery/api-error.js';
 import type { CommandOutput, ScriptedCommand } from '../../apiserver/rest/rest-request.js';
 import type { ExecScriptSource, ExecTarget } from '../../simulation/kubelet/connect.js';

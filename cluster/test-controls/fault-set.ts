@@ -1,6 +1,6 @@
 // The injected rules, and their effect on requests. Faults apply after authorization and before the
 // response is encoded, so they are the same for each media type and transport.
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import {
   alreadyExists,
   ApiError,

@@ -1,6 +1,6 @@
 // One injected rule: which requests it affects, how often it has applied, and which it now delays.
-import { sleep, systemClock } from '../../runtime/clock.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { sleep, systemClock } from '../../runtime/time/clock.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import { isExempt, matchesRequest } from './match.js';
 import { verbsOf } from './parse.js';
 import type { MutableRecord } from './request-log.js';

@@ -1,6 +1,6 @@
 // Sits between a watch and its response, before events are encoded, and applies watch faults.
 // Events are delayed, or cut off at the end of the stream, but never reordered or skipped.
-import { sleep, systemClock } from '../../runtime/clock.js';
+import { sleep, systemClock } from '../../runtime/time/clock.js';
 import { gone } from '../../apiserver/apimachinery/api-error.js';
 import { readBoolean } from '../../apiserver/rest/query-options.js';
 import { createWatchEvent } from '../../apiserver/storage/cache/event-history.js';

@@ -1,5 +1,5 @@
 // Decides whether a request satisfies a match or a query.
-import { matchesPattern } from '../../runtime/wildcard.js';
+import { matchesPattern } from '../../runtime/text/wildcard.js';
 import type {
   Pattern,
   RequestMatch,

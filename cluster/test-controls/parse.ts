@@ -1,6 +1,6 @@
 // Validates rules and queries against schemas/test-rules.schema.json. A rule that could never apply
 // is an error too.
-import { InputError, show } from '../../runtime/fields.js';
+import { InputError, show } from '../../runtime/options/fields.js';
 import type {
   ExecRule,
   FaultAction,

@@ -1,7 +1,7 @@
 // Reads the options of a test control. They may come from a request's body, so an error is worded
 // like those of the rules' JSON Schema, and shows a value as JSON.
-import { InputError, isRecord, show } from '../../runtime/fields.js';
-import type { NarrowingOptionType } from '../../runtime/option-validation.js';
+import { InputError, isRecord, show } from '../../runtime/options/fields.js';
+import type { NarrowingOptionType } from '../../runtime/options/option-validation.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 // The JSON routes of --enable-test-controls. They only translate HTTP to calls of TestControls.
-import { errorMessage } from '../../runtime/error-message.js';
-import { InputError } from '../../runtime/fields.js';
-import { aString, type NarrowingOptionType } from '../../runtime/option-validation.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { InputError } from '../../runtime/options/fields.js';
+import { aString, type NarrowingOptionType } from '../../runtime/options/option-validation.js';
 import { ApiError, badRequest, timeout } from '../../apiserver/apimachinery/api-error.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { ObjectRef } from '../../apiserver/apimachinery/local-client-types.js';

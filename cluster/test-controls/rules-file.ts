@@ -1,5 +1,5 @@
 // Reads the file of --test-rules-file. It can have several YAML documents.
-import { within } from '../../runtime/fields.js';
+import { within } from '../../runtime/options/fields.js';
 import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.js';
 import { parseFaultRule } from './parse.js';
 import type { ExecRule, FaultRule } from '../../apiserver/apimachinery/test-control-types.js';

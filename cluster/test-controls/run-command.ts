@@ -1,10 +1,10 @@
 // Runs a program, such as kubectl, against one cluster.
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { systemClock } from '../../runtime/clock.js';
-import { InputError, isRecord, isString } from '../../runtime/fields.js';
-import { aString, type NarrowingOptionType } from '../../runtime/option-validation.js';
-import { isWindows, killProgram, toInvocation } from '../../runtime/programs.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { InputError, isRecord, isString } from '../../runtime/options/fields.js';
+import { aString, type NarrowingOptionType } from '../../runtime/options/option-validation.js';
+import { isWindows, killProgram, toInvocation } from '../../runtime/process/programs.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { ClusterError } from '../cluster-error.js';
 import { toMs } from './durations.js';

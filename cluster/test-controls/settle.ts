@@ -1,12 +1,12 @@
 // Waits until the cluster has settled, meaning that the store has not changed for a quiet period.
 // On timeout, the error lists the write requests that made the changes.
-import { sleep, systemClock } from '../../runtime/clock.js';
+import { sleep, systemClock } from '../../runtime/time/clock.js';
 import type { ApiDeps } from '../../apiserver/api-deps.js';
 import type { WriteObserver } from '../../apiserver/rest/rest-deps.js';
 import type { RestRequest } from '../../apiserver/rest/rest-request.js';
 import type { Simulation } from '../../simulation/simulation.js';
 import { WaitTimeoutError } from '../cluster-error.js';
-import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 
 export type SettleDeps = Pick<ApiDeps, 'caches' | 'layout' | 'writeObservers'>;
 

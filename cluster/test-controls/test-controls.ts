@@ -1,10 +1,10 @@
 // The one implementation of each test control. The library and the JSON routes both call it, so it
 // validates all of its input.
 import { setMaxListeners } from 'node:events';
-import { errorMessage } from '../../runtime/error-message.js';
-import { InputError } from '../../runtime/fields.js';
-import type { NarrowingOptionType } from '../../runtime/option-validation.js';
-import { formatOptionValue } from '../../runtime/option-validation.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { InputError } from '../../runtime/options/fields.js';
+import type { NarrowingOptionType } from '../../runtime/options/option-validation.js';
+import { formatOptionValue } from '../../runtime/options/option-validation.js';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../../apiserver/apimachinery/local-client-types.js';
@@ -47,7 +47,7 @@ import type {
 } from '../../apiserver/apimachinery/test-control-types.js';
 import type { SettleDeps } from './settle.js';
 import type { ClientOptions } from '../../apiserver/rest/local-client.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { readFields, readOptional } from './read-fields.js';
 
 const aCount: NarrowingOptionType<number> = {

@@ -1,7 +1,7 @@
 // Parses the TracingConfiguration of --tracing-config-file, which sets the collector endpoint and
 // the sampling rate.
 import { readFile } from 'node:fs/promises';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { UsageError } from '../flags/config.js';
 import {
   readConfigFile,

@@ -1,7 +1,7 @@
 // Copies the requests and writes of a cluster, so that a report can be made after it has stopped.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { Author } from '../../apiserver/storage/revision-timeline.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { ResourceOfKey } from '../viewer-permissions.js';
 import { rangeOf, readHistory, typeOfChange } from '../stored-value.js';

@@ -2,7 +2,7 @@
 // pending, or once their certificate has expired. Equivalent to kube-controller-manager's CSR
 // cleaner.
 import { X509Certificate } from 'node:crypto';
-import { hourMs } from '../../runtime/time-units.js';
+import { hourMs } from '../../runtime/time/time-units.js';
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { ControllerContext } from '../framework/types.js';

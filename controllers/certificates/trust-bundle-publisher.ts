@@ -10,7 +10,7 @@ import { controllerClient, ignoreNotFoundOrConflict, objectRef } from '../framew
 import { stopOnAbort } from '../framework/leader-election.js';
 import { listerFor, resourceFor } from '../framework/listed-kinds.js';
 import type { ControllerContext } from '../framework/types.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 
 const account = 'kube-apiserver-serving-clustertrustbundle-publisher';
 export const trustBundlePublisherName = `${account}-controller`;

@@ -20,7 +20,7 @@ import {
 } from '../../apiserver/storage/preconditions.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { listerFor } from '../framework/listed-kinds.js';

@@ -33,7 +33,7 @@ import {
   objectRef,
   ignoreNotFoundOrConflict,
 } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 

@@ -17,7 +17,7 @@ import {
   ignoreNotFoundOrConflict,
   type ObjectRef,
 } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
 
 export class CrdFinalizer {

@@ -20,7 +20,7 @@ import type { Fence } from '../../apiserver/storage/fence.js';
 import type { Informer, InformerHandlers } from '../../apiserver/storage/informer.js';
 import type { KeyLayout } from '../../apiserver/storage/keys.js';
 import type { WritePrecondition } from '../../apiserver/storage/preconditions.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.js';
 import type { Release } from '../../apiserver/releases/release.js';
 import type { Lookup } from './lookup.js';

@@ -9,7 +9,7 @@ import {
   type MemberApi,
   type Txn,
 } from '../../store/index.js';
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import type { Fence } from '../../apiserver/storage/fence.js';
 
 export interface Leadership {

@@ -1,5 +1,5 @@
 // Runs the controllers that scan on a schedule instead of reacting to changes.
-import { sleep } from '../../runtime/clock.js';
+import { sleep } from '../../runtime/time/clock.js';
 import type { ControllerContext } from './types.js';
 
 /** Runs `work` after each interval until the term ends. A failure is reported and not retried. */

@@ -5,7 +5,7 @@ import type {
 } from '../../apiserver/bootstrap/kubernetes-service.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { CsrSigner } from '../../apiserver/pki/pki.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { AggregatedApis } from './aggregated-apis.js';
 import type { ControllerApi } from './controller-api.js';
 import type { CollectorHandle } from './collector-handle.js';

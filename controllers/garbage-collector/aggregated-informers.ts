@@ -2,7 +2,7 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { sleep } from '../../runtime/clock.js';
+import { sleep } from '../../runtime/time/clock.js';
 import {
   groupVersionOf,
   resourceKey,

@@ -3,8 +3,8 @@
 // only causes a retry.
 import { copyString } from '../../apiserver/apimachinery/json/util.js';
 import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import { defaultConcurrency, inParallel } from '../../runtime/in-parallel.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { defaultConcurrency, inParallel } from '../../runtime/concurrency/in-parallel.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import { throwIfUnknown, unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';

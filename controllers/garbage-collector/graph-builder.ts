@@ -26,7 +26,7 @@ import {
   tryReadMetadata,
 } from './owner-references.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 
 export interface GraphHandlers {
   readonly enqueue: (item: Item) => void;

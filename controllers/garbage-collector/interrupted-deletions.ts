@@ -1,7 +1,7 @@
 // The immediate deletion of a Pod takes two writes: the first sets its deletionTimestamp, and the
 // second removes it. This file removes a Pod whose server stopped between them.
 import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { awaitsRemoval } from '../framework/bulk-delete.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import type { ControllerContext } from '../framework/types.js';

@@ -3,7 +3,7 @@
 // dependents is complete, except that a foreground deletion stops waiting for an extension server.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.js';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import { throwIfUnknown, UnknownStateError } from '../framework/lookup.js';
 import type { ControllerContext } from '../framework/types.js';
 import { unlistedReason } from './aggregated-informers.js';

@@ -1,6 +1,6 @@
 // Deletes a namespace's objects from extension API servers.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import {
   resourcesWithVerbs,
   type AggregatedApis,

@@ -6,7 +6,7 @@ import type { LocalClient } from '../../apiserver/apimachinery/local-client-type
 import { formatTime } from '../../apiserver/apimachinery/time.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { sleep } from '../../runtime/clock.js';
+import { sleep } from '../../runtime/time/clock.js';
 import { deleteAggregatedContent } from './aggregated-content.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import {
@@ -27,7 +27,7 @@ import {
   controllerUser,
   objectRef,
 } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';
 import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';

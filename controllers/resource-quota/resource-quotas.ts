@@ -17,7 +17,7 @@ import {
   ignoreNotFoundOrConflict,
 } from '../framework/client.js';
 import { stopOnAbort } from '../framework/leader-election.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { computeNamespaceUsage, isCounted } from './namespace-usage.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';

@@ -1,7 +1,7 @@
 // Invalidates auto-generated ServiceAccount token Secrets, from before Kubernetes 1.24, that have
 // been unused for a year, and deletes them a year later. Manually created Secrets are kept.
 // Equivalent to kube-controller-manager's legacy token cleaner.
-import { dayMs } from '../../runtime/time-units.js';
+import { dayMs } from '../../runtime/time/time-units.js';
 import { parseTime } from '../../apiserver/apimachinery/time.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { ControllerContext } from '../framework/types.js';

@@ -2,7 +2,7 @@
 // ServiceAccount, and deletes them when the ServiceAccount is deleted. It also removes a deleted one
 // from the ServiceAccount's `secrets`. Equivalent to kube-controller-manager's
 // serviceaccount-token-controller.
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import { authenticatedGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import type { BoundObjectRef } from '../../apiserver/auth/authentication/service-account/claims.js';

@@ -11,7 +11,7 @@ import { getObject, getString } from '../../apiserver/apimachinery/field-accesso
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from '../framework/types.js';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 
 /** A permanent error, which marks the migration as failed. */

@@ -12,7 +12,7 @@ import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { InformerEvent } from '../../apiserver/storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/work-queue.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
 import { conditionsWith, type MetaCondition } from './conditions.js';
 import { markCrdMigrating, markCrdMigrated } from './crd-status.js';
 import { MigrationFailure, migrateObjects, startingVersion } from './migrate-objects.js';

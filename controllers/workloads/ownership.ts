@@ -1,7 +1,7 @@
 // Adoption and release: a workload controls the objects that its selector matches, unless another
 // controller has them already.
 import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { compareAscending } from '../../runtime/compare.js';
+import { compareAscending } from '../../runtime/collections/compare.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
 import {

@@ -1,6 +1,6 @@
 // Typed calls between the page and its workers. Unlike plain messages, a call rejects when the
 // other side is gone, and a StoreError keeps its code.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { StoreError, type StoreErrorCode } from '../../store/errors.js';
 
 /** The first parameter of a method that streams. The method resolves when the stream ends. */

@@ -1,8 +1,8 @@
 // Serves the calls of the page's etcdctl in one member, and reports them to the console.
 import { createHash, randomUUID } from 'node:crypto';
-import { systemClock } from '../../runtime/clock.js';
-import { errorMessage } from '../../runtime/error-message.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 import { defaultElectionMs } from '../../store/consensus/limits.js';
 import { StoreError } from '../../store/errors.js';
 import { LeaderGuard } from '../../store/etcd-server/require-leader.js';

@@ -1,5 +1,5 @@
 // The transport between members, whose messages pass through the supervisor.
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import type { MemberId, Message } from '../../store/consensus/raft/message.js';
 import type {

@@ -1,6 +1,6 @@
 // Restores all members from one etcd snapshot, as `frontdesk learn restore` does.
 import type { RestoreResult } from '../../console/member-link.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import type { ByteSource } from '../../store/backup/byte-source.js';
 import { restoreInto } from '../../store/backup/restore.js';
 import { statusOfSource } from '../../store/backup/status.js';

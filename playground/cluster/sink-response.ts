@@ -2,7 +2,7 @@
 // Express's responses that the API server and the console's routes call.
 import { EventEmitter } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http';
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import type { Sink } from './channel.js';
 import type { ResponsePart } from './protocol.js';
 

@@ -10,8 +10,8 @@ import {
   type RouteHandler,
   type RouteResponse,
 } from '../../console/routes.js';
-import { systemClock } from '../../runtime/clock.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.js';
 import { openBytes } from '../../store/backup/byte-source.js';
 import type { Sink } from './channel.js';
 import type { MemberWorker } from './member-worker.js';

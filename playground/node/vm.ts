@@ -6,5 +6,5 @@ export const runInThisContext = (code: string): unknown => globalThis.eval(code)
 export const compileFunction = (body: string, parameters: readonly string[]): unknown =>
   runInThisContext(`(function (${parameters.join()}) {${body}\n})`);
 
-/** runtime/clock.ts calls this if a browser extension has replaced `Date.now`. */
+/** runtime/time/clock.ts calls this if a browser extension has replaced `Date.now`. */
 export const runInNewContext = runInThisContext;

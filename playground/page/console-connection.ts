@@ -1,7 +1,7 @@
 // Connects the console's UI to the routes in the supervisor's worker, in place of HTTP.
 import { effect, type ReadonlySignal } from '@preact/signals';
 import type { EventFeed, ServerConnection } from '../../console/ui/state/server-connection.js';
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.js';
 import type { ClusterConnection } from './cluster-connection.js';
 
 /** @param cluster Changes with each reset, which the UI sees as a restart of its server. */

@@ -5,7 +5,7 @@ import { startConsole, type ConsoleState } from '../../console/ui/start-console.
 import { embedder } from '../../console/ui/state/embedder.js';
 import { isLabLink } from '../../console/ui/state/open-lab.js';
 import { setServerConnection } from '../../console/ui/state/server-connection.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { Assets, MemberCount } from '../cluster/protocol.js';
 import { Shell } from '../shell/shell.js';
 import type { ApplyResult } from '../shell/types.js';

@@ -16,8 +16,8 @@ import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubec
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import type { ControlCommand } from '../../console/events.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { didYouMean } from '../../runtime/suggest.js';
+import { UsageError } from '../../runtime/options/flag-parser.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import { defaultEndpoint } from '../cluster/etcd-protocol.js';
 import { adminKubeconfigPath, adviseOnEtcdPod } from './etcd-pod.js';
 import type { Files } from './files.js';

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { plainScreen } from '../../cli/output/screen.js';
 import { shellQuote } from '../../runtime/shell/shell-quote.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { commandInEtcdPod, etcdPodNote, opensShell } from './etcd-pod.js';
 import { expandText, expandWords, type ExpansionDeps } from './expansion.js';
 import { homeDirectory, type Files } from './files.js';

@@ -1,7 +1,7 @@
 // Connects one terminal to the line editor and the interpreter.
 import type { Screen } from '../../cli/output/screen.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { continuationOf } from './completion.js';
 import { interruptedCode } from './interpreter.js';
 import { LineEditor, splitKeys } from './line-editor.js';

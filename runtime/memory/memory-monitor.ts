@@ -1,7 +1,7 @@
 // Notices that the heap or the container is nearly full, before V8 or the kernel ends the process.
 // It first drops reclaimable data, then sheds watches, and then raises the level to `full`. It
 // polls, so it adds almost nothing to a request.
-import { sleep, type Clock } from '../clock.js';
+import { sleep, type Clock } from '../time/clock.js';
 import { isMonitoredLimit, readMemoryLimitBytes } from './container-memory.js';
 import { Memory, type MemoryLevel } from './memory.js';
 import { fractionOf, ProcessMemory, type Usage } from './process-memory.js';

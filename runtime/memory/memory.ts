@@ -1,5 +1,5 @@
 // What the components of a server know about its memory. Only memory-monitor.ts changes the level.
-import { metric, type MetricFamily } from '../metrics.js';
+import { metric, type MetricFamily } from '../metrics/metrics.js';
 import { WatchBudget } from './watch-budget.js';
 
 const ranks = { normal: 0, tight: 1, short: 2, full: 3, exhausted: 4 };

@@ -2,7 +2,7 @@
 // garbage collections. V8 schedules its own without regard to the container, so the garbage of lists
 // and deletions could pass that limit.
 import { measureMemory } from 'node:vm';
-import { sleep, type Clock } from '../clock.js';
+import { sleep, type Clock } from '../time/clock.js';
 import { estimateUsedBytes, isMonitoredLimit, readAnonymousBytes } from './container-memory.js';
 import { readHeapLimitBytes } from './heap-limit.js';
 import type { Memory } from './memory.js';

@@ -7,10 +7,10 @@ import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
-import { forwardAbort } from '../any-signal.js';
-import { errorMessage } from '../error-message.js';
-import { readInputStream } from '../read-input.js';
-import { systemTimer, type Timer } from '../timer.js';
+import { forwardAbort } from '../concurrency/any-signal.js';
+import { errorMessage } from '../text/error-message.js';
+import { readInputStream } from '../files/read-input.js';
+import { systemTimer, type Timer } from '../time/timer.js';
 import { hostAndPort } from './host-and-port.js';
 import { chooseProxy, openTunnel } from './proxy.js';
 

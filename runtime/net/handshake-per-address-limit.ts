@@ -7,7 +7,7 @@
 // address.
 import type { Server, Socket } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import { networkOf } from './network-of.js';
 
 export const maxHandshakesPerAddress = 4;

@@ -6,7 +6,7 @@
 // arriving, some iterations start no handshake. Otherwise the listen backlog would overflow.
 import type { Server, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import { HandshakeLimiter } from './handshake-per-address-limit.js';
 import { defaultHandshakeTimeoutMs, HandshakeTimeouts } from './handshake-timeouts.js';
 import { networkOf } from './network-of.js';

@@ -6,7 +6,7 @@
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import { tcpSocketOf } from './socket-internals.js';
 
 export const defaultHandshakeTimeoutMs = 10_000;

@@ -11,11 +11,11 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { enableTcpKeepalive } from './tcp-keepalive.js';
-import { systemClock } from '../clock.js';
+import { systemClock } from '../time/clock.js';
 import { HandshakeQueue } from './handshake-queue.js';
 import { limitKeyUpdates } from './tls-key-update-limit.js';
 import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
-import { closeIfReserved } from '../file-descriptors.js';
+import { closeIfReserved } from '../process/file-descriptors.js';
 import { hostAndPort } from './host-and-port.js';
 
 /** TLS restrictions beyond chain validation, for both incoming and outgoing connections. */

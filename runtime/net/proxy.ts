@@ -3,8 +3,8 @@
 import { EventEmitter } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
-import { forwardAbort } from '../any-signal.js';
-import { errorMessage } from '../error-message.js';
+import { forwardAbort } from '../concurrency/any-signal.js';
+import { errorMessage } from '../text/error-message.js';
 import { hostAndPort } from './host-and-port.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;

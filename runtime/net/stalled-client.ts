@@ -4,7 +4,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { wrappedStreamOf } from './socket-internals.js';
-import { systemTimer } from '../timer.js';
+import { systemTimer } from '../time/timer.js';
 
 /**
  * Node may take twice this long to detect the timeout. The kernel buffers megabytes for a slow

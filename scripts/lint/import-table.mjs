@@ -44,8 +44,8 @@ export const packageImporters = {
   '@opentelemetry/resources': ['cluster/tracing/exporter'],
   '@opentelemetry/sdk-trace': ['cluster/tracing/exporter'],
   'prom-client': [
-    'runtime/prometheus',
-    'runtime/prom-client-collectors',
+    'runtime/metrics/prometheus',
+    'runtime/metrics/prom-client-collectors',
     'apiserver/http/metrics/runtime-metrics',
     'apiserver/auth/authorization/webhook/webhook-metrics',
   ],
@@ -64,5 +64,5 @@ export const packageImporters = {
   '@peculiar/asn1-x509': ['apiserver/pki/'],
   '@peculiar/asn1-schema': ['apiserver/pki/'],
   asn1js: ['apiserver/pki/'],
-  jose: ['runtime/jose', 'apiserver/auth/authentication/oidc/jwks-cache'],
+  jose: ['runtime/process/jose', 'apiserver/auth/authentication/oidc/jwks-cache'],
 };

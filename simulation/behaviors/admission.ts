@@ -1,11 +1,11 @@
 // Rejects an invalid behavior annotation on a Pod or a Pod template, so that the client sees the
 // error when it applies the manifest. Warns about one on the workload itself, which has no effect,
 // and about a misspelled key.
-import { InputError } from '../../runtime/fields.js';
+import { InputError } from '../../runtime/options/fields.js';
 import type { AdmissionPlugin } from '../../apiserver/admission/chain.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { invalid, invalidObject } from '../../apiserver/apimachinery/validation/field-error.js';
-import { didYouMean } from '../../runtime/suggest.js';
+import { didYouMean } from '../../runtime/text/suggest.js';
 import { fallbackClassAnnotation } from '../../apiserver/kinds/default-class.js';
 import {
   getObject,

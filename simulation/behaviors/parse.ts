@@ -1,5 +1,5 @@
 // Validates behaviors and rules against schemas/pod-behaviors.schema.json, and converts them.
-import { InputError, isString, show, within } from '../../runtime/fields.js';
+import { InputError, isString, show, within } from '../../runtime/options/fields.js';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
 import { parseQuantity, quantityMilliValue } from '../../apiserver/apimachinery/quantity.js';
 import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.js';

@@ -1,7 +1,7 @@
 // Chooses the behavior of each container from its sources, and turns it into a plan: the times and
 // outcomes that the kubelet follows.
-import { errorMessage } from '../../runtime/error-message.js';
-import { matchesPattern } from '../../runtime/wildcard.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { matchesPattern } from '../../runtime/text/wildcard.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Pod } from '../../apiserver/kinds/objects.js';
 import { predictCommand, type Prediction } from './command.js';

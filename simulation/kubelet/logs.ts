@@ -6,7 +6,7 @@ import { formatMicroTime } from '../../apiserver/apimachinery/time.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Pod } from '../../apiserver/kinds/objects.js';
 import type { TextSink } from '../../apiserver/rest/rest-request.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { ContainerPlan, TimedLine } from '../behaviors/container-plan.js';
 import { planPod, type BehaviorSources } from '../behaviors/plan.js';
 import type { ContainerStatus, Terminated } from './container-status.js';

@@ -1,7 +1,7 @@
 // Implements AuthAdmin on one member. Changes go through the Raft log, and reads are linearizable
 // reads of the local state. Passwords are hashed and verified here, so they never reach the log.
 import { StoreError } from '../errors.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { Revision } from '../kv.js';
 import type { AuthAdmin, Caller, KeyPermission } from '../member-api.js';
 import type { AuthStore } from './auth-store.js';

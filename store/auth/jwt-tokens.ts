@@ -1,8 +1,8 @@
 // Signs and verifies JWTs with etcd's claims: `username`, `revision` (the auth revision at issue
 // time) and `exp`. They need no shared state and survive a restart. After any change to users or
 // roles, using one fails with 'auth-old-revision'.
-import type { Clock } from '../../runtime/clock.js';
-import { loadJose } from '../../runtime/jose.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import { loadJose } from '../../runtime/process/jose.js';
 import { StoreError } from '../errors.js';
 import type { Caller } from '../member-api.js';
 import type { JwtOption } from './token-option.js';

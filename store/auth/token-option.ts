@@ -2,7 +2,7 @@
 // `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`.
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { isSameKey } from '../../runtime/is-same-key.js';
+import { isSameKey } from '../../runtime/collections/is-same-key.js';
 
 export interface JwtOption {
   readonly type: 'jwt';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
 import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
-import { syncPath } from '../../runtime/sync-path.js';
+import { syncPath } from '../../runtime/files/sync-path.js';
 import { ensureDirectory } from '../data-dir.js';
 import { checkBackendFile, clearUnfinishedFile, repairMetaPage } from './file-check.js';
 import {

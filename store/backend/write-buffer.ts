@@ -3,7 +3,7 @@
 // always holds the state after some entry. A failed commit is permanent, because the disk can no
 // longer be trusted: every later use throws its error.
 import assert from 'node:assert/strict';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import {
   commitFailure,
   encodeCounter,

@@ -4,8 +4,8 @@
 // the membership, and the log starts after it.
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
-import { systemClock } from '../../runtime/clock.js';
-import { gitIgnoreName } from '../../runtime/git-ignore.js';
+import { systemClock } from '../../runtime/time/clock.js';
+import { gitIgnoreName } from '../../runtime/files/git-ignore.js';
 import { isLockFile } from '../data-dir.js';
 import { isStagingName, replaceMemberDir, withDataDirLock } from '../replace-member-dir.js';
 import type { MemberInfo } from '../member-api.js';

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { NodeSnapshot } from '../member-api.js';
-import { syncPath } from '../../runtime/sync-path.js';
+import { syncPath } from '../../runtime/files/sync-path.js';
 import { openFile } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
 import { checkDigest } from './digest.js';

@@ -1,5 +1,5 @@
 // Prometheus metrics for scheduled snapshots.
-import { metric, type MetricFamily } from '../../runtime/metrics.js';
+import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
 import type { ScheduleStatus } from './schedule.js';
 
 export function scheduleMetrics(status: ScheduleStatus): readonly MetricFamily[] {

@@ -3,11 +3,11 @@
 // a restart, the schedule continues from the newest file in the directory.
 import { existsSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { ensureDirectory } from '../data-dir.js';
 import type { NodeSnapshot } from '../member-api.js';
 import { partSuffix, saveSnapshot, type SaveResult } from './save.js';
-import { ignoreInGit } from '../../runtime/git-ignore.js';
+import { ignoreInGit } from '../../runtime/files/git-ignore.js';
 
 export interface SnapshotSchedule {
   readonly intervalMs: number;

@@ -2,7 +2,7 @@
 // wins. Members of one history must never get different IDs, although the database of one may lack
 // an ID that the others have. So a new ID is proposed only in a new cluster, or after every member
 // has reported none.
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import { completeHistoryId, isCompleteHistoryId, partialHistoryId } from '../state/history-id.js';
 import type { PeerReply } from './peer-request.js';

@@ -9,8 +9,8 @@
 // The loop waits for the disk in step 4. Heartbeats, reads and forwarded writes do not depend on
 // that save, so they go on meanwhile: see #sendUrgent and #tickDuringSave.
 import assert from 'node:assert/strict';
-import type { Clock } from '../../runtime/clock.js';
-import type { Timer } from '../../runtime/timer.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import type { Timer } from '../../runtime/time/timer.js';
 import { noMember, type MemberId, type Ready } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
 import { explainFatalError } from './fatal-errors.js';

@@ -1,6 +1,6 @@
 // Decides which side stops when members with different histories meet. The transport keeps the two
 // sides apart in any case, so if neither has a majority, both keep waiting.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { scaleToElection } from './limits.js';
 import type { MemberId } from './raft/message.js';
 

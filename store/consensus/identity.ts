@@ -1,7 +1,7 @@
 // Derives member and cluster IDs as etcd does, so that the same flags produce the same IDs. A
 // member ID is the first 8 bytes of the SHA-1 of the sorted peer URLs and the cluster token.
 import { createHash } from 'node:crypto';
-import { compareAscending } from '../../runtime/compare.js';
+import { compareAscending } from '../../runtime/collections/compare.js';
 import type { MemberId } from './raft/message.js';
 
 /** Formats a member ID or a cluster ID as etcdctl does. */

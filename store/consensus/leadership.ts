@@ -1,5 +1,5 @@
 // Tracks the current leader, and whether this member is ready to act as leader.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import { noMember, type MemberId } from './raft/message.js';
 import type { Raft } from './raft/raft.js';

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseFiles } from '../backend/database-files.js';
 import { openLmdbBackend, type LmdbOptions, type LmdbBackend } from '../backend/lmdb-backend.js';
-import { syncPath } from '../../runtime/sync-path.js';
+import { syncPath } from '../../runtime/files/sync-path.js';
 import { BackendMissingError } from '../recovery-advice.js';
 import type { BackendStorage } from './backend-storage.js';
 

@@ -4,7 +4,7 @@ import type { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
 import type { MemberId, Message } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { Applier } from './applier.js';
 import { scaleToElection } from './limits.js';
 import type { WalRetention } from './wal-retention.js';

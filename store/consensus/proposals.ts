@@ -6,7 +6,7 @@
 // if it is provably lost. A batch is accepted in one specific term or not at all, and terms never
 // decrease along the log, so a batch that has not appeared before an entry of a later term never
 // will. Otherwise, the caller gets a timeout and the outcome is unknown.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { abortSignalKey, requestIdKey } from '../kv.js';
 import type { FaultInjector } from '../fault-injection.js';

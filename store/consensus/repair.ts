@@ -7,8 +7,8 @@
 //
 // The peers' URLs were in the database too. The transport learns them when the peers dial this
 // member, and refuses those of another cluster.
-import { sleep } from '../../runtime/clock.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { sleep } from '../../runtime/time/clock.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { Backend } from '../backend/backend.js';
 import { StoreError } from '../errors.js';
 import { BackendUnusableError, failedRepairAdvice } from '../recovery-advice.js';

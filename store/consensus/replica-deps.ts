@@ -1,6 +1,6 @@
 // The dependencies (clock, randomness, disk, network), options and start mode of a Replica.
-import type { Clock } from '../../runtime/clock.js';
-import type { Timer } from '../../runtime/timer.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import type { Timer } from '../../runtime/time/timer.js';
 import type { StateMachineOptions } from '../state/state-machine.js';
 import type { MemberId } from './raft/message.js';
 import type { BackendWrite } from '../backend/backend.js';

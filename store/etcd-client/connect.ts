@@ -1,5 +1,5 @@
 // Connects to an external etcd cluster and returns it as a KeyValueStore.
-import { systemClock, type Clock } from '../../runtime/clock.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import type { KeyValueStore } from '../kv.js';
 import { RetryingClient } from './retrying-client.js';

@@ -2,7 +2,7 @@
 // unreachable endpoint fails at once, so that the caller can try another.
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { Client, connectivityState, credentials, type ChannelCredentials } from '@grpc/grpc-js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 
 /** All values are PEM. */

@@ -1,6 +1,6 @@
 // A KeyValueStore over an etcd cluster (3.4 to 3.7) or another server with its API. Endpoint choice
 // and retries are in retrying-client.ts, and watch resumption is in watches.ts.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import {
   isReadOnly,

@@ -3,7 +3,7 @@
 // means that the outcome is unknown.
 import { setMaxListeners } from 'node:events';
 import { Metadata } from '@grpc/grpc-js';
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import type { MethodType, PartialMessage } from '../etcd-server/codec.js';
 import { callUnary, type UnaryResult } from './unary-call.js';

@@ -1,7 +1,7 @@
 // Streams a snapshot (the database followed by its SHA-256) from etcd. Only the first endpoint is
 // used, because the files of two members need not be byte-identical.
 import { Metadata, status } from '@grpc/grpc-js';
-import { systemClock, type Clock } from '../../runtime/clock.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.js';
 import { EtcdUnreachableError } from '../errors.js';
 import { methodType } from '../etcd-server/codec.js';
 import { staleSnapshotWarning } from '../recovery-advice.js';

@@ -1,7 +1,7 @@
 // Caches the etcd auth token. It is fetched on first use, shared by all calls, and fetched again
 // when etcd rejects it because it expired or the server restarted.
 import { Metadata } from '@grpc/grpc-js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { methodType } from '../etcd-server/codec.js';
 import { callUnary } from './unary-call.js';
 import type { Endpoints } from './endpoints.js';

@@ -1,7 +1,7 @@
 // Sends one request to one endpoint and waits for one response, without retries. It also works for
 // streaming methods.
 import { status, type ClientDuplexStream, type Metadata } from '@grpc/grpc-js';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { MethodType } from '../etcd-server/codec.js';
 import type { CallEffect, Endpoint } from './endpoint.js';
 import { classifyFailure, type CallStatus, type Failure } from './error-mapping.js';

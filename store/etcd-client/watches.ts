@@ -1,7 +1,7 @@
 // All watches of a client and the streams that carry them. When a stream fails, its watches resume
 // on a new one, at another endpoint if necessary. A watch ends only when its consumer stops, its
 // permission is denied, or its history is lost to a compaction or a restore.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import { methodType } from '../etcd-server/codec.js';
 import {

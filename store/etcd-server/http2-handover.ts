@@ -1,7 +1,7 @@
 // Reads the first frames of a connection before Node's HTTP/2 server sees it. If the first request
 // has a valid `:authority`, the connection needs no AuthorityRepairStream, which costs CPU time.
 import type { Duplex } from 'node:stream';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import {
   findInvalidAuthority,
   flag,

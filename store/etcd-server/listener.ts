@@ -1,7 +1,7 @@
 // Serves HTTP/1 and HTTP/2 on one port. ALPN or the client's first bytes select the protocol.
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { systemClock, type Clock } from '../../runtime/clock.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.js';
 import {
   firstByteTimeoutMs,
   listenTo,

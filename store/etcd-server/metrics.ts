@@ -1,5 +1,5 @@
 // Counters and gauges for client traffic, under etcd's metric names.
-import { metric, type Labels, type MetricFamily } from '../../runtime/metrics.js';
+import { metric, type Labels, type MetricFamily } from '../../runtime/metrics/metrics.js';
 import type { RpcMethodDescriptor } from './schema.js';
 
 type Method = Pick<

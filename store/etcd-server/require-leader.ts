@@ -1,6 +1,6 @@
 // Ends streams that set `hasleader` once this member has had no leader for three election timeouts,
 // so that their clients fail over to another member.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import type { MemberApi } from '../member-api.js';
 

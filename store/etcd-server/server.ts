@@ -3,7 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 // Unlike the globals, these are not replaced by a test's fake timers.
 import { clearTimeout, setTimeout } from 'node:timers';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { createUnboundHttpServer } from '../../runtime/net/http1-pipelining.js';
 import type { Listeners } from '../../runtime/net/listen.js';
 import type { MemberApi } from '../member-api.js';

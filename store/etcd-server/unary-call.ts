@@ -6,7 +6,7 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from 'node:http2';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { getCommonName } from './common-name.js';
 import {
   checkCall,

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { WireReader } from '../../runtime/protobuf/wire-reader.js';
 import { crc32c } from '../backend/crc32c.js';
 import type { Membership } from '../consensus/raft/message.js';

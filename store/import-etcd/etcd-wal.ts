@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { HardState } from '../consensus/raft/message.js';
 import { crc32c } from '../backend/crc32c.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';

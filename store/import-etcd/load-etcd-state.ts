@@ -1,5 +1,5 @@
 // Loads a state machine over etcd's database file, which is only read.
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { openBbolt } from '../backup/bbolt-reader.js';
 import { metaKey, revisionImpliedBy, validateEntry } from '../backup/buckets.js';
 import type { ByteSource } from '../backup/byte-source.js';

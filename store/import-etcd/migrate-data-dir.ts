@@ -7,8 +7,8 @@ import type { LogIdentity } from '../consensus/wal/record.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupRejectedError } from '../backup/errors.js';
 import type { ImportBucketsResult } from '../backup/import-buckets.js';
-import { syncPath } from '../../runtime/sync-path.js';
-import { systemClock } from '../../runtime/clock.js';
+import { syncPath } from '../../runtime/files/sync-path.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { earlierConversionName, replaceMemberDir } from '../replace-member-dir.js';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {

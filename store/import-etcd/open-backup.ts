@@ -2,13 +2,13 @@
 // read. Values stay in the file, so memory use depends on the number of keys and not on their size.
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { DatabaseFiles } from '../backend/database-files.js';
 import { hasLmdbHeader } from '../backend/meta-pages.js';
 import { openFile, withProgress, type ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { checkDigest, hasDigest } from '../backup/digest.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import type { KeyValueStore } from '../kv.js';
 import { StateMachine } from '../state/state-machine.js';
 import { hasBboltHeader, requireUnused } from './migrate-data-dir.js';

@@ -2,7 +2,7 @@
 // a running one. The rules and messages follow etcd. All initial members need the same flags,
 // because IDs are derived from them. A joining member learns its ID from its peers. A member that
 // lost its data cannot return under its old ID, because it has lost its votes.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { PublishedSettings } from '../cluster-operations.js';
 import type { PeerReply } from '../consensus/peer-request.js';
 import { StoreError } from '../errors.js';

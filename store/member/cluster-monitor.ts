@@ -1,6 +1,6 @@
 // Observes the cluster and emits ClusterEvents. It checks on every change of leader or role, and
 // once a second. An outage is reported once, and again if the set of unreachable members changes.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { MemberInfo } from '../member-api.js';
 import type { MemberId } from '../consensus/raft/message.js';
 import type { Replica } from '../consensus/replica.js';

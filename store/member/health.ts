@@ -3,8 +3,8 @@
 //
 // A stall is measured by counting polls instead of reading the clock. A blocked event loop or a
 // paused process delays the polls too, so neither looks like a stalled disk.
-import { sleep, type Clock } from '../../runtime/clock.js';
-import { metric, type MetricFamily } from '../../runtime/metrics.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
+import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
 import { computeRequestTimeoutMs } from '../consensus/limits.js';
 import type { Replica } from '../consensus/replica.js';
 import { StoreError } from '../errors.js';

@@ -4,7 +4,7 @@
 // Only a member knows when its heap has space again, so the others must not disarm this alarm as
 // they disarm the quota alarm. Its member ID is therefore inverted, which needs no new alarm type in
 // the log, in snapshots or in the etcd API.
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import type { Replica } from '../consensus/replica.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberInfo } from '../member-api.js';

@@ -7,7 +7,7 @@
 //
 // After a crash before step 3, the next attempt replaces the learner. After a later one, the member
 // resumes. The quorum changes only with the promotion, which a server that fails to start undoes.
-import { sleep, type Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
 import type {
   ClusterStatus,
   JoinRequest,

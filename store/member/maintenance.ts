@@ -1,6 +1,6 @@
 // Implements etcd's Maintenance API on one member: status, alarms, defragmentation, hashes and
 // snapshots.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { writeBackup } from '../backup/write-backup.js';
 import { StoreError } from '../errors.js';
 import type {

@@ -1,5 +1,5 @@
 // The dependencies shared by a member's KV, Cluster, Maintenance, Auth and leader components.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
 import type { Replica } from '../consensus/replica.js';
 import type { Transport } from '../consensus/transport.js';

@@ -4,12 +4,12 @@
 import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
-import { sleep } from '../../runtime/clock.js';
+import { sleep } from '../../runtime/time/clock.js';
 import type { ClusterOperations } from '../cluster-operations.js';
 import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.js';
 import { StoreError } from '../errors.js';
 import type { Revision } from '../kv.js';
-import type { MetricFamily } from '../../runtime/metrics.js';
+import type { MetricFamily } from '../../runtime/metrics/metrics.js';
 import type {
   AuthAdmin,
   Caller,

@@ -1,5 +1,5 @@
 // A member's Prometheus metrics, under etcd's names. docs/guides/work-with-etcd.md lists the ones that are missing.
-import { metric, type MetricFamily } from '../../runtime/metrics.js';
+import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
 import type { HashCheck } from './leader/hash-check.js';
 import type { BaseMemberDeps } from './member-deps.js';
 import { heapMetrics } from '../../runtime/memory/memory.js';

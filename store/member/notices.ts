@@ -1,6 +1,6 @@
 // Warnings for the operator that, unlike cluster events, also concern a member without peers.
-import { sleep, type Clock } from '../../runtime/clock.js';
-import { isNearLimit } from '../../runtime/near-limit.js';
+import { sleep, type Clock } from '../../runtime/time/clock.js';
+import { isNearLimit } from '../../runtime/metrics/near-limit.js';
 import type { BaseMemberDeps } from './member-deps.js';
 import type { MemberOptions } from './options.js';
 

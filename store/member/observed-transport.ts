@@ -1,6 +1,6 @@
 // A Transport decorator that reports membership changes, failed connections, completed snapshot
 // transfers and snapshots that could not be stored.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { MemberId } from '../consensus/raft/message.js';
 import { SnapshotRejectedError } from '../consensus/snapshot/receiver.js';
 import type { Transport } from '../consensus/transport.js';

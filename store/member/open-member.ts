@@ -2,7 +2,7 @@
 // waits until it is ready. As in etcd, a member is ready when it has a leader, has caught up and has
 // published its name.
 import { setMaxListeners } from 'node:events';
-import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
+import { sleep, systemClock, type Clock } from '../../runtime/time/clock.js';
 import { openReplica } from '../consensus/open-replica.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/replica-deps.js';
 import { memoryBackend } from '../backend/backend.js';
@@ -26,7 +26,7 @@ import type { Target } from './start/start-inputs.js';
 import { startReplica } from './start/start-replica.js';
 import { scheduler } from '../../runtime/scheduler/scheduler.js';
 import { removePartialSnapshots } from '../backup/schedule.js';
-import { ignoreInGit } from '../../runtime/git-ignore.js';
+import { ignoreInGit } from '../../runtime/files/git-ignore.js';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are

@@ -1,6 +1,6 @@
 // Implements ClusterOperations on one member, which asks the others for their state.
-import { sleep } from '../../runtime/clock.js';
-import { compareAscending } from '../../runtime/compare.js';
+import { sleep } from '../../runtime/time/clock.js';
+import { compareAscending } from '../../runtime/collections/compare.js';
 import {
   refuse,
   type ChangeOutcome,

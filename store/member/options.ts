@@ -1,7 +1,7 @@
 // The options of a member and their defaults, which follow etcd's.
 import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
 import type { SnapshotSchedule } from '../backup/schedule.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
 import type { JoinTarget, SharedSettings } from '../cluster-operations.js';
 import { defaultElectionMs } from '../consensus/limits.js';

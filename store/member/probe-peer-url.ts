@@ -1,5 +1,5 @@
 // Checks that the expected member listens at a peer URL.
-import { errorMessage } from '../../runtime/error-message.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { PublishedSettings } from '../cluster-operations.js';
 import { scaleToElection } from '../consensus/limits.js';
 import type { PeerReply } from '../consensus/peer-request.js';

@@ -1,6 +1,6 @@
 // Publishes a member's name and client URLs through the Raft log. As in etcd, a member counts as
 // started and ready only after that.
-import { sleep } from '../../runtime/clock.js';
+import { sleep } from '../../runtime/time/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import { randomId } from '../state/history-id.js';

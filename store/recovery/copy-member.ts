@@ -4,9 +4,9 @@
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { Clock } from '../../runtime/clock.js';
-import { errorMessage } from '../../runtime/error-message.js';
-import { formatBytes } from '../../runtime/format-bytes.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { formatBytes } from '../../runtime/text/format-bytes.js';
 import type { Backend } from '../backend/backend.js';
 import { dropUncommittedEntries } from '../backend/chunked-commit.js';
 import { openLmdbBackend, type LmdbOptions } from '../backend/lmdb-backend.js';

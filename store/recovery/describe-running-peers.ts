@@ -2,7 +2,7 @@
 // peer who it is, and any server that accepts a connection at a peer URL counts as that peer.
 import { connect } from 'node:net';
 import { hostAndPort } from '../../runtime/net/host-and-port.js';
-import { printable } from '../../runtime/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.js';
 import type { MemberInfo } from '../member-api.js';
 
 const connectTimeoutMs = 3_000;

@@ -4,8 +4,8 @@
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
-import type { Clock } from '../../runtime/clock.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import type { BackendWrite } from '../backend/backend.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import { BackupRejectedError } from '../backup/errors.js';

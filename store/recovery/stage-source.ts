@@ -2,8 +2,8 @@
 // The source is only read.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '../../runtime/clock.js';
-import { errorMessage } from '../../runtime/error-message.js';
+import type { Clock } from '../../runtime/time/clock.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import { openBbolt, type BboltFile } from '../backup/bbolt-reader.js';
 import { readMemberEntry } from '../backup/buckets.js';

@@ -2,7 +2,7 @@
 // and are the same on every member. Deadlines exist only on the primary (the leader), in monotonic
 // time, and never change replicated state here: expired() only tells the primary which revokes to
 // propose. The caller must confirm leadership before proposing them.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import type { Lease } from '../kv.js';
 import type { LeaseAttachments } from './mvcc/keyspace.js';

@@ -1,5 +1,5 @@
 // Recognizes the writes that are still accepted while a heap is full, such as a Lease's renewal.
-import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
 import type { Op, RangeQuery, RangeResult, Txn } from '../kv.js';
 
 /** A renewal may lengthen a number or a name, or add a field manager. */

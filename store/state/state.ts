@@ -3,7 +3,7 @@
 import type { PermissionCheckDeps } from '../auth/permission-checks.js';
 import { AuthStore } from '../auth/auth-store.js';
 import { SimpleTokens, defaultSimpleTokenTtlMs } from '../auth/simple-tokens.js';
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import { Alarms } from './alarms.js';
 import {
   Compaction,

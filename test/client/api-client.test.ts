@@ -13,7 +13,7 @@ import { HttpTransport, openClient } from '../../client/transport/http-transport
 import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
 import { formatKubeconfig } from '../../cli/client/kubeconfig-writer.js';
 import { atRevision } from '../../cli/history/at.js';
-import { systemTimeMs } from '../../runtime/clock.js';
+import { systemTimeMs } from '../../runtime/time/clock.js';
 import { clientOf, root, serverOf, sibling, team } from '../support/certificates/ca-hierarchy.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { startForwardProxy } from '../support/network/forward-proxy.js';

@@ -13,7 +13,7 @@ import {
 } from '@jest/globals';
 import { connect } from '../../client/index.js';
 import { startCluster } from '../../cluster/index.js';
-import { systemTimeMs } from '../../runtime/clock.js';
+import { systemTimeMs } from '../../runtime/time/clock.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-connect-'));
 const tokenFile = join(directory, 'token');

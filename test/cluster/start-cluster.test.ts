@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type Cluster, type LogLine } from '../../cluster/index.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import {
   credentialsOf,
   group,

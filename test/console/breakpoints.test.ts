@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { OpenedConsole } from '../../cluster/server/serving/console.js';
 import type { Breakpoint } from '../../console/events.js';
 import { FaultInjector } from '../../store/index.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import {
   configmap,
   configmaps,

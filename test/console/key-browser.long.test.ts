@@ -10,7 +10,7 @@ import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
 import { connectEtcd } from '../../store/index.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { startStore, type Store } from '../../store/start-store.js';
 import { freePorts } from '../support/network/free-ports.js';
 import { kinds } from '../support/objects/kinds.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ConsoleBackend } from '../../console/console-backend.js';
 import type { StorageAction } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { FaultInjector } from '../../store/index.js';
 import { runCli } from '../cli/in-process.js';
 import { onTestFinished } from '../support/cleanup.js';

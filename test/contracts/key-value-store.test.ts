@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from '../support/stores/in-memory-store.js';
 import { LocalStore } from '../support/stores/local-store.js';

@@ -7,7 +7,7 @@ import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
 import { createStorage } from '../../cluster/server/storage-backend/create-storage.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
 import { requireUnchanged } from '../../apiserver/storage/preconditions.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { StoreError } from '../../store/index.js';
 import { kindsOver } from '../support/objects/kinds.js';
 import { parse, WatchLog } from '../support/servers/rest-fixture.js';

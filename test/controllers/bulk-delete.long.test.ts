@@ -5,7 +5,7 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { withStoreLatency } from '../support/stores/store-latency.js';
 import { CrdFixture, crd, crdResource } from './crd-fixture.js';
-import { defaultConcurrency } from '../../runtime/in-parallel.js';
+import { defaultConcurrency } from '../../runtime/concurrency/in-parallel.js';
 import { createControllerApi } from '../../cluster/server/create-controller-api.js';
 
 const maps = { resource: 'configmaps', namespace: 'full' };

@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals';
 import { eventTtlMs, eventScanIntervalMs } from '../../controllers/event-ttl.js';
 import { untilGone } from '../support/clients/until-object.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { start } from '../support/servers/cluster-in-process.js';
 
 const event = (name: string) => ({

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { inParallel } from '../../runtime/in-parallel.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import { EtcdProcess } from '../support/programs/etcd-process.js';

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { podBehaviorAdmission } from '../../simulation/behaviors/admission.js';
 import { credentialsOf, start } from '../support/servers/cluster-in-process.js';
 import { eventsOf, pod, simulatedCluster } from '../support/servers/reconcile.js';
-import { systemClock } from '../../runtime/clock.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { ApiClient } from '../support/clients/api-client.js';
 
 const nodes = { apiVersion: 'v1', kind: 'Node' };

@@ -1,7 +1,7 @@
 // A simulated process and its clock. Every external event (timer, message, disk completion) arrives
 // through `later`. A paused process (SIGSTOP, a long GC pause) receives its events when it resumes,
 // and a dead one never does.
-import type { Clock } from '../../runtime/clock.js';
+import type { Clock } from '../../runtime/time/clock.js';
 import type { World } from './world.js';
 
 export interface ClockFault {

@@ -8,7 +8,7 @@ import { openMember, restoreBackup, saveSnapshot } from '../../store/index.js';
 import { nodeFileSteps } from '../../store/backend/database-files.js';
 import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
 import type { Backend } from '../../store/backend/backend.js';
-import { syncPath } from '../../runtime/sync-path.js';
+import { syncPath } from '../../runtime/files/sync-path.js';
 import { all, bytes, put, text } from '../contracts/operations.js';
 import { imitateWindows } from '../support/imitate-windows.js';
 

@@ -1,6 +1,6 @@
 // Admission for the kinds that name a signer, apart from CSRs: the ClusterTrustBundleAttest plugin,
 // and the checks of a PodCertificateRequest's status that need the authorizer or the clock.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { quote } from '../../apimachinery/api-error.js';
 import { getString, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';

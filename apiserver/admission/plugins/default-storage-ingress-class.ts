@@ -1,6 +1,6 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.js';
 import { getOrCreateObject, isSet, getStringMap } from '../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';

@@ -18,7 +18,7 @@ import { requireInput } from '../inputs.js';
 import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { ListerSnapshot, EntryLister } from '../listers.js';
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 import { admissionForbidden } from '../plugin-helpers.js';
 
 const limitRanges = { group: '', version: 'v1', plural: 'limitranges' };

@@ -1,7 +1,7 @@
 // The NamespaceLifecycle plugin. Rejects writes to a namespace that does not exist, creates in a
 // terminating namespace, and deletion of the immortal namespaces. A create commits only if its
 // namespace is still unchanged.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import { forbidden, notFound, isNamespaces } from '../../apimachinery/api-error.js';
 import { defaultRelease } from '../../releases/release.js';
 import { requireInput } from '../inputs.js';

@@ -12,7 +12,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../chain.js';
 import { type EntryGetter, nodes } from '../listers.js';
 import { admissionForbidden } from '../plugin-helpers.js';
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 
 /** For each feature, a predicate that reports whether a Pod update requires it. */
 const features: Readonly<Record<string, (next: KubeObject, old: KubeObject) => boolean>> = {

@@ -4,7 +4,7 @@ import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import { defaultRelease } from '../../releases/release.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { type EntryGetter, nodes } from '../listers.js';
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 
 const keys = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 

@@ -1,6 +1,6 @@
 // The Priority plugin. Sets a Pod's priority from its PriorityClass or from the global default, and
 // ensures that at most one PriorityClass is the global default.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import {
   getObject,
   copyField,

@@ -15,7 +15,7 @@ import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { nameSuffix } from '../../apimachinery/generate-name.js';
 import { requireInput } from '../inputs.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { memoizeByEntry, type EntryGetter } from '../listers.js';
 import {
@@ -25,7 +25,7 @@ import {
 } from './mountable-secrets.js';
 import type { OfflinePlugin } from '../offline-plugin.js';
 import { matchObject, admissionForbidden, unclassifiedError } from '../plugin-helpers.js';
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 
 export interface ServiceAccountPluginDeps {
   readonly clock: Clock;

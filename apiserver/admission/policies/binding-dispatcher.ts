@@ -1,6 +1,6 @@
 // Finds the admission policies, bindings and params that apply to a request, and builds the CEL
 // variables for them.
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { namespaceType } from '../../cel/admission-variables.js';
 import { CelError } from '../../cel/interpreter/values.js';

@@ -1,6 +1,6 @@
 // The MutatingAdmissionPolicy plugin. Mutates objects with CEL expressions that return an
 // ApplyConfiguration or a JSON Patch.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { CelError } from '../../cel/interpreter/values.js';
 import { celToJson } from '../../cel/schema/cel-to-json.js';
 import { ApiError, internalError } from '../../apimachinery/api-error.js';

@@ -1,8 +1,8 @@
 // The MutatingAdmissionWebhook and ValidatingAdmissionWebhook plugins. Mutating webhooks are called
 // in sequence, each with the previous result. Validating webhooks are called in parallel with the
 // final object.
-import { errorMessage } from '../../../runtime/error-message.js';
-import { type MaybePromise, andThen } from '../../../runtime/maybe-promise.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { type MaybePromise, andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';

@@ -1,7 +1,7 @@
 // Reads named members of a serialized object, and skips the bytes of all others. A selector or a
 // Table needs a few members of every object of a kind. Skipping is about twice as fast as parsing,
 // and takes almost no time for managedFields and for long strings without quotes.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Json, JsonObject } from '../kube-object.js';
 import { parseTrustedJson, setKey } from './json.js';
 import { isKey, skipMember, skipValue } from './metadata-offsets.js';

@@ -1,6 +1,6 @@
 // Locates metadata in a serialized object without parsing it. Metadata informers and tables often
 // need nothing else, and managedFields can be half the object. The JSON must have no whitespace.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
 import {
   backslash,
   closeBrace,

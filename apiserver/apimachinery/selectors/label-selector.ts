@@ -1,5 +1,5 @@
 // Builds label matchers from a query string or a LabelSelector object, and validates the latter.
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import { ownValue } from '../json/json.js';
 import {
   required,

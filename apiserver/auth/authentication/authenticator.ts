@@ -11,8 +11,8 @@ import type { TokenAuthenticator, AudienceAwareAuthenticator, TokenNotes } from 
 import { type ClientId, getClientAddress } from './client-address.js';
 import { offeredProtocols } from './websocket-token.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 
 /** The result of authenticating a token, as reported in the status of a TokenReview. */
 export interface TokenReviewResult {

@@ -2,7 +2,7 @@
 // has the format `ID.SECRET` and is stored in the Secret kube-system/bootstrap-token-ID. It is
 // valid until it expires or the Secret is deleted.
 import { timingSafeEqual } from 'node:crypto';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { parseTime } from '../../apimachinery/time.js';
 import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';

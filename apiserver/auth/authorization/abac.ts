@@ -1,6 +1,6 @@
 // The ABAC authorizer. It reads --authorization-policy-file, which has one JSON policy per line,
 // once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { getObject, getBool, getString } from '../../apimachinery/field-accessors.js';
 import { checkTypes, type Shape, stringFields, struct } from '../../apimachinery/config-file.js';
 import { parseJson } from '../../apimachinery/json/json.js';

@@ -1,6 +1,6 @@
 // CEL equality and ordering. Numbers compare by value across int, uint and double; other values of
 // different types are never equal.
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import { runtimeTypeName } from '../checker/types.js';
 import {
   CelError,

@@ -1,5 +1,5 @@
 // The type conversion functions and `size`.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import {
   overload,
   type Implementation,

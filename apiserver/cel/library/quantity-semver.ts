@@ -1,5 +1,5 @@
 // The Kubernetes CEL libraries for resource quantities and semantic versions.
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import {
   addQuantities,
   compareQuantities,

@@ -1,5 +1,5 @@
 // Parses literals: checks the range of numbers, and unquotes and unescapes strings and bytes.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import { Uint, maxInt64, minInt64, maxUint64, type CelValue } from '../interpreter/values.js';
 import type { Token } from './lexer.js';
 

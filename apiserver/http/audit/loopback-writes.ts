@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { ApiError, internalError, isNamespaces } from '../../apimachinery/api-error.js';
 import type { AuditHook } from '../../rest/rest-deps.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../../rest/rest-request.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { ResourceInfo } from '../filters/request-info.js';
 import type { AuditLog } from './audit-log.js';
 import type { AuditStage } from './policy.js';

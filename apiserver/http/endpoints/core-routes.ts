@@ -7,7 +7,7 @@ import { jsonReply } from '../response/json-body.js';
 import { notFoundReply } from '../response/util.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import { versionInfo } from './version.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 import type { Release } from '../../releases/release.js';
 
 /** Returns undefined if the path does not exist. */

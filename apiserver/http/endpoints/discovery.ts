@@ -2,7 +2,7 @@
 // Field order and sorting are part of the interface, because clients and their tests compare the
 // text.
 import { createHash } from 'node:crypto';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
   customPriority,

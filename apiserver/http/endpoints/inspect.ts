@@ -3,7 +3,7 @@
 //   ?summary=1    counts the keys per resource
 //   ?history=KEY  lists the revisions of a key that are not compacted
 //   ?watch=1      streams the changes below the prefix as JSON lines; before=1 adds the old value
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { isAdministrator } from '../../auth/authorization/impersonation.js';
 import { badRequest, forbidden, gone } from '../../apimachinery/api-error.js';

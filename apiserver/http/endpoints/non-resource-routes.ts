@@ -26,7 +26,7 @@ import {
 import { ApiError, badRequest } from '../../apimachinery/api-error.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import type { KeyValueStore, MemberApi } from '../../../store/index.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 
 export type NonResourceHandler = (context: RequestContext) => Promise<Reply>;
 type RouteHandler = (context: RequestContext) => Reply | Promise<Reply>;

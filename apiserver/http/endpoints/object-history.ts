@@ -2,7 +2,7 @@
 // /inspect/v1/changes?of=/api/v1/namespaces/default/pods/web. The first line has the oldest
 // retained revision and the object at that revision. Each change follows, oldest first, with its
 // author if this server knows it.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';
 import { ApiError, badRequest, noSuchResource, gone } from '../../apimachinery/api-error.js';

@@ -7,7 +7,7 @@
 //   GET    /store/v1/snapshot                               a snapshot, followed by its SHA-256
 //   GET    /store/v1/ca                                     the CA and its key, for a new member
 import { createHash } from 'node:crypto';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import {
   isPeerUrl,
   staleSnapshotWarning,

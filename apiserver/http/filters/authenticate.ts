@@ -1,6 +1,6 @@
 // The authentication filter. Identifies the user or rejects the request with 401. Requests without
 // credentials become system:anonymous where the configuration allows it.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import { ApiError, unauthorized } from '../../apimachinery/api-error.js';
 import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Identity } from '../../auth/authentication/x509.js';

@@ -1,5 +1,5 @@
 // The authorization filter. A denial becomes a 403 with kube-apiserver's message.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import {
   authorizationError,
   type Attributes,

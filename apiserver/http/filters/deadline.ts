@@ -1,7 +1,7 @@
 // The timeout filter. A request that exceeds --request-timeout, or its own shorter ?timeout=, gets
 // 504. Work that has already started may still complete. Watches have their own timeout.
 import { badRequest, timeout, type ApiError } from '../../apimachinery/api-error.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { parseGoDuration } from '../../apimachinery/duration.js';
 import type { RequestContext, Filter } from '../request-context.js';
 import { DeadlineQueue } from './deadline-queue.js';

@@ -1,6 +1,6 @@
 // Counts and times requests in plain numbers, so that recording costs one map lookup and needs no
 // library. The /metrics endpoint exports them under upstream's names.
-import { BucketCounts } from '../../../runtime/metrics.js';
+import { BucketCounts } from '../../../runtime/metrics/metrics.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { RequestContext, Filter } from '../request-context.js';
 import { RecentRequests } from './recent-requests.js';

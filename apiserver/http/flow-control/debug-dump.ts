@@ -1,6 +1,6 @@
 // Serves /debug/api_priority_and_fairness/: plain-text tables of priority levels, queues and
 // requests, with kube-apiserver's columns.
-import { alignColumns } from '../../../runtime/columns.js';
+import { alignColumns } from '../../../runtime/text/columns.js';
 import { formatTime } from '../../apimachinery/time.js';
 import { textReply } from '../response/util.js';
 import type { RequestContext, Reply } from '../request-context.js';

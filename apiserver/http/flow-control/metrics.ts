@@ -5,7 +5,7 @@ import {
   type Labels,
   type MetricFamily,
   type MetricLine,
-} from '../../../runtime/metrics.js';
+} from '../../../runtime/metrics/metrics.js';
 import type { FlowCounters } from './counters.js';
 import type { FlowController } from './controller.js';
 import type { PriorityLevel } from './priority-level.js';

@@ -5,12 +5,12 @@ import {
   type Labels,
   type MetricFamily,
   type MetricLine,
-} from '../../../runtime/metrics.js';
+} from '../../../runtime/metrics/metrics.js';
 import {
   formatMetrics,
   metricsContentType,
   type MetricSource,
-} from '../../../runtime/prometheus.js';
+} from '../../../runtime/metrics/prometheus.js';
 import type { KeyValueStore, MemberApi, StoreStatus } from '../../../store/index.js';
 import type { Handler } from '../request-context.js';
 import type { FlowController } from '../flow-control/controller.js';

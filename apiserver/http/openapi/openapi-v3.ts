@@ -2,7 +2,7 @@
 // contains its document's hash, so clients cache documents indefinitely and fetch only those that
 // changed.
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Descriptions } from '../../schema/field-descriptions.js';

@@ -5,7 +5,7 @@ import { request as httpsRequest, type Agent } from 'node:https';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 
 export interface Backend {
   readonly host: string;

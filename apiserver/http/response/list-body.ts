@@ -2,8 +2,8 @@
 // 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodeUtf8, encodeUtf8 } from '../../../runtime/utf8.js';
-import type { Clock } from '../../../runtime/clock.js';
+import { decodeUtf8, encodeUtf8 } from '../../../runtime/text/utf8.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import {
   sparseBytesOf,
   type ListedEntry,

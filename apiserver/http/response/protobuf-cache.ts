@@ -2,7 +2,7 @@
 // request the same objects, so an encoding is retained while its entry is alive. While memory is
 // short, the cache stops growing but evicts nothing, so that a list that does not fit keeps its hits.
 import assert from 'node:assert/strict';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Status } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';

@@ -2,7 +2,7 @@
 // so all entries are encoded, a few milliseconds at a time, before the first byte is sent. Entries
 // that the cache has not kept are encoded again.
 import assert from 'node:assert/strict';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { sparseBytesOf, type ListPage } from '../../storage/cache/watch-cache-types.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encode.js';

@@ -22,7 +22,7 @@ import {
   fullObjectEncoder,
 } from './protobuf-cache.js';
 import { protobufListReply } from './protobuf-list.js';
-import { unpooled } from '../../../runtime/unpooled.js';
+import { unpooled } from '../../../runtime/memory/unpooled.js';
 import type { WatchEncoder } from './watch-frames.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
 

@@ -1,7 +1,7 @@
 // Renders a REST result in the negotiated representation (object, PartialObjectMetadata or Table)
 // and format (JSON, indented JSON or YAML). Serialized JSON is passed through unparsed where
 // possible. Protobuf is delegated to ProtobufRenderer.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -11,7 +11,7 @@ import {
   yieldToEventLoop,
   yieldIfOverBudget,
 } from '../../../runtime/scheduler/yield.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 import type { ListPage, WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { ConvertedResponse, RequestContext, Reply } from '../request-context.js';

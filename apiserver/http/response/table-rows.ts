@@ -1,7 +1,7 @@
 // Reads the row of a Table from an object's serialized JSON. Reading it takes several times as long
 // as sending it, so the rows of lists are kept while their entries are alive.
 import { copyString } from '../../apimachinery/json/util.js';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import {
   metadataSpans,

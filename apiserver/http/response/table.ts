@@ -1,7 +1,7 @@
 // Server-side printing: converts an object, a list or a watch event to a meta.k8s.io Table. Rows
 // are built from the entries' serialized JSON, which is embedded unchanged for
 // `includeObject=Object`.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import { getOptionalString } from '../../apimachinery/field-accessors.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';

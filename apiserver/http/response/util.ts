@@ -1,6 +1,6 @@
 // Response helpers for gzip negotiation, backpressure, plain-text replies and Warning headers.
 import type { Writable } from 'node:stream';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Reply } from '../request-context.js';
 
 /** Returns true if Accept-Encoding lists gzip without q=0 (RFC 9110 §12.5.3). */

@@ -1,7 +1,7 @@
 // Encodes watch events as JSON, one `{"type":...,"object":...}` frame per line. A frame is cached on
 // its event, so that all watchers share it. The protobuf frames are in protobuf-response.ts.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
-import { concatUnpooled } from '../../../runtime/unpooled.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
+import { concatUnpooled } from '../../../runtime/memory/unpooled.js';
 import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 
 /**

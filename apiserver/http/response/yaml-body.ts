@@ -1,5 +1,5 @@
 // Converts JSON response bodies to YAML for clients that ask for application/yaml.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
 import { activeResponse } from '../../../runtime/net/http1-pipelining.js';
 import { tcpSocketOf } from '../../../runtime/net/socket-internals.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { HttpResponse } from './types.js';
 
 const lingerMs = 500;

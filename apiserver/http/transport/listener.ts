@@ -11,7 +11,7 @@ import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.js';
 import { HandshakeQueue } from '../../../runtime/net/handshake-queue.js';
 import { RequestGate } from '../../../runtime/scheduler/request-gate.js';
 import { withPipelining } from '../../../runtime/net/http1-pipelining.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import { serverTlsOptions, trustIntermediateCas } from '../../../runtime/net/tls-options.js';
 import type { KeyPair } from '../../pki/certificates.js';
 import { handleClientErrors, withHeaderLimit } from './client-error.js';
@@ -27,7 +27,7 @@ import type { FailureLog } from '../filters/error-to-status.js';
 import { isLongRunning } from '../filters/request-info.js';
 import { SlotArray } from '../filters/slot-array.js';
 import { handleUpgrades } from './upgrade.js';
-import { closeIfReserved } from '../../../runtime/file-descriptors.js';
+import { closeIfReserved } from '../../../runtime/process/file-descriptors.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
 
 /**

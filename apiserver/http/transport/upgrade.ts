@@ -6,7 +6,7 @@ import type { Socket } from 'node:net';
 import { activeResponse } from '../../../runtime/net/http1-pipelining.js';
 import { withHeaderLimit } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 
 export function handleUpgrades(
   server: Server,

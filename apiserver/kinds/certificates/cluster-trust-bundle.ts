@@ -1,6 +1,6 @@
 // Strategy for ClusterTrustBundle (KEP-3257), a set of trust anchors that Pods can mount. A bundle
 // may belong to a signer, and the ClusterTrustBundleAttest admission plugin checks who writes it.
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { getString } from '../../apimachinery/field-accessors.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';

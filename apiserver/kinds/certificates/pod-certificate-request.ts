@@ -1,7 +1,7 @@
 // Strategy for PodCertificateRequest (KEP-4317), with which a kubelet asks a signer for a Pod's
 // certificate. The spec is immutable, and the signer writes the status once.
 import { createPublicKey, type KeyObject } from 'node:crypto';
-import { isSameKey } from '../../../runtime/is-same-key.js';
+import { isSameKey } from '../../../runtime/collections/is-same-key.js';
 import {
   getInt,
   getObject,

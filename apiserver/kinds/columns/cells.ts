@@ -1,6 +1,6 @@
 // Helpers for Table output (`kubectl get`): column constructors, field readers that tolerate unset
 // fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Cell, Column } from '../resource.js';
 import { getObjects, getInt, getStrings, valueAt } from '../../apimachinery/field-accessors.js';

@@ -2,7 +2,7 @@
 // `v:"x"` an item of a set, and `i:0` an index. Elements use canonical JSON, as Go encodes it, so
 // equal elements are equal strings.
 import { goJson } from '../../apimachinery/json/go-json.js';
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import { parseJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,

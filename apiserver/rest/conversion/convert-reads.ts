@@ -1,6 +1,6 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { WatchSink } from '../../storage/index.js';
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';

@@ -1,6 +1,6 @@
 // Converts watch events on their way to the client, preserving their order. The watch is paused
 // while a conversion is pending.
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';

@@ -1,6 +1,6 @@
 // The path of a POST whose body asks for an action and is not stored: a Binding, an Eviction or a
 // TokenRequest. The body is decoded, mutated and validated once, and only then acted on.
-import type { MaybePromise } from '../../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { WritePrecondition } from '../../storage/index.js';
 import { WriteAdmissionRequest } from '../admission-request.js';

@@ -1,6 +1,6 @@
 // pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
 // resource does the same, with the Pod's name in the body.
-import { andThen } from '../../../runtime/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
 import { conflict, badRequest, methodNotSupported } from '../../apimachinery/api-error.js';
 import {
   invalidObject,

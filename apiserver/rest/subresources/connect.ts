@@ -16,7 +16,7 @@ import { findObject } from '../verbs/get.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { readBoolean, readInteger } from '../query-options.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 import {
   forbiddenField,
   invalid,

@@ -1,7 +1,7 @@
 // The write of a PUT or a PATCH. Each attempt decides anew between a create and an update, from the
 // object that it finds, and has the authorization and admission of that operation. This follows
 // upstream's `Store.Update`.
-import type { MaybePromise } from '../../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 import { notFound } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';

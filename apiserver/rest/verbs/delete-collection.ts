@@ -16,7 +16,7 @@ import {
 } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
-import { defaultConcurrency, inParallel } from '../../../runtime/in-parallel.js';
+import { defaultConcurrency, inParallel } from '../../../runtime/concurrency/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 /** A deletion in progress holds several copies of its object, and memory may be nearly full. */

@@ -1,7 +1,7 @@
 // Finds the type of a PATCH request and decodes its body.
 import { patchMediaTypes } from '../../apimachinery/patch-media-types.js';
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { ApiError, badRequest, unsupportedMediaType } from '../../apimachinery/api-error.js';
 import { JsonSyntaxError, parseJson } from '../../apimachinery/json/json.js';
 import { type Json, isJsonObject } from '../../apimachinery/kube-object.js';

@@ -1,6 +1,6 @@
 // Handles the four PATCH types by patching the current object and running the update pipeline. After
 // a conflict, the newer object is patched, so only a patch with a resourceVersion can get a 409.
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { cloneJson } from '../../apimachinery/json/json.js';

@@ -1,5 +1,5 @@
 // Handles PUT, which replaces an object. Only some kinds allow it to create one.
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
 import { conflict } from '../../apimachinery/api-error.js';
 import { copyField } from '../../apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';

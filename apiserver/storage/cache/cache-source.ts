@@ -1,7 +1,7 @@
 // The inputs of one kind's watch cache: the shared store watch, the kind and the limits.
 import type { EntryReader } from './entry.js';
 import type { Codec } from '../codec.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore, Tracer } from '../../../store/index.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
 

@@ -1,7 +1,7 @@
 // Indexes the objects of one kind by the attributes that clients select. An index is built when a
 // request first needs it, so a kind that is never selected has none.
 import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import type { Attribute } from './attribute.js';
 import type { WatchFilter } from './cache-watcher.js';

@@ -2,7 +2,7 @@
 // `toUtf8SortKey`, so that the tree has the order of the store.
 import sortedBtree from 'sorted-btree';
 import { compareUtf8, toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import type { StoredEntry } from './entry.js';
 
 const { default: BTree } = sortedBtree;

@@ -2,7 +2,7 @@
 // for lists. A Map serves single lookups, because comparing long similar keys took 5% of a GET.
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
 import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import { createEntryTree, EntryRange, type EntryTree } from './entry-range.js';
 import type { StoredEntry } from './entry.js';
 

@@ -1,5 +1,5 @@
 // Holds a kind's indexes, snapshots or replayed pages until they expire, or memory is short.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { Stop } from './watch-cache-types.js';
 import { Reclaimable, type Memory } from '../../../runtime/memory/memory.js';
 

@@ -16,7 +16,7 @@ import type { CacheLimits, CacheSource } from './cache-source.js';
 import { WatchCache } from './watch-cache.js';
 import type { Stop } from './watch-cache-types.js';
 import { tooLargeVersion } from './version-errors.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import {
   prefixEnd,
   StoreError,

@@ -20,8 +20,8 @@ import { CacheSnapshot } from './cache-snapshot.js';
 import { EntryIndexes } from './entry-indexes.js';
 import { ExpiringMap } from './expiring-map.js';
 import type { FinishedWrite } from './fan-out.js';
-import { unpooled } from '../../../runtime/unpooled.js';
-import type { Clock } from '../../../runtime/clock.js';
+import { unpooled } from '../../../runtime/memory/unpooled.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
 

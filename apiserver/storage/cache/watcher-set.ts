@@ -16,7 +16,7 @@ import {
   type CacheWatcherOptions,
 } from './cache-watcher.js';
 import { WatcherIndex } from './watcher-index.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
 

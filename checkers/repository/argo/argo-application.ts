@@ -16,7 +16,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { listEntries } from '../files/find-files.js';
 import { locatePinnedChart } from '../helm/locate-pinned-chart.js';
@@ -40,7 +40,7 @@ import { hasManifests, readFiles, renderOverlay } from '../overlay/render-overla
 import { locateRemoteChart } from '../helm/locate-remote-chart.js';
 import { findArgoChart } from './argo-remote-chart.js';
 import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
-import { escapeRegExp } from '../../../runtime/escape-regexp.js';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
 
 const group = 'argoproj.io';
 

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy, maxBy } from '../../../runtime/collections.js';
+import { groupBy, maxBy } from '../../../runtime/collections/collections.js';
 import { isInside, leadsOut, resolveInside, resolveLinks, withParents } from '../files/root.js';
 import {
   parseFields,

@@ -7,7 +7,7 @@
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { inParallel } from '../../../runtime/in-parallel.js';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
 import { groupKindOf, isKind } from '../../group-kind.js';
 import { describeObject } from '../../report.js';
 import type { Tree } from '../kustomize/tree.js';

@@ -3,7 +3,7 @@
 // what a run on a few files can leave out.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listGitOpsTypes } from '../model/project-format.js';
 import { findBootstrap, type Bootstrap } from './bootstrap.js';

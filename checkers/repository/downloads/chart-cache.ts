@@ -11,8 +11,8 @@ import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'n
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import compareLoose from 'semver/functions/compare-loose.js';
-import { systemClock } from '../../../runtime/clock.js';
-import { isRecord } from '../../../runtime/fields.js';
+import { systemClock } from '../../../runtime/time/clock.js';
+import { isRecord } from '../../../runtime/options/fields.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { chartUrlOf, isInRange } from '../helm/remote-chart.js';
 import type { RemoteChart } from '../model/chart.js';

@@ -2,10 +2,10 @@
 // it. The old and the new version of a project share one store, so a range gives both the same chart.
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { isRecord } from '../../../runtime/fields.js';
-import { userCacheDir } from '../../../runtime/user-cache-dir.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { isRecord } from '../../../runtime/options/fields.js';
+import { userCacheDir } from '../../../runtime/files/user-cache-dir.js';
 import { readChartMetadata, unpackChart, UnsafeArchive } from '../helm/chart-files.js';
 import type { ChartProvider, PulledChart, RemoteChart } from '../model/chart.js';
 import type { DownloadSettings } from './download-options.js';

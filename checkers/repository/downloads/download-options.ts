@@ -3,8 +3,12 @@
 import { existsSync, statSync } from 'node:fs';
 import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
 import { nonEmpty } from '../../../cluster/flags/parser/value-parsers.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { aString, oneOfTypes, stringOrStrings } from '../../../runtime/option-validation.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import {
+  aString,
+  oneOfTypes,
+  stringOrStrings,
+} from '../../../runtime/options/option-validation.js';
 import { separateValues, type OptionNamer, type OptionTable } from '../../option-table.js';
 import { parseUrlPrefix, type UrlPrefix } from './url-prefix.js';
 

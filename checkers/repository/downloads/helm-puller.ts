@@ -4,8 +4,8 @@ import { mkdtemp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { getOrCompute } from '../../../runtime/collections.js';
-import { shorten } from '../../../runtime/shorten.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
+import { shorten } from '../../../runtime/text/shorten.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { RemoteChart } from '../model/chart.js';
@@ -13,7 +13,7 @@ import type { DownloadSettings } from './download-options.js';
 import { parseUrlPrefix } from './url-prefix.js';
 import { chartUrlOf, isInRange, repositoryUrlOf } from '../helm/remote-chart.js';
 import compareLoose from 'semver/functions/compare-loose.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 
 const maxErrorLength = 500;
 

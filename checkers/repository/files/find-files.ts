@@ -4,7 +4,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { describeFailure } from '../../../client/describe-failure.js';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import { kustomizationNames } from '../kustomize/fields.js';
 import { expandPathPattern } from './path-pattern.js';
 import { findRepositoryRoot, isInside, portablePath, resolveInside, resolveLinks } from './root.js';

@@ -1,7 +1,7 @@
 // A glob or a template may start with a directory whose own name looks like a pattern, such as
 // `{{cookiecutter.name}}`. The part of a path that exists is therefore taken literally.
 import { existsSync } from 'node:fs';
-import { expandGlob } from '../../../runtime/glob.js';
+import { expandGlob } from '../../../runtime/files/glob.js';
 import { withParents } from './root.js';
 
 /** The two parts add up to the text, and either may be empty. */

@@ -15,11 +15,11 @@ import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/y
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
 import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
 import { describeFailure } from '../../../client/describe-failure.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
-import { printable } from '../../../runtime/sanitize.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { UsageError, withUsageError } from '../../../runtime/options/flag-parser.js';
+import { printable } from '../../../runtime/text/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import { findRepositoryRoot, isInside, leadsOut } from './root.js';
 import { pathNameOf } from './working-directory.js';
 

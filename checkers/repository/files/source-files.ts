@@ -20,7 +20,7 @@ import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import { foldKey } from '../kustomize/fields.js';
 
 /** A value, and its place in a file. */

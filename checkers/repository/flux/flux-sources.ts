@@ -15,7 +15,7 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { correctTypo } from '../../suggest-name.js';
 import { portablePath } from '../files/root.js';

@@ -7,7 +7,7 @@ import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import type { TemplateOutput } from '../helm/helm-output.js';
 import { renderKustomization } from '../kustomize/program.js';
 import { withCommonMetadata, type FluxRelease, type RenderContext } from '../model/delivery.js';

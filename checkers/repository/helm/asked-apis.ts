@@ -2,7 +2,7 @@
 // not report these checks, so they are read from the text of the chart and of its subcharts.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import type { AskedApis } from '../model/chart.js';
 import { readText } from '../files/source-files.js';
 import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.js';

@@ -11,7 +11,11 @@ import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { InputTooLargeError, readInputFile, readInputStream } from '../../../runtime/read-input.js';
+import {
+  InputTooLargeError,
+  readInputFile,
+  readInputStream,
+} from '../../../runtime/files/read-input.js';
 import { isInside, portablePath } from '../files/root.js';
 import { readText } from '../files/source-files.js';
 import type { ChartValues } from '../model/chart.js';

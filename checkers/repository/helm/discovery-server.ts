@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { apiVersionOf, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy, uniqueBy } from '../../../runtime/collections.js';
+import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
 import type { Capabilities } from '../model/chart.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { matchApi, type Api } from './api-versions.js';

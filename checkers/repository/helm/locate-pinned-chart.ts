@@ -2,7 +2,7 @@
 // the templates that will get them. The user cannot edit the copy, so it counts as a pulled chart.
 import { mkdir, mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { isInside } from '../files/root.js';
 import type { PulledChart } from '../model/chart.js';
 import type { DeliveryContext } from '../model/delivery.js';

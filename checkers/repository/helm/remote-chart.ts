@@ -1,6 +1,6 @@
 // Names a chart in a Helm repository or an OCI registry, and the version that a project asks for.
 import satisfies from 'semver/functions/satisfies.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import type { ChartVersion, RemoteChart } from '../model/chart.js';
 
 /** The message completes "not rendered, because". */

@@ -1,5 +1,5 @@
 // Chooses between kubectl and kustomize. An old kubectl rejects kustomizations that are valid today.
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { runRenderer } from '../programs/run-renderer.js';
 
 export interface Program {

@@ -2,7 +2,7 @@
 // https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/images/
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { closureOf } from '../../../runtime/collections.js';
+import { closureOf } from '../../../runtime/collections/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findStrings } from '../files/source-files.js';
 

@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { append, uniqueBy } from '../../../runtime/collections.js';
+import { append, uniqueBy } from '../../../runtime/collections/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../files/find-files.js';
 import { isInside, leadsOut, resolveInside, type Repository } from '../files/root.js';

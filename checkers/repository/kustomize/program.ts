@@ -10,7 +10,7 @@ import {
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { runRenderer, type RendererEnd } from '../programs/run-renderer.js';
 import { listPrograms, readVersion } from './choose-program.js';
 import { kustomizationNames } from './fields.js';

@@ -6,8 +6,8 @@ import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
 import { quote } from '../../../client/diagnostics/wording.js';
-import { inflect } from '../../../runtime/pluralize.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { inflect } from '../../../runtime/text/pluralize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import { isInside, type Repository } from '../files/root.js';
 import {
   fieldNameOf,

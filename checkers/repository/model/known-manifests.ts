@@ -1,6 +1,6 @@
 // The manifests of one cluster, in which a Flux or Argo CD object finds its sources and values.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { groupKindOf } from '../../group-kind.js';
 import type { ObjectName } from '../../report.js';
 import type { Position, Target } from './rendering.js';

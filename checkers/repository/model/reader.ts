@@ -1,7 +1,7 @@
 // Reads the files that a repository's own content names, which may come from an untrusted pull request.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import { portablePath, resolveInside } from '../files/root.js';
 import { NotRendered } from './not-rendered.js';
 

@@ -2,7 +2,7 @@
 // `NotRendered`, because no Git repository is cloned.
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isIgnoredByGit } from '../files/find-files.js';
 import { KustomizationIndex } from '../kustomize/kustomization-index.js';

@@ -12,8 +12,8 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { uniqueBy } from '../../../runtime/collections.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../files/find-files.js';
 import { findStrings } from '../files/source-files.js';

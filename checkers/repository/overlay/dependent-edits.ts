@@ -9,7 +9,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { emptyContent } from '../kustomize/kustomization-index.js';
 import { listPaths } from '../kustomize/kustomization.js';

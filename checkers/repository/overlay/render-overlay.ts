@@ -18,8 +18,8 @@ import {
 import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { localInputs } from '../../../client/manifests/local-manifests.js';
 import { readManifestSet, type ManifestInputs } from '../../../client/manifests/manifests.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { findProgram } from '../../../runtime/programs.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { findProgram } from '../../../runtime/process/programs.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf } from '../../group-kind.js';
 import { HelmFailure } from '../helm/helm-template.js';

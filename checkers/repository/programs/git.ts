@@ -5,9 +5,9 @@ import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { findProgram } from '../../../runtime/programs.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { findProgram } from '../../../runtime/process/programs.js';
 
 export interface TreeEntry {
   readonly type: 'file' | 'symlink' | 'submodule';

@@ -1,7 +1,7 @@
 // Runs kustomize or `helm template`, within the limits that all renderings of a process share.
 import { availableParallelism } from 'node:os';
-import { withAnySignal } from '../../../runtime/any-signal.js';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
+import { withAnySignal } from '../../../runtime/concurrency/any-signal.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
 import { Command, type CommandEnd } from '../../command.js';
 import { workingDirectory } from '../files/working-directory.js';
 

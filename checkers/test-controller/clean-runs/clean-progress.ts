@@ -5,7 +5,7 @@
 //     Cause: Pod default/db-0 is Pending: …
 //     Try: Add a StorageClass fast with -f, …
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { groupBy, uniqueBy } from '../../../runtime/collections.js';
+import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
 import type { Note } from '../../report.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';

@@ -1,7 +1,7 @@
 // Performs the three initial clean runs, and the long runs.
 import assert from 'node:assert/strict';
-import { sleep } from '../../../runtime/clock.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { sleep } from '../../../runtime/time/clock.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { Expectation } from '../compare/expectation.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { isStatusChange, type StatusChange } from '../compare/late-status.js';

@@ -4,7 +4,7 @@
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { uniqueBy } from '../../../runtime/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import { formatKey } from '../model/object-key.js';
 import {
   hasSucceeded,

@@ -2,7 +2,7 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
-import { closestTo } from '../../../runtime/suggest.js';
+import { closestTo } from '../../../runtime/text/suggest.js';
 import { groupKindOf } from '../../group-kind.js';
 import { InconclusiveError, SampleError } from '../model/errors.js';
 import { inNamespace, type Step } from '../model/scenario.js';

@@ -1,7 +1,7 @@
 // Finds the errors that a controller reports: in its log, in a status, or in an Event.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy } from '../../../runtime/collections.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { isErrorLine, shapeOfLine } from '../run/evidence.js';
 import { isLive, literalKeyOf, type StepEnd } from './sign.js';

@@ -1,7 +1,7 @@
 // Declares a sign that a step is stuck, and the helpers that the functions which find signs share.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../../cluster/test-controls/match.js';
-import { groupBy } from '../../../runtime/collections.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
 import { isKind } from '../../group-kind.js';
 import type { StepObservation } from '../compare/checkpoint.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';

@@ -2,7 +2,7 @@
 // may wait forever for a connection to its Pods, in which no container runs. The faults are then
 // tested against that failure, and "Passed" says little about the code that comes after it, so the
 // progress and the report say so.
-import { groupBy, uniqueBy } from '../../../runtime/collections.js';
+import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { describeStep, type Step } from '../model/scenario.js';

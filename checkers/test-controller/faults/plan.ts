@@ -1,5 +1,5 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
-import { groupBy } from '../../../runtime/collections.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
 import type { StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Expectation } from '../compare/expectation.js';
 import { kindInKey } from '../model/object-key.js';

@@ -1,5 +1,5 @@
 // Reduces a plan for --quick: one run of each class of near-duplicates, without the later steps.
-import { groupBy } from '../../../runtime/collections.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
 import type { Expectation } from '../compare/expectation.js';
 import type { Step } from '../model/scenario.js';
 import type { PlannedRun } from './fault.js';

@@ -4,7 +4,7 @@ import type {
   RequestRecord,
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { matchesRequest } from '../../../cluster/test-controls/match.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import type { Expectation } from '../compare/expectation.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { withoutItemNames } from '../model/field-path.js';

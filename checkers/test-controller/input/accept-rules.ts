@@ -1,5 +1,5 @@
 // Parses --accept.
-import { didYouMean } from '../../../runtime/suggest.js';
+import { didYouMean } from '../../../runtime/text/suggest.js';
 import type { AcceptRule } from '../model/acceptance.js';
 import { harmlessNoteTypes, limitNoteTypes, warningTypes } from '../model/remark-types.js';
 import { allAssumptions } from '../verdict/assumptions.js';

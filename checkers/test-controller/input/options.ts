@@ -18,8 +18,8 @@ import {
   oneOfTypes,
   stringOrStrings,
   strings,
-} from '../../../runtime/option-validation.js';
-import { dayMs } from '../../../runtime/time-units.js';
+} from '../../../runtime/options/option-validation.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
 import {
   aDuration,
   parseOptions,
@@ -35,7 +35,7 @@ import { parseExecRule, parseIgnoreRule, parsePodProgramRule } from '../model/ru
 import type { TestControllerOptions } from '../model/types.js';
 import { parseAcceptRules } from './accept-rules.js';
 
-import { UsageError, type Flag } from '../../../runtime/flag-parser.js';
+import { UsageError, type Flag } from '../../../runtime/options/flag-parser.js';
 
 // Each of these also accepts the text of its flag, such as the value of an environment variable.
 const aSwitch = oneOfTypes('true or false', 'boolean', 'string');

@@ -1,7 +1,7 @@
 // Reads the files that the options name, and rejects options that do not fit together.
 import { availableParallelism } from 'node:os';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { allFaults } from '../faults/catalog.js';
 import { needsRecreation } from '../faults/selection.js';
 import type { Scenario } from '../model/scenario.js';

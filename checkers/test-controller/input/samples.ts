@@ -7,13 +7,13 @@ import {
   readDocuments,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append } from '../../../runtime/collections.js';
-import { findManifestFiles } from '../../../runtime/glob.js';
+import { append } from '../../../runtime/collections/collections.js';
+import { findManifestFiles } from '../../../runtime/files/glob.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { findStrings } from '../../repository/files/source-files.js';
 import { findKustomizationFile, renderKustomization } from '../../repository/kustomize/program.js';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import type { SweepNote } from '../model/remark-types.js';
 
 export interface Sample {

@@ -9,8 +9,8 @@ import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-re
 import { isCrd } from '../../../client/apply/apply-order.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { findProgram, isWindows } from '../../../runtime/programs.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { findProgram, isWindows } from '../../../runtime/process/programs.js';
 import { findKustomization, renderKustomization } from '../../repository/kustomize/program.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../live/unknown-kinds.js';
 import type { SweepNote } from '../model/remark-types.js';

@@ -1,5 +1,5 @@
 // The errors that end a run or the whole sweep without a finding.
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { flagOf } from '../../option-table.js';
 import type { SweepDiagnosis, TestControllerOptions } from './types.js';
 

@@ -7,7 +7,7 @@ import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.js';
 import { validateInput } from '../../../apiserver/schema/validate-input.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { InputError } from '../../../runtime/fields.js';
+import { InputError } from '../../../runtime/options/fields.js';
 import type { Subject } from './difference.js';
 import { listOf } from './field-path.js';
 import { kindInKey, nameInKey } from './object-key.js';

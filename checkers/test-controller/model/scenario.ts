@@ -2,7 +2,7 @@
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.js';
-import { matchesPattern } from '../../../runtime/wildcard.js';
+import { matchesPattern } from '../../../runtime/text/wildcard.js';
 
 export type Action =
   | { readonly type: 'start' }

@@ -14,7 +14,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import {
   isWholeItems,
   toFieldPath,

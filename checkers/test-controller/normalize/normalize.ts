@@ -5,7 +5,7 @@
 //   a UID                          <uid of Secret default/db>
 //   a resourceVersion              <current version of Secret default/db>
 //   a time, a Pod's IP, a Node     <time>, <address>, <node>
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { isStatusPath, toFieldPath, type FieldPath } from '../model/field-path.js';
 import { masks } from '../model/masks.js';
 import { formatKey, nameInKey, rewriteKey, type ObjectKey } from '../model/object-key.js';
@@ -24,7 +24,7 @@ import {
   type Constants,
   type TimeContext,
 } from './varying-text.js';
-import { escapeRegExp } from '../../../runtime/escape-regexp.js';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
 
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];

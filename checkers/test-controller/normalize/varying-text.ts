@@ -3,7 +3,7 @@
 // compared. A value that the user's test scenario itself contains, such as a fixed date in a
 // manifest, is a "constant" and is kept, however much it looks like one of these.
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { dayMs } from '../../../runtime/time-units.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
 import type { Step } from '../model/scenario.js';
 import { secretTextsOf } from './secret-data.js';
 

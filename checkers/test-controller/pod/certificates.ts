@@ -18,8 +18,8 @@ import {
   type KeyPair,
 } from '../../../apiserver/pki/certificates.js';
 import { validity } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { clientConfigsOf } from '../model/webhooks.js';
 
 const caName = 'frontdesk-cert-manager';

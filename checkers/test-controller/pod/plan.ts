@@ -7,7 +7,7 @@ import { basename } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Objects } from '../../../apiserver/kinds/objects.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { OptionError } from '../model/errors.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { clientConfigsOf } from '../model/webhooks.js';

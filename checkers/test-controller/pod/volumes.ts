@@ -20,7 +20,7 @@ import {
 } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { isWindows } from '../../../runtime/programs.js';
+import { isWindows } from '../../../runtime/process/programs.js';
 import { OptionError } from '../model/errors.js';
 import { readDownward, readRequired, type PodContext } from './container.js';
 import { isFromApi, type Volume } from './pod-spec.js';

@@ -1,6 +1,6 @@
 // One run of a container, from its start to its exit. It records what the simulated kubelet needs for
 // the Pod's status. A restart of the container gets a new `ContainerProcess`.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type {
   Run as ContainerRun,
   RunEvent,

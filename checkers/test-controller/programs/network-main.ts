@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { startRelay, type Relay } from '../pod/relay.js';
 import { answerQuery } from './dns.js';
 import {

@@ -2,8 +2,8 @@
 // each write that concerns it, it brings the network and the processes in line with the API objects.
 import assert from 'node:assert/strict';
 import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import type { Clock } from '../../../runtime/clock.js';
-import { errorMessage } from '../../../runtime/error-message.js';
+import type { Clock } from '../../../runtime/time/clock.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import type { RealContainer } from '../../../simulation/behaviors/container-plan.js';
 import type { CheckedCluster } from '../../live/checked-cluster.js';
 import { InconclusiveError } from '../model/errors.js';

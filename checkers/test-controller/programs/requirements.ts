@@ -1,7 +1,7 @@
 // Checks before the first run that this machine can run the programs of --pod-program.
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findProgram } from '../../../runtime/programs.js';
+import { findProgram } from '../../../runtime/process/programs.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { OptionError } from '../model/errors.js';

@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { controllerOf, type Pod } from '../../../apiserver/kinds/objects.js';
-import { findProgram } from '../../../runtime/programs.js';
-import { matchesPattern } from '../../../runtime/wildcard.js';
+import { findProgram } from '../../../runtime/process/programs.js';
+import { matchesPattern } from '../../../runtime/text/wildcard.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';

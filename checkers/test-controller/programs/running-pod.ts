@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { isPodFinished, isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { Simulation } from '../../../simulation/simulation.js';
 import { OptionError } from '../model/errors.js';
 import type { PodProgramRule } from '../model/scenario.js';

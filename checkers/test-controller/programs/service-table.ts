@@ -2,7 +2,7 @@
 // The names follow https://kubernetes.io/docs/concepts/services-networking/dns-pod-service.
 import { isIPv4 } from 'node:net';
 import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { apiSocketPath } from '../pod/controller-sandbox.js';
 import { clusterDomain, type Route, type ServiceTable } from './network-protocol.js';
 

@@ -1,8 +1,8 @@
 // Builds the "Checked" and "Not checked" sections of the report. The first lists the faults that
 // were applied, as in `create Secret default/db in step 1: crash, lost-response`. Whatever the
 // comparison leaves out has a line in the second: ignored fields, varying fields and masked values.
-import { append } from '../../../runtime/collections.js';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { append } from '../../../runtime/collections/collections.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { canSeeBusyProcesses } from '../../command.js';
 import type { Coverage } from '../../report.js';
 import type { Expectation } from '../compare/expectation.js';

@@ -1,5 +1,5 @@
 // Removes the values of Secrets from the report, and so from each of its formats.
-import { isString } from '../../../runtime/fields.js';
+import { isString } from '../../../runtime/options/fields.js';
 import type { KnownSecrets } from '../../repository/secrets/known-secrets.js';
 import type { TestControllerReport } from '../model/types.js';
 

@@ -1,6 +1,6 @@
 // Assembles the report at the end of a sweep. It adds the notes that concern no single run, and
 // decides whether the sweep has passed, has failed, or is inconclusive.
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import type { Coverage } from '../../report.js';
 import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
 import { toStuckNote, withDistinctCauses, type StuckStep } from '../clean-runs/stuck-steps.js';

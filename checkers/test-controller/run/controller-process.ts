@@ -1,5 +1,5 @@
 // The controller under test. If it exits by itself, it is restarted with back-off, as by a kubelet.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { Command } from '../../command.js';
 import { countFailedConnections } from './failed-connections.js';
 

@@ -5,8 +5,8 @@
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { groupBy, uniqueBy } from '../../../runtime/collections.js';
-import { matchesPattern } from '../../../runtime/wildcard.js';
+import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
+import { matchesPattern } from '../../../runtime/text/wildcard.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Evidence } from '../model/types.js';
 import type { Run } from './run.js';

@@ -7,7 +7,7 @@ import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-re
 import { describeFailure } from '../../../client/describe-failure.js';
 import { inApplyOrder, isNamespace } from '../../../client/apply/apply-order.js';
 import { applyManifests } from '../../../cluster/server/initial-objects/initial-objects.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import type { CheckedCluster } from '../../live/checked-cluster.js';
 import { OptionError } from '../model/errors.js';
 import { isWebhookConfiguration } from '../model/webhooks.js';

@@ -10,7 +10,7 @@ import {
   formatResource,
 } from '../../../apiserver/auth/authorization/denial.js';
 import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
-import { matchesPattern } from '../../../runtime/wildcard.js';
+import { matchesPattern } from '../../../runtime/text/wildcard.js';
 import type { ClusterRecorder } from '../../live/recorder.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { resourceNameOf } from '../model/request-records.js';

@@ -6,7 +6,7 @@ import type {
   RequestRecord,
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../../cluster/test-controls/match.js';
-import { sleep } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/time/clock.js';
 import type { Expectation } from '../compare/expectation.js';
 import type { ProgramEvidence } from '../compare/checkpoint.js';
 import { InconclusiveError } from '../model/errors.js';

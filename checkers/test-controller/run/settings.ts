@@ -1,6 +1,6 @@
 // The settings that all runs of a sweep share.
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { SweepNote } from '../model/remark-types.js';
 import type { Scenario } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';

@@ -1,6 +1,6 @@
 // Measures one wait for the controller: in real ("wall") time, in idle time, and in its writes and
 // requests.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { InconclusiveError } from '../model/errors.js';
 
 /** The counters of a `Run` that a stopwatch reads. */

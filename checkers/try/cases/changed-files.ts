@@ -23,7 +23,7 @@ import type { TryReport } from '../types.js';
 import { isBuiltDependency, pathsReadBy } from './changes.js';
 import { ChartUsage, isAuxiliary, type UncheckedReason } from './chart-usage.js';
 import type { GitRepository } from '../../repository/programs/git.js';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import type { Selection } from './select-cases.js';
 import type { TryCase } from './types.js';
 

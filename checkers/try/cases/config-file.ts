@@ -2,8 +2,8 @@
 // `frontdesk try`, as in `projects: [{ path: charts/web, eachValues: ci/ha.yaml }]`.
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { parseRelease } from '../../../apiserver/releases/release.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { expandGlob } from '../../../runtime/glob.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { expandGlob } from '../../../runtime/files/glob.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { escapeLeadingDash, SettingsFile } from '../../repository/files/settings-file.js';
 import { parseApi } from '../../repository/helm/api-versions.js';

@@ -4,8 +4,8 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { append } from '../../../runtime/collections.js';
-import { isWindows } from '../../../runtime/programs.js';
+import { append } from '../../../runtime/collections/collections.js';
+import { isWindows } from '../../../runtime/process/programs.js';
 import { provides } from '../../repository/helm/dependencies.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import { formatOf, isUrl } from '../../repository/model/project-format.js';

@@ -2,8 +2,8 @@
 // `charts/web (ci/ha.yaml)` for each file. A project without such files is one case.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { expandGlob } from '../../../runtime/glob.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { expandGlob } from '../../../runtime/files/glob.js';
 import type { OptionNamer } from '../../option-table.js';
 import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
 import { listNamedFiles } from '../../repository/kustomize/kustomization-index.js';

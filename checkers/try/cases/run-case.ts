@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { describeFailure } from '../../../client/describe-failure.js';
-import { isRecord, isString } from '../../../runtime/fields.js';
+import { isRecord, isString } from '../../../runtime/options/fields.js';
 import { toSource } from '../../repository/model/rendering.js';
 import type { TrySettings } from '../input/options.js';
 import type { Reading } from '../../repository/files/readings.js';

@@ -6,11 +6,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { asClusterError } from '../../../cluster/cluster-error.js';
-import { systemClock } from '../../../runtime/clock.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { inParallel } from '../../../runtime/in-parallel.js';
-import { findInvalidOption, formatOptionValue } from '../../../runtime/option-validation.js';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { systemClock } from '../../../runtime/time/clock.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
+import {
+  findInvalidOption,
+  formatOptionValue,
+} from '../../../runtime/options/option-validation.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import type { FailOptions } from '../../report.js';
 import { repositoryOptionTable, tryOptionTable } from '../input/option-table.js';
 import { findRepositoryRoot } from '../../repository/files/root.js';

@@ -8,8 +8,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { expandGlob } from '../../../runtime/glob.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { expandGlob } from '../../../runtime/files/glob.js';
 import type { OptionNamer } from '../../option-table.js';
 import { repositoryOptionTable } from '../input/option-table.js';
 import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.js';

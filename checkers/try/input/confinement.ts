@@ -2,8 +2,8 @@
 // request, and a template could otherwise print any file of the machine into the report.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { hasFileUrlBase, listInputs, locationOf } from '../../repository/helm/project-inputs.js';
 import {
   findRepositoryRoot,

@@ -17,7 +17,7 @@ import {
   oneOfTypes,
   stringOrStrings,
   strings,
-} from '../../../runtime/option-validation.js';
+} from '../../../runtime/options/option-validation.js';
 import { aDuration, separateValues, type OptionTable } from '../../option-table.js';
 import { downloadOptionTable } from '../../repository/downloads/download-options.js';
 import type { TryRepositoryOptions } from '../cases/types.js';

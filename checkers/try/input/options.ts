@@ -4,9 +4,9 @@
 import { existsSync } from 'node:fs';
 import { defaultRelease, type GateSettings } from '../../../apiserver/releases/release.js';
 import { featureGates, releaseWithGates } from '../../../cluster/flags/feature-gates.js';
-import { systemClock } from '../../../runtime/clock.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
-import { formatOptionValue } from '../../../runtime/option-validation.js';
+import { systemClock } from '../../../runtime/time/clock.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { formatOptionValue } from '../../../runtime/options/option-validation.js';
 import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
 import { requireSourceDirectories } from '../../repository/downloads/download-options.js';
 import { formatOf, isUrl } from '../../repository/model/project-format.js';

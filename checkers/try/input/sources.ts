@@ -3,9 +3,9 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
+import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { findKustomization } from '../../repository/kustomize/program.js';
 import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/model/project-format.js';
 

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isUrl } from '../../repository/model/project-format.js';
-import { readInputFile, readInputStream } from '../../../runtime/read-input.js';
+import { readInputFile, readInputStream } from '../../../runtime/files/read-input.js';
 import type { TryOptions } from '../types.js';
 
 /** Returns the values of an option that takes one string or several. */

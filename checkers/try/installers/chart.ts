@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { addDependencies, MissingDependency } from '../../repository/helm/dependencies.js';
 import { describeUnsafeChart } from '../../repository/helm/prepare-release.js';

@@ -2,7 +2,7 @@
 // deploy`, and the command of --before, which installs an old version.
 import { basename } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { inSystemShell, shellExample } from '../../../runtime/programs.js';
+import { inSystemShell, shellExample } from '../../../runtime/process/programs.js';
 import type { CommandOutput } from '../../command.js';
 import type { TrySettings } from '../input/options.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';

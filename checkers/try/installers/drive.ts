@@ -2,7 +2,7 @@
 // take a realistic time to start. This file therefore moves the simulation's clock forward whenever
 // the program is waiting for them, and ends a Helm command that can never finish.
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { sleep } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/time/clock.js';
 import {
   canSeeBusyProcesses,
   Command,

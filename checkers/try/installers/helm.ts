@@ -8,7 +8,7 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../client/transport/http-transport.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { shorten } from '../../../runtime/shorten.js';
+import { shorten } from '../../../runtime/text/shorten.js';
 import { readValuesCopies } from '../../repository/helm/chart-files.js';
 import { describeFailedStart } from '../../repository/helm/helm-template.js';
 import { renderChart, type Deployer } from '../../repository/helm/render-chart.js';

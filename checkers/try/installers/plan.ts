@@ -10,7 +10,7 @@ import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { localInputs } from '../../../client/manifests/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../client/manifests/manifests.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { mayBeDirectory } from '../../repository/kustomize/fields.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { findKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';

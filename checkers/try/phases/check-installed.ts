@@ -1,7 +1,7 @@
 // Applies the rules to an installed project, after the installation and again after the upgrade.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import type { StepInput } from '../installers/step.js';
 import { applyRules, checkObjects } from '../rules/apply-rules.js';
 import type { RunContext } from '../rules/moments.js';

@@ -3,7 +3,7 @@ import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-a
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { groupKindOf } from '../../group-kind.js';
 import { describeObject, type ObjectName } from '../../report.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';

@@ -1,7 +1,7 @@
 // The phase `drain` evicts one Pod of each workload in a dry run, as a Node drain would.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { isPodReady, type Pod } from '../../../apiserver/kinds/objects.js';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { applyRules } from '../rules/apply-rules.js';
 import type { RuleProblem } from '../rules/rule.js';
 import { livePods } from '../snapshot/pods.js';

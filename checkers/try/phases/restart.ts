@@ -9,7 +9,7 @@ import {
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { applyRules } from '../rules/apply-rules.js';
 import { rolloutStuckRule } from '../rules/later-phases/rollout-stuck.js';
 import type { Rollout } from '../rules/moments.js';

@@ -14,7 +14,7 @@ import {
 import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { meetsRequirement } from '../../../controllers/framework/reconcile/node-matching.js';
-import { closestTo } from '../../../runtime/suggest.js';
+import { closestTo } from '../../../runtime/text/suggest.js';
 import { otherPlatforms } from '../rules/installation/no-matching-node.js';
 import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
 import { correctTypo } from '../../suggest-name.js';

@@ -1,5 +1,5 @@
 // Puts the results and the verdict of a run into the public form of its report.
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { groupKindOf } from '../../group-kind.js';
 import { addClusterSecrets } from '../../live/cluster-secrets.js';
 import { describeObject, type Source } from '../../report.js';

@@ -1,6 +1,6 @@
 // Installs the project in a cluster of its own, beside the main run, and checks only that
 // installation.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import type { TrySettings } from '../input/options.js';
 import type { Plan } from '../installers/plan.js';
 import type { ProjectStep, StepError } from '../installers/step.js';

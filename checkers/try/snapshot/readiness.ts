@@ -9,7 +9,7 @@ import {
   type Observed,
   type Pod,
 } from '../../../apiserver/kinds/objects.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import type { Readiness } from '../types.js';
 import type { AnyObject, Entry, Snapshot } from './snapshot.js';

@@ -6,7 +6,7 @@ import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accesso
 import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
 import { controllerOf, isTerminating } from '../../../apiserver/kinds/objects.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import type {
   ObjectRecord,
   ObjectWrite,

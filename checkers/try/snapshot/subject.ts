@@ -6,7 +6,7 @@
 // Lookups take a `type`, which is `Secret` for a built-in kind and `Certificate.cert-manager.io`
 // for a custom one.
 import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { hasPodTemplate, podOf, workloadKinds } from './pods.js';
 import {
   isUserRequest,

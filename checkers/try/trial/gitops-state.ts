@@ -1,6 +1,6 @@
 // Records which sources of Flux and Argo CD objects a run has rendered, and which it could not, for
 // the report's "Checked" and "Not checked" sections.
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { describeObject, type Coverage } from '../../report.js';
 import type { Omission } from '../rules/moments.js';
 

@@ -7,7 +7,7 @@ import type { LocalClient } from '../../../apiserver/apimachinery/local-client-t
 import { apiVersions } from '../../../apiserver/kinds/objects.js';
 import { ClusterError } from '../../../cluster/cluster-error.js';
 import type { WaitOptions } from '../../../cluster/test-controls/settle.js';
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.js';
 import { groupKindOf, isKind, type GroupKind } from '../../group-kind.js';
 import type { CheckedCluster } from '../../live/checked-cluster.js';
 import { listAliases } from '../../ignore-pattern.js';

@@ -14,7 +14,7 @@ import {
   Release,
   type GateSettings,
 } from '../../../apiserver/releases/release.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { describeObject, type ObjectName } from '../../report.js';
 import type { LowestRelease } from '../types.js';
 import type { Use } from './find-uses.js';

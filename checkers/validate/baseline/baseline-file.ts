@@ -7,10 +7,10 @@ import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
-import { groupBy } from '../../../runtime/collections.js';
-import { compareAscending } from '../../../runtime/compare.js';
-import { didYouMean } from '../../../runtime/suggest.js';
-import { syncPath } from '../../../runtime/sync-path.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
+import { didYouMean } from '../../../runtime/text/suggest.js';
+import { syncPath } from '../../../runtime/files/sync-path.js';
 import { baselineFileName } from '../../repository/files/find-files.js';
 import {
   findRepositoryRoot,

@@ -9,7 +9,7 @@
 //
 // A run on a few files, as in a pre-commit hook, must reach the same verdict as a run on all files.
 // It therefore also counts the findings in unselected files that use up the same entries.
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import type { Inputs } from '../collect-inputs.js';
 import type { Finding } from '../findings/finding.js';
 import type { Results } from '../input.js';

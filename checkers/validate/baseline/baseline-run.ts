@@ -4,7 +4,7 @@
 // entries, and how --write-baseline or --prune-baseline changes the file.
 import { resolve } from 'node:path';
 import { isError } from '../../../client/diagnostics/problem.js';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { stopsCheck, withAdvice, type Finding } from '../findings/finding.js';
 import type { Run } from '../prepare-run.js';
 import type { Baseline, BaselineUpdate } from './baseline-file.js';

@@ -5,7 +5,7 @@
 //
 // The baseline is committed, so `redact` keeps the values of Secrets out of its IDs.
 import { hiddenValue } from '../../../client/diagnostics/locator.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { matchesParts } from '../../repository/clusters/gitops-files.js';
 import { portablePath } from '../../repository/files/root.js';
 import type { Inputs } from '../collect-inputs.js';

@@ -15,8 +15,8 @@
 // A "nameless" entry has no object name, so it fits many files and has stricter rules. Examples are
 // the entries for a chart's output, which record only a kind, and those for a failed build.
 import { dirname, resolve } from 'node:path';
-import { groupBy } from '../../../runtime/collections.js';
-import { isRecord } from '../../../runtime/fields.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
+import { isRecord } from '../../../runtime/options/fields.js';
 import { isInWorkTree } from '../../repository/files/root.js';
 import { readText, SourceFiles, type SourceField } from '../../repository/files/source-files.js';
 import type { Inputs } from '../collect-inputs.js';

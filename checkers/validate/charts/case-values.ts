@@ -17,7 +17,7 @@ import {
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
 import { findMisspelled } from '../../../client/diagnostics/wording.js';
-import { uniqueBy } from '../../../runtime/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import { parseSetFlag, parseSetFlags, withValueAt } from '../../repository/helm/set-values.js';
 import type { HelmRun } from '../../repository/model/rendering.js';

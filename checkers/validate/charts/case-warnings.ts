@@ -6,7 +6,7 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { groupBy } from '../../../runtime/collections.js';
+import { groupBy } from '../../../runtime/collections/collections.js';
 import type { SourceField } from '../../repository/files/source-files.js';
 import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import type { OutdatedDependency } from '../../repository/model/chart.js';

@@ -11,7 +11,7 @@ import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import { holdsSecret } from '../../../client/diagnostics/secrets.js';
-import { uniqueBy, getOrCompute } from '../../../runtime/collections.js';
+import { uniqueBy, getOrCompute } from '../../../runtime/collections/collections.js';
 import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
 import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
 import type { FoundDiagnostic } from '../findings/facts.js';

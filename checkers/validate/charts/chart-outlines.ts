@@ -2,7 +2,7 @@
 // template-outline.ts does the search, by comparing the indentation structure (the outline) of the
 // template with that of the output. This file reads the templates, looks up the helpers that they
 // include, and caches the outlines.
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { readText } from '../../repository/files/source-files.js';
 import { isArchive } from '../../repository/model/project-format.js';
 import { listScopes } from './case-values.js';

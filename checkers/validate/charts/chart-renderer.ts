@@ -10,9 +10,9 @@
 // only some files, a case is checked only if one of these selected files affects the case.
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { append } from '../../../runtime/collections.js';
-import { compareAscending } from '../../../runtime/compare.js';
-import { inParallel } from '../../../runtime/in-parallel.js';
+import { append } from '../../../runtime/collections/collections.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
 import { describeObject } from '../../report.js';
 import { isPartOfSync } from '../../repository/argo/argo-sync.js';
 import { readText } from '../../repository/files/source-files.js';

@@ -19,7 +19,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { getOrCompute, uniqueBy } from '../../../runtime/collections.js';
+import { getOrCompute, uniqueBy } from '../../../runtime/collections/collections.js';
 import { parseFields } from '../../repository/files/source-files.js';
 import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.js';
 import { readInlineValue } from '../deployed/delivery-values.js';

@@ -14,7 +14,7 @@ import {
   parentOf,
   type FieldPath,
 } from '../../../client/diagnostics/problem.js';
-import { uniqueBy } from '../../../runtime/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
 import type { CaseValues, ChartValue } from './case-values.js';
 import { listValuePaths, type TemplateText } from './template-text.js';

@@ -13,7 +13,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
-import { maxBy } from '../../../runtime/collections.js';
+import { maxBy } from '../../../runtime/collections/collections.js';
 import { copyChart, listChartFiles } from '../../repository/helm/chart-files.js';
 import { withoutAddedSuffix } from '../../repository/helm/dependencies.js';
 import { runHelmTemplate } from '../../repository/helm/helm-template.js';

@@ -7,7 +7,7 @@
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { isSamePath, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { fieldAt, selectFields, type SourceField } from '../../repository/files/source-files.js';
 import type { RenderContext } from '../../repository/model/delivery.js';
 import type { HelmRun } from '../../repository/model/rendering.js';

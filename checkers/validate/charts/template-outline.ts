@@ -13,7 +13,7 @@
 // an action, which prints whole lines, an insertion.
 //
 // The search evaluates no condition, so it may choose the wrong one of two similar `if` branches.
-import { maxBy } from '../../../runtime/collections.js';
+import { maxBy } from '../../../runtime/collections/collections.js';
 import { insertedIndentOf } from './marked-chart.js';
 import {
   indentOf,

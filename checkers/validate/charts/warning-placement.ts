@@ -14,7 +14,7 @@ import { checkDocument } from '../../../client/diagnostics/check-file.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { toDocument, type SourceField } from '../../repository/files/source-files.js';
 import { withValueAt } from '../../repository/helm/set-values.js';
 import { withFact } from '../findings/facts.js';

@@ -11,7 +11,7 @@
 //    missing, so the cluster is then rendered again with its suppliers.
 import { resolve } from 'node:path';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import {
   collectDeliveries,
   DeliveryLimitError,

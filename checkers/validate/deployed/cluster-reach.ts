@@ -10,7 +10,7 @@
 //
 // A wrong "no" would hide mistakes, so the answer is "yes" whenever the search is uncertain.
 import { dirname, join } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listEntries } from '../../repository/files/find-files.js';
 import { withinSource } from '../../repository/flux/flux-sources.js';

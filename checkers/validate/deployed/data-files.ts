@@ -5,7 +5,7 @@
 // Kustomization with `substituteFrom: [{kind: ConfigMap, name: settings}]` cannot be rendered
 // without the file that defines `settings`. The search reads only text, so it may find too many
 // files.
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import type { SourceFiles } from '../../repository/files/source-files.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { Survey } from '../host.js';

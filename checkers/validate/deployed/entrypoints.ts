@@ -17,7 +17,7 @@ import { basename, dirname, join } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append, groupBy } from '../../../runtime/collections.js';
+import { append, groupBy } from '../../../runtime/collections/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
 import { isInside } from '../../repository/files/root.js';

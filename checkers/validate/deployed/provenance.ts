@@ -16,7 +16,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isInside } from '../../repository/files/root.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';

@@ -23,7 +23,12 @@ import {
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { closureOf, getOrCompute, groupBy, uniqueBy } from '../../../runtime/collections.js';
+import {
+  closureOf,
+  getOrCompute,
+  groupBy,
+  uniqueBy,
+} from '../../../runtime/collections/collections.js';
 import { describeObject } from '../../report.js';
 import { findStrings, readText } from '../../repository/files/source-files.js';
 import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-sources.js';

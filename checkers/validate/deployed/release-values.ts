@@ -24,7 +24,7 @@ import {
   type Problem,
 } from '../../../client/diagnostics/problem.js';
 import { quote } from '../../../client/diagnostics/wording.js';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { resolveValuesFile, sourcesOf } from '../../repository/argo/argo-application.js';
 import { parseFields, readText, type SourceField } from '../../repository/files/source-files.js';
 import { targetOf } from '../../repository/flux/flux-sources.js';

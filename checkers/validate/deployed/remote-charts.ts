@@ -4,7 +4,7 @@
 // The user must ask for remote charts with --download, --download-from or --chart-cache. Without
 // those flags, the cache is not read either, so that a verdict does not depend on an earlier run.
 import { hasPlaceholder } from '../../../client/diagnostics/problem.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { ChartStore } from '../../repository/downloads/chart-store.js';
 import type { DownloadSettings } from '../../repository/downloads/download-options.js';
 import {

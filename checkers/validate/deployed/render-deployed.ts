@@ -13,7 +13,7 @@
 import { existsSync } from 'node:fs';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { inParallel } from '../../../runtime/in-parallel.js';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isIgnoredByGit } from '../../repository/files/find-files.js';
 import { renderEntrypoint } from '../../repository/flux/entry-directory.js';

@@ -5,7 +5,7 @@
 // Only an evident typo is reported, such as `${DOMIAN}` in a cluster whose files use `${DOMAIN}`
 // several times.
 import { isTypoOf } from '../../../client/diagnostics/unknown-kind.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { readText } from '../../repository/files/source-files.js';
 import type { VariableUse } from '../../repository/model/delivery.js';
 import { correctTypo } from '../../suggest-name.js';

@@ -4,8 +4,8 @@
 // `listFindings` creates the findings from the results of the checks. After the filters,
 // `listDiagnostics` turns them back into diagnostics, sorted and with each mistake only once.
 import { isError } from '../../../client/diagnostics/problem.js';
-import { compareAscending } from '../../../runtime/compare.js';
-import { getOrCompute, groupBy } from '../../../runtime/collections.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
+import { getOrCompute, groupBy } from '../../../runtime/collections/collections.js';
 import type { Input, Results } from '../input.js';
 import type { Diagnostic, DiagnosticCode } from '../types.js';
 import type { Fact, FoundDiagnostic } from './facts.js';

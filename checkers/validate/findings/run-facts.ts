@@ -3,7 +3,7 @@
 // is unrelated to the type `Fact` of facts.ts, which is a tag on one finding.
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { isError } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { listAliases } from '../../ignore-pattern.js';
 import type { BaselineRun } from '../baseline/baseline-run.js';
 import type { Inputs } from '../collect-inputs.js';

@@ -15,7 +15,7 @@ import { sep } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
 import { abbreviate } from '../../../client/diagnostics/wording.js';
-import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {

@@ -18,7 +18,7 @@ import {
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import { closureOf, getOrCompute } from '../../../runtime/collections.js';
+import { closureOf, getOrCompute } from '../../../runtime/collections/collections.js';
 import { portableNameOf } from '../../repository/files/working-directory.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import { hasKustomization } from '../../repository/kustomize/program.js';

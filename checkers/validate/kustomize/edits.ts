@@ -26,7 +26,7 @@ import {
   type SourceFiles,
 } from '../../repository/files/source-files.js';
 import { isSelected, type Candidate } from './target.js';
-import { escapeRegExp } from '../../../runtime/escape-regexp.js';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
 
 /** One field of one object, against which an edit is matched. */
 export interface EditedField extends Candidate {

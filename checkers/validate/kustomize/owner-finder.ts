@@ -7,7 +7,7 @@
 import { join, posix } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { variable } from '../../repository/clusters/gitops-files.js';
 import { isInside } from '../../repository/files/root.js';
 import type { SourceField, SourceFiles } from '../../repository/files/source-files.js';

@@ -21,7 +21,7 @@ import {
   needsQuotes,
   type Problem,
 } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {

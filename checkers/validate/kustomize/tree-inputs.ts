@@ -29,7 +29,7 @@ import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { FileResult } from '../../../client/diagnostics/file-result.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
 import type { Completeness } from '../../../client/diagnostics/root-causes.js';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import { listEnvFiles, type Layer, type TreeRole } from '../../repository/kustomize/tree.js';
 import { selectString } from '../../repository/files/source-files.js';

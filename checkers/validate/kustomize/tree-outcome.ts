@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
-import { inParallel } from '../../../runtime/in-parallel.js';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
 import { BuildFailure, MissingProgram } from '../../repository/kustomize/program.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';

@@ -15,7 +15,7 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
 import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { isKustomizationFile } from '../../repository/kustomize/program.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { BuildCache } from '../../repository/model/render-cache.js';

@@ -1,5 +1,5 @@
 // Builds the definitions of the most common kinds of flag.
-import type { Flag } from '../../../runtime/flag-parser.js';
+import type { Flag } from '../../../runtime/options/flag-parser.js';
 import { boolean, nonEmpty } from './value-parsers.js';
 
 /** Defines a flag that takes no value and is off by default. */

@@ -1,5 +1,5 @@
 // Formats a flag table for --help, grouped and wrapped to the terminal width.
-import type { Flag, FlagTable } from '../../../runtime/flag-parser.js';
+import type { Flag, FlagTable } from '../../../runtime/options/flag-parser.js';
 import { flagGroups, type FlagGroup } from './help-groups.js';
 
 /** The help of a flag that is wider than this starts on the next line. */

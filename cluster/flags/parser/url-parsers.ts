@@ -1,7 +1,7 @@
 // Parses URL flags as strictly as etcd: only a scheme, host and port are allowed. Results are
 // canonical and sorted, so that member IDs do not depend on the order of the URLs.
 import { isIP } from 'node:net';
-import { append } from '../../../runtime/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { list } from './value-parsers.js';
 
 export interface NamedPeer {

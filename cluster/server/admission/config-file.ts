@@ -2,14 +2,14 @@
 // which each plugin has an inline configuration or the path of another file.
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { UsageError } from '../../flags/config.js';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { checkFields, struct, stringFields } from '../../../apiserver/apimachinery/config-file.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
-import { rethrowAsUsageError } from '../../../runtime/flag-parser.js';
+import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.js';
 
 const versions = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 

@@ -6,7 +6,7 @@ import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/
 import { AdmissionChain, type AdmissionPlugin } from '../../../apiserver/admission/chain.js';
 import { aggregationHint } from '../../../apiserver/admission/plugins/aggregation-hint.js';
 import { podCertificateSigning } from '../../../apiserver/admission/plugins/certificate-signers.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { csrImpersonationCheck } from '../../../apiserver/admission/plugins/csr-impersonation-check.js';
 import { equivalentResourceMapper } from '../../../apiserver/admission/conversion.js';
 import { findEmptyMetadata } from '../../../apiserver/admission/empty-metadata.js';

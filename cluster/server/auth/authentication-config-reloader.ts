@@ -1,6 +1,6 @@
 // Builds the JWT authenticators from --authentication-config or the --oidc-* flags. The file is
 // polled for changes. A new version takes effect once it is valid and all its issuers respond.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import {
   JwtAuthenticator,
   signingAlgorithms,
@@ -24,12 +24,12 @@ import type {
 import { UsageError, type Config } from '../../flags/config.js';
 import type { OidcConfig } from '../../flags/authentication-config.js';
 import { formatFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import { watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFileText } from '../flag-files.js';
 import { ReloadMetrics } from './reload-metrics.js';
 import type { Log } from '../logger.js';
-import { withUsageError } from '../../../runtime/flag-parser.js';
+import { withUsageError } from '../../../runtime/options/flag-parser.js';
 
 export interface AuthenticatorsDeps {
   readonly clock: Clock;

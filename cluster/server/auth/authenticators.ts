@@ -6,7 +6,7 @@ import type { Config } from '../../flags/config.js';
 import type { TokenWebhookConfig } from '../../flags/authentication-config.js';
 import type { AnonymousMode } from '../../../apiserver/http/filters/authenticate.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import type { MetricFamily } from '../../../runtime/metrics.js';
+import type { MetricFamily } from '../../../runtime/metrics/metrics.js';
 import { flagFileError } from '../flag-files.js';
 import type { AuthenticatorsDeps } from './authentication-config-reloader.js';
 

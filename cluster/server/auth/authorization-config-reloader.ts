@@ -5,7 +5,7 @@ import type {
   UnionAuthorizer,
   NamedAuthorizer,
 } from '../../../apiserver/auth/authorization/union-authorizer.js';
-import { metric, type MetricFamily } from '../../../runtime/metrics.js';
+import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.js';
 import { watchFiles, readFiles, type FileWatchOptions } from '../file-watcher.js';
 import {
   parseAuthorizationConfiguration,

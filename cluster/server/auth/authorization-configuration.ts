@@ -1,5 +1,5 @@
 // Parses and validates the AuthorizationConfiguration in --authorization-config.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.js';
 import { authorizationTypes, type AuthorizationMode } from '../../flags/parser/value-parsers.js';
 import {

@@ -18,9 +18,9 @@ import {
 import type { Release } from '../../../apiserver/releases/release.js';
 import { defaultRbac } from '../../../apiserver/bootstrap/default-rbac.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
-import { rethrowAsUsageError } from '../../../runtime/flag-parser.js';
+import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.js';
 import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
-import type { MetricSource } from '../../../runtime/prometheus.js';
+import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
 import type { FileWatchOptions } from '../file-watcher.js';
 import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
 import type { AuthorizerSpec } from './authorization-configuration.js';

@@ -1,5 +1,5 @@
 // Builds the settings of an authorization webhook from flags or from an AuthorizationConfiguration.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import type { AuthExpression } from '../../../apiserver/auth/cel-expression.js';
 import { compileCondition } from '../../../apiserver/auth/authorization/webhook/match-conditions.js';
 import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.js';

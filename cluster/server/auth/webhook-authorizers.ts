@@ -7,7 +7,7 @@ import { WebhookMetrics } from '../../../apiserver/auth/authorization/webhook/we
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import type { MetricSource } from '../../../runtime/prometheus.js';
+import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
 import type { AuthorizerSpec } from './authorization-configuration.js';
 import { webhookSettingsFromFlags } from './webhook-authorizer-config.js';
 

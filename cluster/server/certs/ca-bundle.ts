@@ -4,7 +4,7 @@ import type { Authenticator } from '../../../apiserver/auth/authentication/authe
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import type { Config } from '../../flags/config.js';
 import type { Listener } from '../../../apiserver/http/transport/listener.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.js';
 import type { Credentials } from './credential-files.js';

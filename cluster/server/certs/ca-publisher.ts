@@ -3,9 +3,9 @@
 //
 // An entry that any server has withdrawn is always attached to a lease. Members share their CA, and
 // one that still has a stolen key may be removed or lose its disk before it withdraws that key itself.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import { encodeKey } from '../../../apiserver/storage/keys.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import { StoreError, type Compare, type KeyValueStore, type Txn } from '../../../store/index.js';
 
 export interface PublishOptions {

@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 import { servingSans } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
 import type { Config } from '../../flags/config.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
-import { ignoreInGit } from '../../../runtime/git-ignore.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
+import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
 
 /** Never overwrites an existing certificate or key. */
 export async function fillCertDir(config: Config): Promise<void> {

@@ -2,7 +2,7 @@
 // unless flags name others. They are issued on first use and exist only in memory.
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { isFresh, issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 
 /** The default RBAC objects bind this user to the ClusterRole `system:kubelet-api-admin`. */
 const kubeletClientName = 'system:kube-apiserver-kubelet-client';

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Pki } from '../../../apiserver/pki/pki.js';
-import { metric, type MetricFamily } from '../../../runtime/metrics.js';
+import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.js';
 import type { Config } from '../../flags/config.js';
 import type { Credentials } from './credential-files.js';
 

@@ -11,7 +11,7 @@ import {
   openCa,
   validity,
 } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { issueOnDemand } from './client-certificates.js';
 import { caCertificates, publishAndWatch } from './shared-ca-bundle.js';

@@ -9,9 +9,9 @@ import { readFileIfExists, renewBeforeMs, saveReceivedCa } from '../../../apiser
 import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
 import type { Config } from '../../flags/config.js';
 import type { Log, LogMessage } from '../logger.js';
-import type { Clock } from '../../../runtime/clock.js';
-import { dayMs } from '../../../runtime/time-units.js';
-import { ignoreInGit } from '../../../runtime/git-ignore.js';
+import type { Clock } from '../../../runtime/time/clock.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
+import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
 
 export type CaAnswer =
   | { readonly type: 'ca'; readonly ca: KeyPair }

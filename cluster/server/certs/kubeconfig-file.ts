@@ -5,10 +5,10 @@ import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { writeKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import type { Config } from '../../flags/config.js';
-import { ignoreInGit, writeGitIgnore } from '../../../runtime/git-ignore.js';
+import { ignoreInGit, writeGitIgnore } from '../../../runtime/files/git-ignore.js';
 import type { Kubeconfigs } from './kubeconfigs.js';
 import { checkReplaceable } from './replaceable-kubeconfig.js';
 

@@ -2,7 +2,7 @@
 // cluster's injected clock, because TLS verification does too.
 import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import { issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 import type { CaBundle } from './ca-bundle.js';
 
 export class Kubeconfigs {

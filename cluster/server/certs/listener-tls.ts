@@ -10,7 +10,7 @@ import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/s
 import { UsageError } from '../../flags/config.js';
 import type { TlsFiles } from '../../flags/member-config.js';
 import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
 import { flagFileError, readFlagFile, readFlagFileText } from '../flag-files.js';
 import { checkCertificate } from './credential-files.js';

@@ -8,7 +8,7 @@ import { normalizeSerial, revokedSerials } from '../../../apiserver/pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../../apiserver/pki/subject-names.js';
 import type { TlsLimits } from '../../flags/member-config.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
-import { withUsageError } from '../../../runtime/flag-parser.js';
+import { withUsageError } from '../../../runtime/options/flag-parser.js';
 
 type CertificateCheck = NonNullable<TlsRules['checkCertificate']>;
 

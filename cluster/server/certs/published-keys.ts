@@ -5,7 +5,7 @@
 import { join, posix } from 'node:path';
 import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
 import { encodeKey } from '../../../apiserver/storage/keys.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { ensureDirectory, type KeyValueStore, type Op } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.js';

@@ -4,7 +4,7 @@ import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { parseKubeconfig, type Kubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
 import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 
 const maxKubeconfigBytes = 16 * 2 ** 20;
 const maxListedEntries = 3;

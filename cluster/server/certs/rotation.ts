@@ -1,11 +1,11 @@
 // Rotates certificates at runtime: reloads the files that flags name, and renews generated
 // certificates before they expire. The server's CA lasts ten years and is extended only at startup.
 import { X509Certificate } from 'node:crypto';
-import { dayMs } from '../../../runtime/time-units.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { isFresh, openPki, type Pki, type PkiOptions } from '../../../apiserver/pki/pki.js';
-import { sleep, systemTimeMs } from '../../../runtime/clock.js';
+import { sleep, systemTimeMs } from '../../../runtime/time/clock.js';
 import { watchFiles } from '../file-watcher.js';
 import {
   checkCertificate,

@@ -5,9 +5,9 @@
 // This adds no exposure: the values are public, and write access to these storage keys already
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { encodeKey } from '../../../apiserver/storage/keys.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.js';

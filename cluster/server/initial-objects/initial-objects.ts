@@ -1,5 +1,5 @@
 // Creates the `crds` and `objects` of startCluster, or updates them in an existing data directory.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import {

@@ -11,9 +11,9 @@ import {
   toManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { formatOptionValue } from '../../../runtime/option-validation.js';
-import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
-import { readInputFile } from '../../../runtime/read-input.js';
+import { formatOptionValue } from '../../../runtime/options/option-validation.js';
+import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 
 /** A path, a glob (`test/**\/*.yaml`), the URL of a file or directory, or an object. */
 export type ManifestSource =

@@ -7,10 +7,10 @@ import {
   defaultPolicy,
   parseAuditPolicy,
 } from '../../../apiserver/http/audit/policy.js';
-import { sleep, systemClock } from '../../../runtime/clock.js';
+import { sleep, systemClock } from '../../../runtime/time/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { readFlagFile, flagFileError } from '../flag-files.js';
-import { keepProcessAlive } from '../../../runtime/keep-process-alive.js';
+import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.js';
 import { RotatingLogFile } from './rotating-log-file.js';
 
 /**

@@ -1,5 +1,5 @@
 // Assembles the HTTP handler: the filter chain, followed by resource and non-resource routes.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Aggregator } from '../../aggregator/aggregator.js';
 import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
 import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
@@ -34,7 +34,7 @@ import type { Rest } from '../../../apiserver/rest/rest-request.js';
 import { createRecorderSource } from './console.js';
 import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import type { Authenticators } from '../auth/authenticators.js';
-import type { MetricSource } from '../../../runtime/prometheus.js';
+import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
 import {
   prefixEnd,
   type KeyValueStore,
@@ -42,7 +42,7 @@ import {
   type MemberApi,
   type Trace,
 } from '../../../store/index.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 
 const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.js'));
 

@@ -5,7 +5,7 @@ import type { AggregatedVersions } from '../../../apiserver/http/proxy/aggregate
 import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
 import type { Release } from '../../../apiserver/releases/release.js';
 import type { TypeRegistry } from '../../../apiserver/schema/type-registry.js';
-import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
 
 export const openApiDocuments = (
   resources: ResourceRegistry,

@@ -6,9 +6,9 @@ import { basename, dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { dayMs } from '../../../runtime/time-units.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
 import type { AuditRotation } from '../../flags/audit-flags.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 
 type Chunks = readonly { readonly chunk: Buffer }[];
 

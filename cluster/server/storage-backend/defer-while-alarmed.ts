@@ -1,7 +1,7 @@
 // A server must start on a full store, because its operator frees space through the API. The same
 // holds under the CORRUPT alarm, which the operator clears through the etcd API.
 import { isStoreFull } from '../../../apiserver/storage/store-errors.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 

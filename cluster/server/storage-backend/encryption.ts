@@ -2,7 +2,7 @@
 import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.js';
 import type { KeySummary } from '../../../apiserver/encryption/key-summary.js';
 import type { Config } from '../../flags/config.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import { watchFiles } from '../file-watcher.js';
 import type { Log } from '../logger.js';

@@ -15,7 +15,7 @@ import {
   EtcdUnreachableError,
   type EtcdClientOptions,
 } from '../../../store/index.js';
-import { sleep } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/time/clock.js';
 
 /** The time that kube-apiserver waits for etcd at startup. */
 const connectTimeoutMs = 60_000;

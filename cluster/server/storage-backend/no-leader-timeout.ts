@@ -4,7 +4,7 @@
 // dropped.
 import { NoQuorumError } from '../../../apiserver/storage/store-errors.js';
 import { StoreError, type MemberApi } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { formatMembers } from '../raft-event-messages.js';
 
 type Cluster = Pick<MemberApi, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;

@@ -14,7 +14,7 @@ import {
   type Txn,
   type TxnResult,
 } from '../../../store/index.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 
 const maxAttempts = 5;
 const retryDelayMs = 200;

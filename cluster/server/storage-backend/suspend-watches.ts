@@ -6,8 +6,8 @@
 // Unlike there, the caches keep their objects. Authentication and RBAC read them, and must work
 // while an operator examines the outage. They catch up when the store does.
 import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
-import { sleep, type Clock } from '../../../runtime/clock.js';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import { StoreError, type KeyValueStore, type MemberApi } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 import type { NoLeaderTimeout } from './no-leader-timeout.js';

@@ -2,7 +2,7 @@
 import type { Leadership } from '../../../controllers/framework/leader-election.js';
 import type { Log } from '../logger.js';
 import type { ServerHost } from '../server-host.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type {
   ClusterEvent,
   JoinTarget,

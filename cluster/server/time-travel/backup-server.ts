@@ -10,7 +10,7 @@ import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconf
 import { openPki } from '../../../apiserver/pki/pki.js';
 import { detectLayout } from '../../../apiserver/storage/detect-layout.js';
 import { Timeline } from '../../../apiserver/storage/revision-timeline.js';
-import { systemClock, systemTimeMs } from '../../../runtime/clock.js';
+import { systemClock, systemTimeMs } from '../../../runtime/time/clock.js';
 import { Trace, type KeyValueStore } from '../../../store/index.js';
 import { loadAdmissionSetup } from '../admission/enabled-plugins.js';
 import { createApi, type AccessControl } from '../create-api.js';

@@ -11,7 +11,7 @@ import { isMaster } from '../../../apiserver/apimachinery/user-info.js';
 import { mapStoreErrors } from '../../../apiserver/storage/store-errors.js';
 import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.js';
 import { StoreError, type KeyValueStore } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { FixedRevisionStore } from './fixed-revision-store.js';
 import { setMaxListeners } from 'node:events';
 import { serveCrds } from '../../../apiserver/crd/crd-serving.js';

@@ -1,6 +1,6 @@
 // Builds the detail panel below a caption as columns of text lines: a request, a YAML diff, a
 // transaction or disk timings.
-import { formatBytes } from '../../../runtime/format-bytes.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.js';
 import type { FieldChange } from '../../events.js';
 import { formatDuration, shortKey } from './format.js';
 import type { RequestRecord } from '../state/records.js';

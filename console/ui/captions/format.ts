@@ -1,5 +1,5 @@
 // Formats kinds, durations and sizes for captions, and classifies keys.
-import { inflect } from '../../../runtime/pluralize.js';
+import { inflect } from '../../../runtime/text/pluralize.js';
 
 const kindByResource: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',

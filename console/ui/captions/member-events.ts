@@ -1,5 +1,5 @@
 // Captions for events that belong to no request: faults, elections, maintenance and high load.
-import { formatBytes } from '../../../runtime/format-bytes.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.js';
 import type { StorageAction } from '../../events.js';
 import type { Frame } from '../view-model/frame.js';
 import type { EventStore } from '../state/event-store.js';

@@ -1,7 +1,7 @@
 // Captions for a selected item: a change, a key, a column, a table or the keyboard help.
 // Long content goes into a details sheet.
-import { alignColumns } from '../../../runtime/columns.js';
-import { formatBytes } from '../../../runtime/format-bytes.js';
+import { alignColumns } from '../../../runtime/text/columns.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.js';
 import { shellQuote } from '../../../runtime/shell/shell-quote.js';
 import type { SourcedLine } from '../../events.js';
 import {

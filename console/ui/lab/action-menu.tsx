@@ -1,6 +1,6 @@
 // The facts and the present actions of the member or the message that is selected in the picture.
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { findLeaderOf, type LabMember } from '../../lab/lab-state.js';
 import type { Lab } from '../../lab/lab.js';
 import { messageCaption } from '../captions/raft-messages.js';

@@ -1,5 +1,5 @@
 // The one sentence above the picture: the most important outcome of the last command.
-import { inflect } from '../../../runtime/pluralize.js';
+import { inflect } from '../../../runtime/text/pluralize.js';
 import type { Delivery, LabEvent, LabMember, MemberState } from '../../lab/lab-state.js';
 import type { Lab } from '../../lab/lab.js';
 import { findConflict, formatEntries } from '../view-model/raft-log.js';

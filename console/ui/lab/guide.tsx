@@ -1,6 +1,6 @@
 // The script of an experiment: the last step's result, the next step, and a picture of the goal.
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { experiments } from '../../lab/experiments/experiments.js';
 import { replay } from '../../lab/position.js';
 import { links } from '../../lessons/links.js';

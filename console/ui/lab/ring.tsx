@@ -1,7 +1,7 @@
 // The picture: the members in a ring, their timers as arcs, and the pending messages between them.
 // It draws the lab's state and holds none of it. ring.css moves things from one state to the next.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import type { LabMember, PendingMessage } from '../../lab/lab-state.js';
 import { defaultSettings } from '../../lab/member.js';
 import { messageCaption } from '../captions/raft-messages.js';

@@ -1,6 +1,6 @@
 // Computes the timeline's key rows for a frame. Some keys have their own row, and all others share
 // one.
-import { formatBytes } from '../../../runtime/format-bytes.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.js';
 import { changesIn } from '../state/entry-revisions.js';
 import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';

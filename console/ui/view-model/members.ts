@@ -1,5 +1,5 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
-import { pluralize } from '../../../runtime/pluralize.js';
+import { pluralize } from '../../../runtime/text/pluralize.js';
 import { peersIn, type ListedMember, type MemberState, type Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import type { MemberRecord, MemberStatus } from '../state/records.js';

@@ -2,7 +2,7 @@
 // queues, and carries out each Result through the in-process client. A key stays in progress until
 // the cache reflects its writes, so that a reconciler never creates the same Pod twice.
 import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
-import { sleep, systemClock } from '../../../runtime/clock.js';
+import { sleep, systemClock } from '../../../runtime/time/clock.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import type { WatchCause } from '../../../store/index.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
@@ -12,7 +12,7 @@ import { formatTime } from '../../../apiserver/apimachinery/time.js';
 import { controllerUser, isNotFoundOrConflict } from '../client.js';
 import type { ControllerApi } from '../controller-api.js';
 import { stopOnAbort } from '../leader-election.js';
-import { WorkQueue } from '../../../runtime/work-queue.js';
+import { WorkQueue } from '../../../runtime/concurrency/work-queue.js';
 import type { Event, Identity, KeyReconciler, Result } from './reconciler.js';
 import { sendWrite, type Write } from './writes.js';
 import { isUnknownState } from '../lookup.js';

@@ -1,5 +1,5 @@
 // The definition of one command of the page's etcdctl.
-import type { FlagTable, Parsed } from '../../../runtime/flag-parser.js';
+import type { FlagTable, Parsed } from '../../../runtime/options/flag-parser.js';
 import type { ProgramContext } from '../program.js';
 import type { ShellHost } from '../types.js';
 import type { EtcdClient } from './client.js';

@@ -1,7 +1,7 @@
 // The commands of the page's etcdctl.
 import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
-import { printable } from '../../../runtime/sanitize.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
+import { printable } from '../../../runtime/text/sanitize.js';
 import { linesOf, readAll } from '../pipe.js';
 import { requireStdin } from '../program.js';
 import { command, print, type EtcdctlCommand } from './command.js';

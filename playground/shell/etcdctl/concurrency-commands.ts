@@ -1,7 +1,7 @@
 // `etcdctl lock` and `etcdctl elect`. Both are a queue of keys under one prefix: each client adds a
 // key with a lease of its own, and the key with the lowest create revision is first.
 import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { KeyRange, RangeQuery } from '../../../store/kv.js';
 import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
 import type { EtcdClient } from './client.js';

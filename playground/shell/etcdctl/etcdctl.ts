@@ -3,10 +3,10 @@
 import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
 import { describeFlags } from '../../../cluster/flags/parser/help.js';
 import { durationIn, list } from '../../../cluster/flags/parser/value-parsers.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { parseArguments } from '../../../runtime/flag-parser.js';
-import { didYouMean } from '../../../runtime/suggest.js';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { parseArguments } from '../../../runtime/options/flag-parser.js';
+import { didYouMean } from '../../../runtime/text/suggest.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import { clusterVersion, etcdVersion } from '../../../store/etcd-server/version.js';
 import { defaultEndpoint } from '../../cluster/etcd-protocol.js';
 import type { ProgramContext } from '../program.js';

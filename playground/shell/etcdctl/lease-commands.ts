@@ -1,7 +1,7 @@
 // The `lease` commands of the page's etcdctl.
 import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { sleep, systemClock } from '../../../runtime/clock.js';
-import { errorMessage } from '../../../runtime/error-message.js';
+import { sleep, systemClock } from '../../../runtime/time/clock.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
 import type { EtcdClient } from './client.js';
 import { command, print } from './command.js';

@@ -1,5 +1,5 @@
 // The output of etcdctl 3.4's `lease` commands. Their JSON has the header's fields at its top level.
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
 import { field, headerFields, PlainJson, type Output } from './output.js';
 

@@ -1,7 +1,7 @@
 // The commands of the page's etcdctl that concern members, and not keys.
 import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import { command, print, type CommandContext } from './command.js';
 import { EtcdctlError, exitCodes } from './errors.js';
 import { numberFlag } from './operations.js';

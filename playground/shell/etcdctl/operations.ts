@@ -1,8 +1,8 @@
 // Turns the arguments of get, put and del into operations, alone or as the lines of a transaction.
 import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
 import { integerIn } from '../../../cluster/flags/parser/value-parsers.js';
-import type { Flag, Parsed } from '../../../runtime/flag-parser.js';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import type { Flag, Parsed } from '../../../runtime/options/flag-parser.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import {
   prefixEnd,
   unbounded,

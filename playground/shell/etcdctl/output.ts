@@ -1,7 +1,7 @@
 // The output formats of etcdctl 3.4. Each function describes one kind of response in all of them.
-import { formatBytes } from '../../../runtime/format-bytes.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.js';
 import { formatTable } from '../../../cli/commands/snapshot-table.js';
-import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
 
 export const formats = ['simple', 'json', 'fields', 'table'] as const;

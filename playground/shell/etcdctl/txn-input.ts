@@ -6,8 +6,8 @@
 //
 //   get stock
 //
-import { parseArguments } from '../../../runtime/flag-parser.js';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { parseArguments } from '../../../runtime/options/flag-parser.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Compare, CompareResult, Op, Txn } from '../../../store/kv.js';
 import { EtcdctlError } from './errors.js';
 import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.js';

@@ -1,7 +1,7 @@
 // `etcdctl watch`. With -i, each typed line starts another watch.
 import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { parseArguments, type Parsed } from '../../../runtime/flag-parser.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
+import { parseArguments, type Parsed } from '../../../runtime/options/flag-parser.js';
 import { StoreError } from '../../../store/errors.js';
 import type { WatchQuery } from '../../../store/kv.js';
 import { linesOf } from '../pipe.js';

@@ -1,5 +1,5 @@
 // The utilities that select, split, sort and count lines.
-import { compareAscending } from '../../../runtime/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.js';
 import type { ProgramContext } from '../program.js';
 import { ShellError } from '../syntax.js';
 import {

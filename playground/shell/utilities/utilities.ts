@@ -1,6 +1,6 @@
 // The few Unix utilities that the lessons and public tutorials use, with only their common options.
 import { setTimeout as delay } from 'node:timers/promises';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { readAll } from '../pipe.js';
 import { requireStdin, type Program, type ProgramContext } from '../program.js';
 import { ShellError } from '../syntax.js';

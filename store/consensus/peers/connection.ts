@@ -12,7 +12,7 @@ import {
   type PeerCertificate,
 } from 'node:tls';
 import { hostAndPort } from '../../../runtime/net/host-and-port.js';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
 import { clientTlsOptions, serverNameOf } from '../../../runtime/net/tls-options.js';
 

@@ -4,7 +4,7 @@
 // unreachable. A broken or silent connection is replaced.
 import type { Buffer } from 'node:buffer';
 import type { ClientHttp2Stream } from 'node:http2';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { olderReleaseAdvice } from '../../recovery-advice.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';

@@ -4,7 +4,7 @@
 // a removed member are rejected.
 import type { Server } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { StoreError, storeErrorCodes } from '../../errors.js';
 import type { ListenerTls, Listeners } from '../../../runtime/net/listen.js';
 import { defaultElectionMs } from '../limits.js';

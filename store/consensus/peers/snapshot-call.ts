@@ -1,5 +1,5 @@
 // Streams a snapshot to a peer with backpressure: first the Raft message, then the data chunks.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { SnapshotMessage } from '../transport.js';
 import { cancelCall, encodeGrpcFrame, type OpenCall } from './connection.js';
 import { encodeMessages } from './message-codec.js';

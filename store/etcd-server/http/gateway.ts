@@ -14,7 +14,7 @@ import { JsonBody } from './json-body.js';
 import { JsonLines } from './json-lines.js';
 import { messageFromJson, messageToJson } from './json-messages.js';
 import { drained, writeStreamingJson } from './streaming-json.js';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
 
 export interface GatewayOptions {
   /** etcd --max-request-bytes. */

@@ -1,5 +1,5 @@
 // Converts a member's results to Maintenance protobuf responses.
-import { errorMessage } from '../../../runtime/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.js';
 import { StoreError } from '../../errors.js';
 import { BackendDamagedError } from '../../recovery-advice.js';
 import { CallError, statusCode } from '../handler-types.js';

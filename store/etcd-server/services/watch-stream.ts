@@ -6,7 +6,7 @@
 // A response with more than `eventsPerStep` events is encoded in steps, one per event-loop
 // iteration. A step encodes some of the events, and yields a message if that completes one.
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../errors.js';
 import type { WatchEvent } from '../../kv.js';
 import type { PollableWatch, MemberApi } from '../../member-api.js';

@@ -1,8 +1,8 @@
 // etcd's periodic and revision auto-compaction modes. Auto-compaction is off under a Kubernetes API
 // server, which compacts the store itself.
 import assert from 'node:assert/strict';
-import { hourMs } from '../../../runtime/time-units.js';
-import type { Clock } from '../../../runtime/clock.js';
+import { hourMs } from '../../../runtime/time/time-units.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../errors.js';
 
 export type AutoCompactionPolicy =

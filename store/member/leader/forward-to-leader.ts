@@ -1,6 +1,6 @@
 // Routes a peer request to the leader, which may be this member, and retries across elections. A
 // request with an unknown outcome is retried only if it is idempotent.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import type { Replica } from '../../consensus/replica.js';
 import { StoreError, type StoreErrorCode } from '../../errors.js';

@@ -1,6 +1,6 @@
 // Compares the members' keys and values periodically, like etcd's --corrupt-check-time. It finds
 // what a history ID cannot: damaged data, and members that were started from old copies.
-import { sleep, type Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import type { PeerReply } from '../../consensus/peer-request.js';
 import { noMember, type MemberId } from '../../consensus/raft/message.js';
 import type { Replica } from '../../consensus/replica.js';

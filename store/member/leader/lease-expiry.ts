@@ -5,7 +5,7 @@
 // A paused leader may have been replaced, and its leases renewed elsewhere. It therefore confirms
 // its leadership before revoking, and proposes each revoke only for its own term
 // (etcd-io/etcd#20418).
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import type { Replica } from '../../consensus/replica.js';
 import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';

@@ -1,7 +1,7 @@
 // Checks, while a member runs, that it is in the cluster that its flags name. The --join target may
 // have been down at the start, and a member that is alone can be contradicted at any time.
-import { sleep } from '../../../runtime/clock.js';
-import { dayMs } from '../../../runtime/time-units.js';
+import { sleep } from '../../../runtime/time/clock.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
 import { scaleToElection } from '../../consensus/limits.js';
 import type { ForeignCaller } from '../../consensus/transport.js';
 import { StoreError } from '../../errors.js';

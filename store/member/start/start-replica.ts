@@ -1,5 +1,5 @@
 // Gathers the inputs of decide-start.ts, and carries out its decision.
-import { sleep } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/time/clock.js';
 import type { ClusterStatus } from '../../cluster-operations.js';
 import { scaleToElection } from '../../consensus/limits.js';
 import { DamagedReplica } from '../../consensus/open-replica.js';

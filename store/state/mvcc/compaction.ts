@@ -1,7 +1,7 @@
 // MVCC compaction. Old revisions become unreadable immediately, and are deleted in the background
 // in small batches. The `meta` bucket records the scheduled and the finished revision, so an
 // interrupted compaction resumes at the next start. KeyIndex.compactKey decides what is deleted.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../errors.js';
 import type { HashRequest, KeyHash } from './hash-kv.js';
 import { countCompactable } from './key-index.js';

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { systemTimer } from '../../../runtime/timer.js';
+import { systemTimer } from '../../../runtime/time/timer.js';
 import { until } from '../../support/until.js';
 import { RestFixture } from '../../support/servers/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';

@@ -5,7 +5,7 @@ import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js
 import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
 import { KeyLayout } from '../../../apiserver/storage/keys.js';
 import { createStorage } from '../../../cluster/server/storage-backend/create-storage.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../../store/index.js';
 import { get, put, text } from '../../contracts/operations.js';
 import { openInMemoryStore } from '../../support/stores/in-memory-store.js';

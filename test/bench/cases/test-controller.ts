@@ -6,7 +6,7 @@ import { scenarioFromSamples } from '../../../checkers/test-controller/input/rea
 import { readSample } from '../../../checkers/test-controller/input/samples.js';
 import { Run } from '../../../checkers/test-controller/run/run.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.js';
 import { root, sweepReport } from '../../checkers/test-controller/sweep.js';
 import { median, type Case } from '../case.js';

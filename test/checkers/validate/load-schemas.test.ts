@@ -2,7 +2,7 @@ import { readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { validateManifests } from '../../../checkers/index.js';
-import { userCacheDir } from '../../../runtime/user-cache-dir.js';
+import { userCacheDir } from '../../../runtime/files/user-cache-dir.js';
 import { runCli } from '../../cli/in-process.js';
 import { startBackend } from '../../support/mock-servers/backend-server.js';
 import { onTestFinished } from '../../support/cleanup.js';

@@ -2,7 +2,7 @@
 // these tests leave out are listed in docs/guides/apply-manifests.md.
 import { expect, it } from '@jest/globals';
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { useCli } from '../in-process.js';
 import { useKubectlComparison } from '../kubectl-comparison.js';
 

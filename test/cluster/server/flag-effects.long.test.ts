@@ -10,7 +10,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { eventScanIntervalMs } from '../../../controllers/event-ttl.js';
 import { createCa, createClientCertificate } from '../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { runApi } from '../../store/etcd-server/running-api.js';
 import { startAccessWebhook } from '../../support/mock-servers/access-webhook.js';
 import { onTestFinished } from '../../support/cleanup.js';

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.js';
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.js';
 import { configMap } from '../../support/objects/objects.js';
 
 const running: Cluster[] = [];

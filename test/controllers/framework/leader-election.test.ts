@@ -4,7 +4,7 @@ import {
   runWhileLeader,
   type Leadership,
 } from '../../../controllers/framework/leader-election.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../../store/index.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { TestNodes, valueOf } from '../../store/member/test-nodes.js';

@@ -2,7 +2,7 @@
 // another. The test shortens the daily interval to a few milliseconds.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../cluster/index.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { start } from '../../support/servers/cluster-in-process.js';
 
 const dayMs = 24 * 3600 * 1000;

@@ -2,7 +2,7 @@
 // UIDs, recent times, addresses, hashes, generated names and the choice of Node.
 
 import { sortKeys } from '../../../controllers/workloads/pods.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 
 export const apiVersions = {
   ControllerRevision: 'apps/v1',

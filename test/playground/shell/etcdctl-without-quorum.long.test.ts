@@ -10,7 +10,7 @@ import { serveEtcdCall } from '../../../playground/cluster/etcd-service.js';
 import { commands } from '../../../playground/shell/etcdctl/commands.js';
 import { Shell } from '../../../playground/shell/shell.js';
 import type { ShellHost } from '../../../playground/shell/types.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { TestNodes } from '../../store/member/test-nodes.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { startEtcdCluster } from '../../support/programs/etcd-process.js';

@@ -11,7 +11,7 @@ import {
 } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { sleep, systemClock } from '../../../runtime/clock.js';
+import { sleep, systemClock } from '../../../runtime/time/clock.js';
 import {
   maxHandshakesPerAddress,
   handshakeSlotMs,

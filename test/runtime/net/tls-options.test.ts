@@ -4,7 +4,7 @@ import { connectivityState } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import { connect } from 'node:tls';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { Endpoint } from '../../../store/etcd-client/endpoint.js';
 import { listenTo } from '../../../runtime/net/listen.js';
 import {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { openMember, type Member } from '../../../store/index.js';
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.js';
 import type { MemberOptions } from '../../../store/member/options.js';
 import type { AuthAdmin, Caller } from '../../../store/member-api.js';
 import { bytes, putOp, range, rangeOp, txnOf } from '../../contracts/operations.js';

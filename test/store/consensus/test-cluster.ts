@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.js';
 import type { Command, CommandResult } from '../../../store/state/command.js';
 import type { ConfChange } from '../../../store/consensus/raft/message.js';
 import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.js';

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { encodeGrpcFrame } from '../../../store/consensus/peers/connection.js';
 import { until } from '../../support/until.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { base64, runApi, type RunningApi } from './running-api.js';
 import { RawClient } from './raw-client.js';
 

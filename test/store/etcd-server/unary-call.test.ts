@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { methodType } from '../../../store/etcd-server/codec.js';
 import { unary } from '../../../store/etcd-server/handler-types.js';
 import { bytes, text } from '../../contracts/operations.js';

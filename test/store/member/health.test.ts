@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { sleep } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/time/clock.js';
 import { openMember } from '../../../store/index.js';
 import { dataDirStorage } from '../../../store/member/member-storage.js';
 import { onTestFinished } from '../../support/cleanup.js';

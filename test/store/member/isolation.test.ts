@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { noTransport } from '../../../store/consensus/transport.js';
 import { openMember } from '../../../store/index.js';
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.js';
 import { all, putOp, txnOf } from '../../contracts/operations.js';
 
 /** Returns a clock that tracks its pending timers. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { freePorts } from '../../support/network/free-ports.js';

@@ -1,4 +1,4 @@
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { recoverDataDir } from '../../../store/index.js';
 import { Random } from '../../store-simulation/random.js';
 

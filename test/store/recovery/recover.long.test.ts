@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 import { saveSnapshot } from '../../../store/backup/save.js';
 import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
 import { encodeConfChange } from '../../../store/consensus/raft/membership.js';

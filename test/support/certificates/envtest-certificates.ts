@@ -10,7 +10,7 @@ import {
 } from '../../../apiserver/pki/certificates.js';
 import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import { validity } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/clock.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 
 export class EnvtestCertificates {
   readonly #valid = validity(systemTimeMs(), 7);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { sleep } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/time/clock.js';
 import { onTestFinished } from '../cleanup.js';
 import { IdleClock } from './idle-clock.js';
 

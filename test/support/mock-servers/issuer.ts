@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from 'jose';
 import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import { switching } from './webhook-server.js';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock } from '../../../runtime/time/clock.js';
 
 export interface IssuerKey {
   readonly id: string;

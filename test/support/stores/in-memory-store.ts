@@ -1,5 +1,5 @@
 // Exposes the bare state machine as a store, for tests of code that depends on one.
-import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore } from '../../../store/kv.js';
 import { LocalStore } from './local-store.js';
 import { memoryBackend } from '../../../store/backend/backend.js';

@@ -1,5 +1,5 @@
 // A KeyValueStore that applies commands directly to a state machine, without a Raft log.
-import type { Clock } from '../../../runtime/clock.js';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../../store/errors.js';
 import type {
   GrantedLease,

@@ -4,7 +4,7 @@ import { getObjects, getInt, getString } from '../../../apimachinery/field-acces
 import { ApiError, formatAggregate } from '../../../apimachinery/api-error.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Clock } from '../../../../runtime/clock.js';
+import type { Clock } from '../../../../runtime/time/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { matchObject } from '../../plugin-helpers.js';
 import { checkConfigurationKind } from './configuration.js';

@@ -1,6 +1,6 @@
 // The ImagePolicyWebhook plugin. Sends an ImageReview to a backend that decides whether a Pod's
 // images are allowed, and caches the decision.
-import { errorMessage } from '../../../../runtime/error-message.js';
+import { errorMessage } from '../../../../runtime/text/error-message.js';
 import {
   getObject,
   getObjects,
@@ -12,13 +12,13 @@ import {
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../../apimachinery/user-info.js';
-import { TtlCache } from '../../../../runtime/ttl-cache.js';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
 import { checkResponseKind } from '../../../webhook-client/response-kind.js';
 import { isResponseTooLarge } from '../../../webhook-client/response-limits.js';
 import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../../runtime/clock.js';
+import type { Clock } from '../../../../runtime/time/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { admissionForbidden } from '../../plugin-helpers.js';
 

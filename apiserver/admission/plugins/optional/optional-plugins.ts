@@ -5,7 +5,7 @@ import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apimachinery/local-client-types.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../../runtime/clock.js';
+import type { Clock } from '../../../../runtime/time/clock.js';
 import type { AdmissionPlugin } from '../../chain.js';
 import type { PluginDeps } from '../default-plugins.js';
 import { admissionForbidden } from '../../plugin-helpers.js';

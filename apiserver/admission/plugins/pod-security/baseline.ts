@@ -1,7 +1,7 @@
 // The checks of the `baseline` level, which prevent known privilege escalations. They are listed in
 // reporting order, and the messages match upstream's PodSecurity plugin.
 // See https://kubernetes.io/docs/concepts/security/pod-security-standards/.
-import { inflect } from '../../../../runtime/pluralize.js';
+import { inflect } from '../../../../runtime/text/pluralize.js';
 import {
   getObject,
   getObjects,

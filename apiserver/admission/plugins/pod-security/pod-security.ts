@@ -28,7 +28,7 @@ import { defaultRelease } from '../../../releases/release.js';
 import { formatViolations, formatStandard, findViolations, type Standard } from './levels.js';
 import type { Violation } from './pod-view.js';
 import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.js';
-import { andThen, type MaybePromise } from '../../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../../runtime/concurrency/maybe-promise.js';
 
 const pods = { group: '', version: 'v1', plural: 'pods' };
 

@@ -1,6 +1,6 @@
 // The view of a Pod that Pod Security checks use, and helpers that name the violators in messages,
 // such as `pod and containers "a", "b"`.
-import { inflect } from '../../../../runtime/pluralize.js';
+import { inflect } from '../../../../runtime/text/pluralize.js';
 import {
   getObject,
   getObjects,

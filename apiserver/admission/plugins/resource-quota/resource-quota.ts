@@ -17,7 +17,7 @@ import { checkQuotaCoverage, type LimitedResource } from './limited-resources.js
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
 import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
 import { matchesScopes } from './scopes.js';
-import { andThen, type MaybePromise } from '../../../../runtime/maybe-promise.js';
+import { andThen, type MaybePromise } from '../../../../runtime/concurrency/maybe-promise.js';
 
 interface QuotaCheckDeps {
   readonly listObjects: EntryLister;

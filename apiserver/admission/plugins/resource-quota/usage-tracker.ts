@@ -14,9 +14,9 @@ import {
   type RangeCondition,
 } from '../../../storage/preconditions.js';
 import type { PreconditionHook } from '../../../storage/storage-types.js';
-import { andThen } from '../../../../runtime/maybe-promise.js';
+import { andThen } from '../../../../runtime/concurrency/maybe-promise.js';
 import { encodeKey } from '../../../storage/keys.js';
-import type { Clock } from '../../../../runtime/clock.js';
+import type { Clock } from '../../../../runtime/time/clock.js';
 import type { Op } from '../../../../store/index.js';
 import { snapshotCache, type ListerSnapshot } from '../../listers.js';
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';

@@ -1,6 +1,6 @@
 // Maps the claims of a verified OIDC token to a user. Only the first error is reported, with
 // kube-apiserver's wording.
-import { errorMessage } from '../../../../runtime/error-message.js';
+import { errorMessage } from '../../../../runtime/text/error-message.js';
 import { CelList, type CelValue } from '../../../cel/interpreter/values.js';
 import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
 import { ownValue } from '../../../apimachinery/json/json.js';

@@ -2,7 +2,7 @@
 import { request, type Agent } from 'node:https';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { withAnySignal } from '../../../../runtime/any-signal.js';
+import { withAnySignal } from '../../../../runtime/concurrency/any-signal.js';
 
 const maxBytes = 512 * 1024;
 const timeoutMs = 10_000;

@@ -4,10 +4,10 @@
 import { Agent } from 'node:https';
 import type { JWTVerifyGetKey } from 'jose';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
-import { loadJose } from '../../../../runtime/jose.js';
+import { loadJose } from '../../../../runtime/process/jose.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { clientTlsOptions } from '../../../../runtime/net/tls-options.js';
-import { sleep, type Clock } from '../../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../../runtime/time/clock.js';
 import { fetchJson } from './fetch-json.js';
 import type { IssuerConfig } from './issuer-config.js';
 

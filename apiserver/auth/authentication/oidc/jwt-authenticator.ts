@@ -1,14 +1,14 @@
 // Authenticates JWTs from external OIDC issuers. The unverified `iss` claim selects the issuer,
 // whose keys must then verify the signature.
 import { setMaxListeners } from 'node:events';
-import { loadJose } from '../../../../runtime/jose.js';
-import { decodeUtf8 } from '../../../../runtime/utf8.js';
-import { errorMessage } from '../../../../runtime/error-message.js';
+import { loadJose } from '../../../../runtime/process/jose.js';
+import { decodeUtf8 } from '../../../../runtime/text/utf8.js';
+import { errorMessage } from '../../../../runtime/text/error-message.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
 import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
-import { TtlCache } from '../../../../runtime/ttl-cache.js';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
 import { goList } from '../../authorization/rbac/escalation-check.js';
 import type { AudienceAwareAuthenticator, TokenAuthResult } from '../bearer-token.js';
 import { JwksCache, type JwksCacheDeps } from './jwks-cache.js';

@@ -1,6 +1,6 @@
 // Signs and verifies ServiceAccount tokens (RFC 7515).
-import { loadJose, type Jose } from '../../../../runtime/jose.js';
-import { decodeUtf8 } from '../../../../runtime/utf8.js';
+import { loadJose, type Jose } from '../../../../runtime/process/jose.js';
+import { decodeUtf8 } from '../../../../runtime/text/utf8.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import type { ServiceAccountKey, SigningKey } from './keys.js';

@@ -1,7 +1,7 @@
 // Validates legacy Secret-based ServiceAccount tokens and tracks their use. A label on the Secret
 // records the date of last use, so that unused tokens can be found. A second label invalidates the
 // token.
-import { dayMs } from '../../../../runtime/time-units.js';
+import { dayMs } from '../../../../runtime/time/time-units.js';
 import {
   isJsonObject,
   stringOrEmpty,
@@ -10,7 +10,7 @@ import {
   type JsonObject,
 } from '../../../apimachinery/kube-object.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
-import type { Clock } from '../../../../runtime/clock.js';
+import type { Clock } from '../../../../runtime/time/clock.js';
 import type { TokenNotes } from '../bearer-token.js';
 import { getBoundObjectState, type FindObject } from '../bound-object-lookup.js';
 import { usernameFromClaims, type ServiceAccountClaims, type BoundObjectRef } from './claims.js';

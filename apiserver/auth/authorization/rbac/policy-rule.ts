@@ -1,5 +1,5 @@
 // Parses the rules of a Role or ClusterRole and matches them against requests.
-import { isString } from '../../../../runtime/fields.js';
+import { isString } from '../../../../runtime/options/fields.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Attributes, PolicyRule } from '../authorizer.js';
 

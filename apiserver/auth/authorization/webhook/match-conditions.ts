@@ -1,6 +1,6 @@
 // The matchConditions of an authorization webhook: CEL expressions over `request` that select which
 // requests are sent to it.
-import { errorMessage } from '../../../../runtime/error-message.js';
+import { errorMessage } from '../../../../runtime/text/error-message.js';
 import { formatAggregate } from '../../../apimachinery/api-error.js';
 import { compileAs } from '../../../cel/admission-variables.js';
 import { types } from '../../../cel/checker/types.js';

@@ -1,18 +1,18 @@
 // The Webhook authorizer. It sends a SubjectAccessReview to a remote service, which allows the
 // request, denies it or has no opinion.
-import { errorMessage } from '../../../../runtime/error-message.js';
-import type { Clock } from '../../../../runtime/clock.js';
+import { errorMessage } from '../../../../runtime/text/error-message.js';
+import type { Clock } from '../../../../runtime/time/clock.js';
 import { getBool, getString } from '../../../apimachinery/field-accessors.js';
 import { checkTypes, type Shape } from '../../../apimachinery/config-file.js';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../../apimachinery/user-info.js';
-import { TtlCache } from '../../../../runtime/ttl-cache.js';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
 import { checkResponseKind } from '../../../webhook-client/response-kind.js';
 import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import { withAnySignal } from '../../../../runtime/any-signal.js';
+import { withAnySignal } from '../../../../runtime/concurrency/any-signal.js';
 import type { Attributes, Decision, ResolvedRules } from '../authorizer.js';
 import { emptyResolvedRules, type Mode } from '../always-allow-deny.js';
 import { evaluateMatchConditions } from './match-conditions.js';

@@ -8,7 +8,7 @@ import {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
-import { append, closureOf } from '../../../../runtime/collections.js';
+import { append, closureOf } from '../../../../runtime/collections/collections.js';
 import { groupKindOf, isKind } from '../../../group-kind.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';

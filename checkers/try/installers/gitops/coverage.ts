@@ -1,7 +1,7 @@
 // Records for the report which deliveries were checked, which were not, and their likely mistakes.
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../../runtime/collections.js';
+import { append } from '../../../../runtime/collections/collections.js';
 import { groupKindOf } from '../../../group-kind.js';
 import { describeObject } from '../../../report.js';
 import type { LikelyMistake } from '../../../repository/model/not-rendered.js';

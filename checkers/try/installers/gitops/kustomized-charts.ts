@@ -4,8 +4,8 @@
 import { realpathSync } from 'node:fs';
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { UsageError } from '../../../../runtime/flag-parser.js';
-import { hideUrlSecrets } from '../../../../runtime/sanitize.js';
+import { UsageError } from '../../../../runtime/options/flag-parser.js';
+import { hideUrlSecrets } from '../../../../runtime/text/sanitize.js';
 import { describeObject } from '../../../report.js';
 import { capabilitiesOf } from '../../../repository/helm/api-versions.js';
 import { toSource, type Rendering } from '../../../repository/model/rendering.js';

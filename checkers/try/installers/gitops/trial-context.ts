@@ -1,7 +1,7 @@
 // Connects the renderer of deliveries to a trial: its cluster, its settings and its rules.
 import { defaultRelease } from '../../../../apiserver/releases/release.js';
 import { isCrd } from '../../../../client/apply/apply-order.js';
-import { getOrCompute } from '../../../../runtime/collections.js';
+import { getOrCompute } from '../../../../runtime/collections/collections.js';
 import { findFluxInstallation } from '../../../repository/flux/flux-installation.js';
 import { capabilitiesOfCrd } from '../../../repository/helm/api-versions.js';
 import type {

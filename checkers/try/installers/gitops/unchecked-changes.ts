@@ -2,7 +2,7 @@
 // A delivery that the change does not touch gets no finding here, even if it was not rendered.
 import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { hideUrlSecrets } from '../../../../runtime/sanitize.js';
+import { hideUrlSecrets } from '../../../../runtime/text/sanitize.js';
 import { hasHiddenValue } from '../../../repository/model/hidden-values.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';

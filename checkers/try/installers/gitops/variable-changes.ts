@@ -1,6 +1,6 @@
 // Compares the `postBuild` variables of two versions of a project.
 import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { append } from '../../../../runtime/collections.js';
+import { append } from '../../../../runtime/collections/collections.js';
 import {
   describeAbsence,
   isDisabledFor,

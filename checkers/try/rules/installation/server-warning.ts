@@ -1,7 +1,7 @@
 // The server has accepted a write, but with a Warning header, as for a duplicate environment
 // variable.
 // https://kubernetes.io/blog/2020/09/03/warnings/
-import { append } from '../../../../runtime/collections.js';
+import { append } from '../../../../runtime/collections/collections.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { RunContext } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';

@@ -1,7 +1,7 @@
 // A controller has reported a problem in a Warning Event, and it still applies. For example,
 // `ProvisioningFailed` counts only while its claim is not bound.
 import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { append } from '../../../../runtime/collections.js';
+import { append } from '../../../../runtime/collections/collections.js';
 import { conditionsOf } from '../../snapshot/readiness.js';
 import {
   labelOf,

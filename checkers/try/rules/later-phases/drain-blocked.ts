@@ -4,7 +4,7 @@
 import { getInt, getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { pluralize } from '../../../../runtime/pluralize.js';
+import { pluralize } from '../../../../runtime/text/pluralize.js';
 import { labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { RefusedEviction } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';

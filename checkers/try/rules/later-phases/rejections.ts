@@ -3,7 +3,7 @@
 // cannot change`. Exactly one of them reports each write.
 import type { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { shorten } from '../../../../runtime/shorten.js';
+import { shorten } from '../../../../runtime/text/shorten.js';
 import { isKind } from '../../../group-kind.js';
 import { knownProjects } from '../../../live/known-projects.js';
 import type { RejectedWrite } from '../../snapshot/rejected-writes.js';

@@ -6,7 +6,7 @@ import {
   getOptionalString,
   getStringMap,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { pluralize } from '../../../../runtime/pluralize.js';
+import { pluralize } from '../../../../runtime/text/pluralize.js';
 import { isLive, labelOf, nameOf, type AnyObject, type Entry } from '../../snapshot/snapshot.js';
 import type { Rollout, RunContext } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';

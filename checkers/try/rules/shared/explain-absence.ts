@@ -3,7 +3,7 @@
 // namespace default`.
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
-import { closestTo } from '../../../../runtime/suggest.js';
+import { closestTo } from '../../../../runtime/text/suggest.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Target } from '../rule.js';
 import { findCreatingWorkloads, predictObjects } from './creators.js';

@@ -2,7 +2,7 @@
 // is a comma-separated list of --ignore patterns, such as `missing-secret,missing-class`.
 import { valueAt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { errorMessage } from '../../../../runtime/error-message.js';
+import { errorMessage } from '../../../../runtime/text/error-message.js';
 import { ignoreAnnotation } from '../../../../simulation/behaviors/admission.js';
 import type { IgnorableNames } from '../moments.js';
 import type { Problem } from '../rule.js';

@@ -1,7 +1,7 @@
 // Parses and matches the patterns of --ignore, which accept the findings of a rule or the notes of
 // an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
 // Deployments whose names start with `web-`.
-import { didYouMean } from '../../../../runtime/suggest.js';
+import { didYouMean } from '../../../../runtime/text/suggest.js';
 import {
   compileWildcards,
   isObjectPath,

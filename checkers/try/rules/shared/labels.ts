@@ -3,7 +3,7 @@
 // the result is that the Pod "has app=shpo and no label tier". The object that comes closest is the
 // "near miss".
 import { ownValue } from '../../../../apiserver/apimachinery/json/json.js';
-import { closestTo } from '../../../../runtime/suggest.js';
+import { closestTo } from '../../../../runtime/text/suggest.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import { correctTypo, isWithinTypoDistance } from '../../../suggest-name.js';
 

@@ -17,7 +17,7 @@ import { customReferencesOf, listReferences } from './list-references.js';
 import { isInScope } from './monitors.js';
 import { targetOf } from './ports.js';
 import { findSimilarName } from '../../../suggest-name.js';
-import { escapeRegExp } from '../../../../runtime/escape-regexp.js';
+import { escapeRegExp } from '../../../../runtime/text/escape-regexp.js';
 
 /** A "setting" is a text that may hold an address: an argument, a variable, or a config value. */
 function settingsOf({ snapshot }: Subject): string[] {

@@ -4,7 +4,7 @@ import { easedProgress, lerp } from '../../playback/animation.js';
 import type { FlowContext } from '../context.js';
 import { deliverySeconds } from '../timeline/keys.js';
 import { KeyLabel, Label } from '../labels.js';
-import { formatBytes } from '../../../../runtime/format-bytes.js';
+import { formatBytes } from '../../../../runtime/text/format-bytes.js';
 
 export function FlowResult(context: FlowContext) {
   const { flow, frame } = context;

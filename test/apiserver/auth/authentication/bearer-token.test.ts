@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
 import { parseSigningKey } from '../../../../apiserver/auth/authentication/service-account/keys.js';
 import { generatePrivateKey } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import {
   parseTokenFile,
   StaticTokenAuthenticator,

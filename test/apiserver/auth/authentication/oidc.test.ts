@@ -8,7 +8,7 @@ import { exportSPKI } from 'jose';
 import { frozenClock } from '../../../support/clocks/frozen-clock.js';
 import { issuerKey, TestIssuer } from '../../../support/mock-servers/issuer.js';
 import { TestServer } from '../../../support/servers/running-server.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 
 interface Review {
   readonly authenticated?: boolean;

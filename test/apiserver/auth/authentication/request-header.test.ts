@@ -11,7 +11,7 @@ import {
   createClientCertificate,
   type KeyPair,
 } from '../../../../apiserver/pki/certificates.js';
-import { systemTimeMs } from '../../../../runtime/clock.js';
+import { systemTimeMs } from '../../../../runtime/time/clock.js';
 import * as hierarchy from '../../../support/certificates/ca-hierarchy.js';
 import { credentialsOf, start } from '../../../support/servers/cluster-in-process.js';
 import { createIntermediate } from '../../../support/certificates/intermediate-ca.js';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import type { Cluster, KubeObject } from '../../../../cluster/index.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { start } from '../../../support/servers/cluster-in-process.js';
 import { configMap, pod as podManifest } from '../../../support/objects/objects.js';
 

@@ -17,7 +17,7 @@ import {
 } from '../../../../apiserver/pki/certificates.js';
 import { yieldToEventLoop } from '../../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../../apiserver/webhook-client/webhook-client.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { TestServer } from '../../../support/servers/running-server.js';
 
 interface Review {

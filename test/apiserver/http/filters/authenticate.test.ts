@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.js';
-import { systemTimeMs } from '../../../../runtime/clock.js';
+import { systemTimeMs } from '../../../../runtime/time/clock.js';
 import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 
 let server: TestServer;

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import type { RequestContext, Reply } from '../../../../apiserver/http/request-context.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { Memory } from '../../../../runtime/memory/memory.js';
 
 const nowMs = systemClock.now();

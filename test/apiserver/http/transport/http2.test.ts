@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { textReply } from '../../../../apiserver/http/response/util.js';
 import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { Http2Client } from '../../../support/clients/http2-client.js';
 import { configMap } from '../../../support/objects/objects.js';
 import { configmaps, TestServer } from '../../../support/servers/running-server.js';

@@ -9,7 +9,7 @@ import type { Output } from '../../../../apiserver/http/request-context.js';
 import { Listener } from '../../../../apiserver/http/transport/listener.js';
 import { bridgeSocket } from '../../../../apiserver/http/transport/socket-bridge.js';
 import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { Memory } from '../../../../runtime/memory/memory.js';
 
 const nowMs = systemClock.now();

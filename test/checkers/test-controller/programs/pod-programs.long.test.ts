@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Command } from '../../../../checkers/command.js';
 import { openEnvironment } from '../../../../checkers/test-controller/run/environment.js';
 import { loadSources } from '../../../../cluster/server/initial-objects/manifests.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { describeWithPodNetwork } from '../../../support/programs/describe-with-pod-network.js';
 import { findProgram } from '../../../support/programs/kubectl.js';

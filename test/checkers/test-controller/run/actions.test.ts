@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.js';
 import { performAction } from '../../../../checkers/test-controller/run/actions.js';
-import { sleep, systemClock } from '../../../../runtime/clock.js';
+import { sleep, systemClock } from '../../../../runtime/time/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { inputs } from '../sweep.js';
 

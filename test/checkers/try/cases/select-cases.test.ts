@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { selectCases } from '../../../../checkers/try/cases/select-cases.js';
-import { UsageError } from '../../../../runtime/flag-parser.js';
+import { UsageError } from '../../../../runtime/options/flag-parser.js';
 import { blocksOf } from '../../../docs/pages.js';
 import { chart, configMap, enterRepository, git, writeFiles } from './test-repository.js';
 

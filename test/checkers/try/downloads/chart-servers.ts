@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach } from '@jest/globals';
 import { hashSync } from 'bcryptjs';
-import { findProgram } from '../../../../runtime/programs.js';
+import { findProgram } from '../../../../runtime/process/programs.js';
 import { root, serverOf } from '../../../support/certificates/ca-hierarchy.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import { until } from '../../../support/until.js';

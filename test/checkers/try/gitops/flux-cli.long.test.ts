@@ -10,7 +10,7 @@ import { fluxHelmRelease } from '../../../../checkers/repository/flux/flux-helm-
 import { fluxKustomization } from '../../../../checkers/repository/flux/flux-kustomization.js';
 import { expandPaths } from '../../../../checkers/repository/model/spec-fields.js';
 import { runTry as runEngine } from '../../../../checkers/try/run.js';
-import { findProgram } from '../../../../runtime/programs.js';
+import { findProgram } from '../../../../runtime/process/programs.js';
 import { app, configMap } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { enterRepository } from '../repository-files.js';

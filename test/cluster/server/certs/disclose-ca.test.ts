@@ -8,7 +8,7 @@ import {
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
 import { caCommonName, validity } from '../../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../../runtime/clock.js';
+import { systemTimeMs } from '../../../../runtime/time/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { itNeeding } from '../../../support/needing.js';
 import { freePorts } from '../../../support/network/free-ports.js';

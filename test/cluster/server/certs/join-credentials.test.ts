@@ -4,7 +4,7 @@ import { createCa, createClientCertificate } from '../../../../apiserver/pki/cer
 import { formatKubeconfig } from '../../../../apiserver/pki/kubeconfig.js';
 import { caCommonName, saveReceivedCa, validity } from '../../../../apiserver/pki/pki.js';
 import { createExpiryCheck, receiveCa } from '../../../../cluster/server/certs/join-credentials.js';
-import { dayMs } from '../../../../runtime/time-units.js';
+import { dayMs } from '../../../../runtime/time/time-units.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { useFiles } from '../../../support/use-files.js';
 

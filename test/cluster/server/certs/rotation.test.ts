@@ -18,7 +18,7 @@ import {
   type KeyPair,
 } from '../../../../apiserver/pki/certificates.js';
 import { validity } from '../../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../../runtime/clock.js';
+import { systemTimeMs } from '../../../../runtime/time/clock.js';
 import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.js';
 import { TestServer } from '../../../support/servers/running-server.js';
 import { until as poll } from '../../../support/until.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { openAuditLog } from '../../../../cluster/server/serving/audit-file.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 
 let directory;
 beforeEach(async () => {

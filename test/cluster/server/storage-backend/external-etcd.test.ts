@@ -5,7 +5,7 @@ import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
-import { systemClock, type Clock } from '../../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../../runtime/time/clock.js';
 import { makeEtcdTls, type EtcdTlsFixture } from '../../../support/certificates/etcd-tls.js';
 
 let tls: EtcdTlsFixture;

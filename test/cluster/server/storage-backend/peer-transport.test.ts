@@ -10,7 +10,7 @@ import {
 } from '../../../../apiserver/pki/certificates.js';
 import type { PeerConfig, TlsFiles } from '../../../../cluster/flags/member-config.js';
 import { openTransport } from '../../../../cluster/server/storage-backend/peer-transport.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import type { Transport } from '../../../../store/index.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 

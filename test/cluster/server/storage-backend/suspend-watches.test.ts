@@ -5,7 +5,7 @@ import {
   findMemberOutage,
   suspendWatchesInOutages,
 } from '../../../../cluster/server/storage-backend/suspend-watches.js';
-import { sleep } from '../../../../runtime/clock.js';
+import { sleep } from '../../../../runtime/time/clock.js';
 import { StoreError } from '../../../../store/index.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { RestFixture } from '../../../support/servers/rest-fixture.js';

@@ -1,7 +1,7 @@
 // The real controllers do not follow `advanceTime`, so these cases write past times into statuses.
 // Every time is hours away from a deadline, and no schedule fires during the test.
 import { formatTime } from '../../../../apiserver/apimachinery/time.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { cronJob, job, ownedBy } from '../../../support/objects/workloads.js';
 import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
 import { create, patch, refTo, remove, setStatus } from '../steps.js';

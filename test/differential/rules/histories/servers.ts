@@ -1,6 +1,6 @@
 // The flags of both servers, and a history's run on a new frontdesk in this process. Neither server
 // has the controllers of kube-controller-manager, unless the topic asks for them.
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import { TestServer } from '../../../support/servers/running-server.js';
 import { withFlagFiles } from './flag-files.js';
 import { observeHistory } from './session.js';

@@ -10,7 +10,7 @@ import {
   createClientCertificate,
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/clock.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 import type { Message } from '../../../../store/consensus/raft/message.js';
 import { Connection } from '../../../../store/consensus/peers/connection.js';
 import { ForwardStream } from '../../../../store/consensus/peers/forward-stream.js';

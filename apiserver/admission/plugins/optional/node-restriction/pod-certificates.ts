@@ -1,6 +1,6 @@
 // The NodeRestriction rule for PodCertificateRequests. A signer trusts the names and UIDs in a
 // request, so a kubelet may only create one that describes a Pod on its own Node.
-import { errorMessage } from '../../../../../runtime/error-message.js';
+import { errorMessage } from '../../../../../runtime/text/error-message.js';
 import { quote } from '../../../../apimachinery/api-error.js';
 import { getObjects, getString } from '../../../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../../apimachinery/kube-object.js';

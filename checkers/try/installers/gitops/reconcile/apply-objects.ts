@@ -13,8 +13,8 @@ import type { SourceManifest } from '../../../../../apiserver/apimachinery/manif
 import { adminName } from '../../../../../apiserver/pki/pki.js';
 import { isTooLargeForClientSideApply } from '../../../../../client/apply/apply-object.js';
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
-import { append } from '../../../../../runtime/collections.js';
-import { errorMessage } from '../../../../../runtime/error-message.js';
+import { append } from '../../../../../runtime/collections/collections.js';
+import { errorMessage } from '../../../../../runtime/text/error-message.js';
 import { groupKindOf, isKind } from '../../../../group-kind.js';
 import { describeObject } from '../../../../report.js';
 import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.js';

@@ -4,7 +4,7 @@
 import { getString } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
-import { append, closureOf, getOrCompute } from '../../../../../runtime/collections.js';
+import { append, closureOf, getOrCompute } from '../../../../../runtime/collections/collections.js';
 import { groupKindOf, type GroupKind } from '../../../../group-kind.js';
 import { describeObject } from '../../../../report.js';
 import type { Target } from '../../../rules/rule.js';

@@ -3,7 +3,7 @@ import { isJsonObject, type Json } from '../../../../../apiserver/apimachinery/k
 import type { FieldPath } from '../../../../../apiserver/apimachinery/yaml/source-map.js';
 import { hasHiddenValue } from '../../../../repository/model/hidden-values.js';
 import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
-import { escapeRegExp } from '../../../../../runtime/escape-regexp.js';
+import { escapeRegExp } from '../../../../../runtime/text/escape-regexp.js';
 
 /**
  * Whether an error has the field's whole path, in one of the notations of the server and of Helm:

@@ -1,8 +1,8 @@
 // Decides which objects an upgrade deletes. An object that moves to another delivery survives only if
 // that one is certain to apply it first. Otherwise the two race, and this takes the worse outcome.
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../../../runtime/collections.js';
-import { pluralize } from '../../../../../runtime/pluralize.js';
+import { append } from '../../../../../runtime/collections/collections.js';
+import { pluralize } from '../../../../../runtime/text/pluralize.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { Delivery } from '../../../../repository/model/delivery.js';
 import type { DeliveryGraph } from './delivery-graph.js';

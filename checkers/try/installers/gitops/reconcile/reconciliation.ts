@@ -4,7 +4,7 @@ import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { adminName } from '../../../../../apiserver/pki/pki.js';
 import { isCrd } from '../../../../../client/apply/apply-order.js';
-import { inParallel } from '../../../../../runtime/in-parallel.js';
+import { inParallel } from '../../../../../runtime/concurrency/in-parallel.js';
 import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.js';
 import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
 import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';

@@ -2,7 +2,7 @@
 // helm-controller. https://fluxcd.io/flux/components/helm/helmreleases/#install-configuration
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
-import { append } from '../../../../../runtime/collections.js';
+import { append } from '../../../../../runtime/collections/collections.js';
 import { capabilitiesOfCrd } from '../../../../repository/helm/api-versions.js';
 import { provideStandIns } from '../../../prerequisites/stand-ins.js';
 import { isUnservedApi } from '../../../prerequisites/unserved-apis.js';

@@ -13,7 +13,7 @@ import { watchAuthenticationConfig } from '../../../../../cluster/server/auth/au
 import { parseFlags } from '../../../../../cluster/flags/config.js';
 import { issuerKey, TestIssuer } from '../../../../support/mock-servers/issuer.js';
 import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
-import { systemClock } from '../../../../../runtime/clock.js';
+import { systemClock } from '../../../../../runtime/time/clock.js';
 import { until } from '../../../../support/until.js';
 
 const api = ['api'];
